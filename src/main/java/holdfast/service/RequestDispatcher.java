@@ -68,7 +68,8 @@ final class RequestDispatcher implements ChatService {
   private final AdminHandler admin;
   private final FileService files;
 
-  /// Creates the stateless handlers. Those that own a thread or a file are passed in.
+  /// Creates the dispatcher and its stateless handlers. Handlers that own a thread or a file are
+  /// passed in.
   RequestDispatcher(
       ServerInfo info,
       Node node,
@@ -121,7 +122,8 @@ final class RequestDispatcher implements ChatService {
     });
   }
 
-  /// Handles an operator's request, which may take long and delays only its own connection.
+  /// Handles an operator's request. The request may take a long time, but it delays only the
+  /// connection that sent it.
   private void handleOperator(Responder responder, ClientRequest.Operator request) {
     responder.handle(() -> {
       gate.checkAvailable();
@@ -135,9 +137,10 @@ final class RequestDispatcher implements ChatService {
     });
   }
 
-  /// Runs a request after the earlier requests of its connection. A request that needs no chat
-  /// state gets its response immediately. A request that may wait for a pool runs in the
-  /// background, so that the connection's thread can still read PING and STATUS.
+  /// Passes a request to its handler. Requests that need no chat state are answered immediately;
+  /// all others run after the connection's earlier requests. Requests that may have to wait for a
+  /// worker pool run in the background, so that the connection's thread stays free to answer PING
+  /// and STATUS.
   private void dispatch(Responder responder, ClientRequest request) {
     ClientConnection connection = responder.connection();
     switch (request) {
@@ -208,8 +211,9 @@ final class RequestDispatcher implements ChatService {
 
   // ---- with login
 
-  /// Stores a piece of a file, in order with the connection's other requests. Then waits for the
-  /// other servers on a separate thread, so that the upload delays no message.
+  /// Handles UPLOAD. Stores the piece of the file in order with the connection's other requests. A
+  /// separate thread then waits for the other servers to copy the file, so that the connection's
+  /// later requests are not delayed.
   private void upload(Responder responder, ClientRequest.Upload request) {
     ClientConnection connection = responder.connection();
     responder.handle(() -> {
@@ -237,7 +241,8 @@ final class RequestDispatcher implements ChatService {
     });
   }
 
-  /// Handles TYPING: notifies the others if the account may write in the conversation.
+  /// Handles TYPING: notifies the conversation's other participants, provided that the account is a
+  /// participant too.
   private void typing(Responder responder, ClientRequest.Typing request) {
     ClientConnection connection = responder.connection();
     responder.handle(() -> {
@@ -255,8 +260,9 @@ final class RequestDispatcher implements ChatService {
   private void write(Responder responder, ClientRequest.Write write) {
     ClientConnection connection = responder.connection();
     if (gate.isStalled()) {
-      // Only the stalled replica thread knows the order of this connection's writes. Close the
-      // connection, so that no later write overtakes an earlier one.
+      // The replica thread is stalled, so it cannot record this rejection and hold back the
+      // connection's later writes. Close the connection, so that none of those writes is applied
+      // before the client has retried this one.
       responder.reject(RequestGate.diskStalled());
       connection.closeWith(
           ErrorCode.SHUTTING_DOWN, "the disk of this server does not respond; use another server");
@@ -308,12 +314,12 @@ final class RequestDispatcher implements ChatService {
     limits.checkNames(connection.allowance());
   }
 
-  /// Rejects the cluster's name as a username, because the servers send their own IRC messages
-  /// under it.
+  /// Rejects a username that equals the cluster's name. On IRC, the servers send their own messages
+  /// under that name.
   private void checkNotClusterName(String username) throws RequestRejectedException {
     if (username.equals(NameSyntax.fold(info.clusterName()))) {
       throw new RequestRejectedException(
-          ErrorCode.USERNAME_TAKEN, username + " is the name of this chat; choose another name");
+          ErrorCode.USERNAME_TAKEN, username + " is the name of this cluster; choose another name");
     }
   }
 

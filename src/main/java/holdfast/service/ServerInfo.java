@@ -77,7 +77,8 @@ final class ServerInfo {
         /* role= */ view.role().name(),
         /* term= */ view.term(),
         /* primary= */
-        // Report no primary if clients should avoid this server: they then prefer another one.
+        // If clients should avoid this server, report that there is no primary. That makes them
+        // prefer another server.
         view.avoided() ? Optional.empty() : ClusterViews.name(view.primary()),
         /* servers= */ view.addresses(),
         /* solo= */ view.solo(),

@@ -157,7 +157,8 @@ public final class Services {
     files.close();
   }
 
-  /// Stops the threads that serve requests. Waits for those that use the data directory.
+  /// Stops the threads that serve requests, and waits for the ones that use the data directory to
+  /// finish.
   public void close(Duration timeout) {
     admin.close(timeout);
     hasher.close();

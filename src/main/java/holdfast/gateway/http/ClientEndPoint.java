@@ -25,20 +25,21 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's socket. It is charged a fixed amount in the `ConnectionBudget`, and is read once
-/// per turn that a [ReadScheduler] gives it. On its own, Jetty would read a socket as long as bytes
-/// arrive, so a few clients could occupy all threads. Thread-safe.
+/// One client's socket. Its estimated memory use is charged to the `ConnectionBudget`. The socket
+/// is read in turns, which a [ReadScheduler] hands out, with one read per turn. Without turns,
+/// Jetty would keep reading a socket for as long as bytes arrive, so a few clients could occupy all
+/// threads. Thread-safe.
 public final class ClientEndPoint extends SocketChannelEndPoint {
-  /// The charge until the first byte is read.
+  /// The memory charged for a connection until its first byte is read.
   static final int SILENT_BYTES = 4 << 10;
 
-  /// The charge after the first byte, doubled for TLS. An attacker can make Jetty hold at most
-  /// about twice as much, which is safe because unauthenticated clients are limited to a quarter of
-  /// the heap.
+  /// The memory charged for a connection after its first byte, doubled for TLS. An attacker can
+  /// make Jetty hold at most about twice the charged amount. That is safe, because the charges of
+  /// unauthenticated clients are limited to a quarter of the heap.
   static final int ACTIVE_BYTES = 64 << 10;
 
-  /// The charge for a signed-in WebSocket, which holds no request headers and is idle most of the
-  /// time.
+  /// The memory charged for a signed-in WebSocket, which holds no request headers and is idle most
+  /// of the time.
   private static final int SIGNED_IN_BYTES = 4 << 10;
 
   private static final int SIGNED_IN_TLS_BYTES = 24 << 10;
@@ -46,7 +47,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   /// The number of bytes that Jetty needs to distinguish TLS from plain text.
   private static final int DETECTION_BYTES = 2;
 
-  /// Time allowed for a connection beyond the limit to send its request and read the rejection.
+  /// Time allowed for a connection that exceeds the connection limit to send its request and read
+  /// the rejection.
   private static final Duration REJECTION_TIMEOUT = Duration.ofSeconds(2);
 
   /// Represents the absence of a deadline.
@@ -132,8 +134,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     return backlog.isPresent();
   }
 
-  /// Returns this connection's reservation. An HTTP connection counts as authenticated only while
-  /// it has a request in flight.
+  /// Returns this connection's reservation in the memory budget. An HTTP connection counts as
+  /// authenticated only while it has a request in flight.
   public ConnectionBudget.Reservation memory() {
     return reservation;
   }
@@ -180,7 +182,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   // ---- turns
 
-  /// Queues Jetty's task for this connection's next turn, and returns no task to the selector.
+  /// Queues Jetty's task for this connection's next turn. Returns null, so that the selector does
+  /// not run the task itself.
   @Override
   public Runnable onSelected() {
     Runnable task = super.onSelected();
@@ -218,8 +221,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     mayRead.set(true);
   }
 
-  /// Reads the socket once per turn. Further calls report no input, so that Jetty waits for the
-  /// selector.
+  /// Reads from the socket, at most once per turn. Further calls in the same turn report that there
+  /// is no input, so that Jetty waits for the selector.
   @Override
   public int fill(ByteBuffer buffer) throws IOException {
     if (!mayRead.getAndSet(false) && !isInputShutdown()) {
@@ -228,8 +231,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     return detectionBytesLeft > 0 ? fillForDetection(buffer) : super.fill(buffer);
   }
 
-  /// Reads only the bytes that Jetty's TLS detector needs. Any further bytes, possibly a whole
-  /// handshake, would be processed outside a turn.
+  /// Reads only the first bytes, which Jetty needs to detect TLS. If more were read, Jetty would
+  /// process them outside a turn, and they could contain a whole TLS handshake.
   private int fillForDetection(ByteBuffer buffer) throws IOException {
     ByteBuffer first = BufferUtil.allocate(detectionBytesLeft);
     int count = super.fill(first);

@@ -229,9 +229,11 @@ public final class Exchange {
     }
   }
 
-  /// Returns whether the client has stopped waiting for the response. Never blocks. Jetty does not
-  /// read an HTTP/1 connection during a request, so this method reads it. Therefore the body must
-  /// already have been read, and the response must close the connection.
+  /// Returns whether the client has stopped waiting for the response. Never blocks.
+  ///
+  /// Jetty does not read an HTTP/1 connection during a request, so it does not notice a disconnect.
+  /// This method therefore reads from the socket itself, and discards what it reads. Call it only
+  /// after the body has been read, and only if the response will close the connection.
   public synchronized boolean isAbandoned() {
     if (isEnded || hasFailed || !connection.isOpen()) {
       return true;
@@ -336,9 +338,10 @@ public final class Exchange {
     return sender == Sender.HANDLER;
   }
 
-  /// Completes the response with an explicit last write, even an empty one. Jetty 12.1 would add a
-  /// missing one itself, but that races with the thread that returns from `Handler.handle`: both
-  /// complete the stream, and the second completion discards the connection's next request.
+  /// Completes the response with an explicit last write, even if it is empty. Without that write,
+  /// Jetty 12.1 would add one itself, in a race with the thread that returns from `Handler.handle`.
+  /// Both would complete the stream, and the second completion would discard the connection's next
+  /// request.
   private void sendLast(ByteBuffer bytes) {
     CompletableFuture<Void> _ =
         send(true, bytes).whenComplete((_, failure) -> finish(Optional.ofNullable(failure)));
@@ -423,7 +426,8 @@ public final class Exchange {
     return true;
   }
 
-  /// Replaces the status and headers that the handler has set. The caller has claimed the response.
+  /// Sends an error response, discarding any status and headers that the handler has set. The
+  /// caller must have claimed the response.
   private void sendError(int status, String message) {
     response.reset();
     response.setStatus(status);

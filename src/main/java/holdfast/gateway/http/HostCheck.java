@@ -7,10 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Decides which hosts a request without TLS may name: IP addresses, `localhost` and configured
-/// names. An attacker could point any other name at this server (DNS rebinding), and the browser
-/// would then treat the attacker's page and this server as one origin. With TLS, the certificate
-/// prevents that.
+/// Decides which `Host` headers are accepted in requests without TLS: IP addresses, `localhost` and
+/// configured names. An attacker could point any other name at this server (DNS rebinding), and the
+/// browser would then treat the attacker's page and this server as one origin. Requests with TLS
+/// need no such check, because the certificate would not match the attacker's name.
 public final class HostCheck {
   /// Matches a host with an optional port, within the length limits of IPv6 and DNS.
   private static final Pattern HOST =
@@ -27,8 +27,8 @@ public final class HostCheck {
     this.configured = configured;
   }
 
-  /// Returns whether a request for `host` may be served. An empty host is accepted, because
-  /// browsers always send a `Host` header.
+  /// Returns whether a request for `host` may be served. An empty host is accepted: browsers always
+  /// send a `Host` header, so such a request cannot be a DNS rebinding attack.
   public boolean accepts(String host) {
     if (host.isEmpty()) {
       return true;

@@ -11,9 +11,12 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
 /// Creates HTTP/1 connections that limit the number of headers as they arrive, and discard trailers
-/// (RFC 9112, section 7.1.2). Jetty limits only the total bytes, and a short field takes 25 times
-/// its size in memory: 400 KB per connection. Jetty has no setting or listener for this, so this is
-/// the only class that uses its internal packages. `FloodIT` fails without this class.
+/// (RFC 9112, section 7.1.2).
+///
+/// Jetty limits only the total size of the headers. A short header takes 25 times its size in
+/// memory, so many short headers could take 400 KB per connection. Jetty has no setting or listener
+/// for limiting their number, which is why this class, and no other, uses Jetty's internal
+/// packages. `FloodIT` fails without this class.
 final class Http1Factory extends HttpConnectionFactory {
   Http1Factory(HttpConfiguration configuration) {
     super(configuration);

@@ -13,10 +13,10 @@ import org.eclipse.jetty.http2.frames.DataFrame;
 import org.eclipse.jetty.http2.frames.Frame;
 import org.eclipse.jetty.http2.frames.HeadersFrame;
 
-/// Charges an HTTP/2 connection for each frame that it receives, until the response to the frame is
-/// written or its stream has ended. A fixed charge per connection is not enough: Jetty keeps
-/// reading while the client accepts no output, and queues frames without a limit. The charges are
-/// generous upper bounds. Thread-safe.
+/// Charges the memory budget for each frame that an HTTP/2 connection receives. A charge is
+/// released when the response to the frame is written, or when the frame's stream has ended. A
+/// fixed charge per connection would not be enough: if a client stops reading, Jetty still accepts
+/// its frames and queues them without limit. The charges are generous upper bounds. Thread-safe.
 final class Http2Backlog implements HTTP2Session.FrameListener {
   /// The charge for a control frame or a header field.
   static final int ITEM_BYTES = 256;
@@ -24,7 +24,8 @@ final class Http2Backlog implements HTTP2Session.FrameListener {
   /// The charge for a stream, excluding its headers.
   static final int STREAM_BYTES = 8 << 10;
 
-  /// Jetty keeps a URI in several forms.
+  /// The number of times that a URI's length is charged, because Jetty keeps each URI in several
+  /// forms.
   private static final int URI_COPIES = 4;
 
   /// The key for connection-level frames in `bytesByStream`. HTTP/2 uses stream 0 for them too.
@@ -35,8 +36,8 @@ final class Http2Backlog implements HTTP2Session.FrameListener {
 
   // Guarded by `this`.
 
-  /// The charges by stream id. Control frames and reset streams stay charged until the current
-  /// write has finished.
+  /// The charged bytes by stream id. Control frames and streams that were reset stay charged until
+  /// the current write to the socket has finished.
   private final Map<Integer, Long> bytesByStream = new HashMap<>();
 
   private boolean isClosed;

@@ -41,8 +41,8 @@ public final class HttpServer implements AutoCloseable {
     /// A virtual thread per request. The handler may block.
     VIRTUAL,
 
-    /// The server's own platform threads, which other load in the process cannot occupy. The
-    /// handler must not block.
+    /// The server's own platform threads, which stay available however busy the rest of the process
+    /// is. The handler must not block.
     DEDICATED
   }
 

@@ -47,7 +47,8 @@ final class JettyServer {
   /// The flow control window for HTTP/2 request bodies. This is the protocol's default.
   private static final int RECEIVE_WINDOW_BYTES = 65_535;
 
-  /// The number of threads per `ReadScheduler`. A flood leaves at least half of the CPUs free.
+  /// The number of threads per `ReadScheduler`. It is chosen so that a flood of requests leaves at
+  /// least half of the CPUs free.
   private static final int READ_THREADS =
       Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
@@ -60,17 +61,18 @@ final class JettyServer {
   private static final int BUFFER_BYTES_MAX = 32 << 10;
   private static final int POOLED_BYTES_MAX = 1 << 20;
 
-  /// Maximum number of accepted sockets that are not charged to the budget yet. Further ones wait
-  /// in the kernel's backlog.
+  /// Maximum number of accepted sockets that have been handed to Jetty but are not yet charged to
+  /// the memory budget. Further sockets wait in the kernel's backlog.
   private static final int HAND_OVERS_MAX = 64;
 
   /// Interval between two checks of the connections' deadlines and charges.
   private static final Duration SWEEP_INTERVAL = Duration.ofMillis(500);
 
-  /// Interval at which a waiting hand-over checks whether the selector has failed.
+  /// How often a thread that waits to hand a socket to Jetty checks whether the selector has
+  /// failed.
   private static final Duration SELECTOR_CHECK_INTERVAL = Duration.ofMillis(100);
 
-  /// Maximum time that reading waits for other threads to catch up.
+  /// Maximum time for which `awaitQueuedWork` pauses the reading of sockets.
   private static final Duration BACK_PRESSURE_MAX = Duration.ofSeconds(1);
 
   private static final Logger log = LoggerFactory.getLogger(JettyServer.class);
@@ -154,12 +156,13 @@ final class JettyServer {
     configuration.setSendServerVersion(false);
     configuration.setRequestHeaderSize(HEAD_BYTES_MAX);
     configuration.setInputBufferSize(INPUT_BUFFER_BYTES);
-    // The cache would take tens of kilobytes per connection.
+    // Disable the header cache, which would take tens of kilobytes per connection.
     configuration.setHeaderCacheSize(0);
     configuration.setUseInputDirectByteBuffers(false);
     configuration.setUseOutputDirectByteBuffers(false);
-    // Paths are compared in raw form, and never decoded or looked up on disk. A file link ends with
-    // the file's name, which may contain any character.
+    // Accept any URI, because a file link ends with the file's name, which may contain any
+    // character. This is safe: paths are compared in raw form, and are never decoded or looked up
+    // on disk.
     configuration.setUriCompliance(UriCompliance.UNSAFE);
     return configuration;
   }
@@ -169,8 +172,8 @@ final class JettyServer {
     factory.setInputBufferSize(INPUT_BUFFER_BYTES);
     factory.setInitialSessionRecvWindow(RECEIVE_WINDOW_BYTES);
     factory.setInitialStreamRecvWindow(RECEIVE_WINDOW_BYTES);
-    // Give each WebSocket its own connection, because memory and users are accounted per
-    // connection.
+    // Disable WebSockets over HTTP/2. Each WebSocket needs its own connection, because memory and
+    // the signed-in user are tracked per connection.
     factory.setConnectProtocolEnabled(false);
     factory.addEventListener(
         new Connection.Listener() {
@@ -225,8 +228,8 @@ final class JettyServer {
     }
   }
 
-  /// Acquires a permit from `handOvers`. Returns false if the selector has failed, so that no
-  /// permit may ever be released.
+  /// Acquires a permit from `handOvers`. Gives up and returns false if the selector has failed,
+  /// because no permit would ever be released then.
   private boolean awaitHandOver() {
     try {
       while (!handOvers.tryAcquire(SELECTOR_CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -256,9 +259,10 @@ final class JettyServer {
     return List.copyOf(connector.getSelectorManager().getBeans(ManagedSelector.class));
   }
 
-  /// Waits until Jetty's pool, and then the handlers, have started all tasks that are queued now.
-  /// These tasks free the memory of closed connections, which the budget no longer counts, and the
-  /// tasks of signed-in users wait in the same queues.
+  /// Applies back-pressure: waits until Jetty's pool and the handlers have started all tasks that
+  /// are queued now. These queues must stay short for two reasons. Queued tasks still hold the
+  /// memory of closed connections, which the budget no longer counts. They also delay the tasks of
+  /// signed-in users, which share the same queues.
   private void awaitQueuedWork() {
     CountDownLatch begun = new CountDownLatch(1);
     try {

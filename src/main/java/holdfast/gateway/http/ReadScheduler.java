@@ -8,13 +8,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Runs the turns of connections on a few platform threads, round-robin by address. A turn decrypts
-/// and parses the result of one read. In Jetty's own queue, each step of a request would wait
-/// behind all the connections of a flood. Thread-safe.
+/// Gives connections turns on a few platform threads, round-robin by client address. In one turn, a
+/// connection decrypts and parses the result of one read. Jetty's own queue is first-come,
+/// first-served, so during a flood each step of a legitimate request would wait behind all of the
+/// attacker's connections. Thread-safe.
 final class ReadScheduler implements AutoCloseable {
-  /// While established connections are waiting, only one in n turns goes to a new connection. A
-  /// burst of connections is then served in sequence, and most of them wait before they allocate
-  /// memory for TLS and HTTP.
+  /// While established connections are waiting, only one in this many turns goes to a new
+  /// connection. During a burst, most new connections therefore wait before their first turn, when
+  /// they have not yet allocated memory for TLS and HTTP.
   private static final int TURNS_PER_NEW_CONNECTION = 8;
 
   /// The number of tasks between two calls of `backPressure`.
@@ -25,7 +26,8 @@ final class ReadScheduler implements AutoCloseable {
   private final ExecutorService threads;
   private final AtomicLong tasks = new AtomicLong();
 
-  // Guarded by `this`. A connection has at most one entry for its turn, and one for its eviction.
+  // Guarded by `this`. A connection is queued at most once for a turn, and at most once for
+  // eviction.
   private final Queue<Runnable> evictions = new ArrayDeque<>();
   private final FairQueue<Runnable> firstTurns = new FairQueue<>(Integer.MAX_VALUE);
   private final FairQueue<Runnable> laterTurns = new FairQueue<>(Integer.MAX_VALUE);
@@ -54,8 +56,9 @@ final class ReadScheduler implements AutoCloseable {
     laterTurns.remove(origin, turn);
   }
 
-  /// Closes an evicted connection ahead of all turns: the budget has already given its memory to
-  /// others. `close` must not block or throw.
+  /// Queues the closing of an evicted connection. It runs before any waiting turn, because the
+  /// budget has already given the connection's memory to other connections. `close` must not block
+  /// or throw.
   synchronized void evict(Runnable close) {
     evictions.add(close);
     startThread();

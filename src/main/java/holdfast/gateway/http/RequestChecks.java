@@ -21,7 +21,8 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
       "request headers are limited to %d bytes and %d fields"
           .formatted(JettyServer.HEAD_BYTES_MAX, HEADERS_MAX);
 
-  /// Matches a path that is safe to echo in a redirect. Proxies accept only short response headers.
+  /// Matches a path that is safe to echo in a redirect. The length is limited because proxies
+  /// reject long response headers.
   private static final Pattern REDIRECTED_PATH = Pattern.compile("/[!-~]{0,511}+");
 
   private final HostCheck hosts;

@@ -15,8 +15,8 @@ final class AwayRate {
   private long reasonNanos = System.nanoTime() - REASON_INTERVAL_NANOS;
   private boolean isScheduled;
 
-  /// Runs `notification` now or later, unless one is already scheduled. It must send the state that
-  /// is current when it runs.
+  /// Runs `notification` now, or as soon as the interval has passed. Does nothing if a notification
+  /// is already scheduled, so `notification` must send the away state that is current when it runs.
   synchronized void onChange(Runnable notification) {
     if (isScheduled) {
       return;

@@ -19,8 +19,9 @@ import java.util.regex.Pattern;
 /// @param command the command in upper case, or an empty string for an empty line
 /// @param params the parameters, at most 15 in practice; only the last may contain spaces
 record ClientLine(Map<String, String> tags, String command, List<String> params) {
-  /// All other tags are dropped: a line may be retained, and a map of thousands of tags takes 30
-  /// times their size.
+  /// The tags that are kept when a line is parsed. All others are dropped to save memory: a parsed
+  /// line may be retained, and a map of thousands of tags takes 30 times as much memory as their
+  /// text.
   private static final Set<String> KNOWN_TAGS =
       Set.of(
           "label",

@@ -9,18 +9,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Tracks a device's position in the event stream. Data written to a connection may never arrive,
-/// so only a position that the client has confirmed counts: new messages are followed by a PING
-/// that carries their cursor, and the PONG confirms it. The cursor is stored as a preference of the
-/// account, so the next sign-in on any server can resume there.
+/// so the position advances only when the client confirms it. For this purpose, new messages are
+/// followed by a PING that carries their cursor, and the client echoes the cursor in its PONG. The
+/// confirmed cursor is stored as a preference of the account, so that the next sign-in on any
+/// server can resume there.
 ///
 /// Thread-safe.
 final class DeviceCursor {
-  /// Minimum interval between PINGs. irssi holds back its user's input until it has sent no other
-  /// line, not even a PONG, for 2.2 s.
+  /// Minimum interval between PINGs. irssi waits 2.2 s after each line that it sends, including a
+  /// PONG, before it sends the user's input. More frequent PINGs would keep delaying that input.
   private static final long PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  /// Minimum interval between writes of the cursor. If the server crashes, the client receives the
-  /// messages of the last PING interval and the last store interval again.
+  /// Minimum interval between writes of the cursor. After a server crash, the client may receive
+  /// again the messages of up to one PING interval plus this interval.
   private static final long STORE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final String PREFERENCE = "irc.";
@@ -50,7 +51,7 @@ final class DeviceCursor {
   /// the PING is deferred or not needed.
   Optional<ServerLine> onWritten(String cursor) {
     if (client.isGuest()) {
-      // A guest never signs in again.
+      // A guest never signs in again, so there is no cursor to store.
       return Optional.empty();
     }
     synchronized (this) {

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Formats events and messages as IRC lines. Clients with equal instances share one encoding of
-/// each event.
+/// Formats events and messages as IRC lines. An event is encoded only once for all clients whose
+/// `EventLines` are equal.
 ///
 /// @param nick the receiver's nick, or an empty string if the lines do not depend on it
-/// @param session the session that signs file links, or empty if the lines have none
+/// @param session the session that signs file links, or empty if the lines contain no links
 record EventLines(
     IrcConnection.Shared shared,
     String nick,
@@ -53,9 +53,9 @@ record EventLines(
     return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
-  /// Returns the most widely shared format that shows `message` correctly. File links are signed
-  /// per session. Direct messages, and messages that notify the receiver, contain the receiver's
-  /// nick.
+  /// Returns the format that shows `message` correctly and that as many clients as possible can
+  /// share. A message with files needs a format per session, because file links are signed per
+  /// session. A direct message, or one that notifies the receiver, needs a format per nick.
   EventLines sharedFor(ServerEvent.Message message) {
     if (isLong(message)) {
       return forAllClients();
@@ -94,8 +94,8 @@ record EventLines(
     return ServerLine.encode(lines(event), capabilities);
   }
 
-  /// Returns the lines of an event. `EventStream` formats the remaining event types itself, per
-  /// client.
+  /// Returns the lines of an event, or no lines for the event types that `EventStream` formats
+  /// separately for each client.
   List<ServerLine> lines(ServerEvent event) {
     String server = shared.name();
     return switch (event) {
@@ -248,8 +248,9 @@ record EventLines(
     return lines;
   }
 
-  /// Returns one IRC line per line of the message, with long lines wrapped. Clients that support
-  /// `draft/multiline` get several lines as a batch. Only the first line carries the message's id.
+  /// Returns one IRC line per line of the message, and wraps long lines. If there are several
+  /// lines, clients that support `draft/multiline` get them as one batch. Only the first line
+  /// carries the message's id.
   private List<ServerLine> message(Message message) {
     String conversation = message.conversation();
     MessageId id = MessageId.of(conversation, nick, message.seq(), message.time());
@@ -285,8 +286,8 @@ record EventLines(
     return lines;
   }
 
-  /// Returns the text of a reply. For clients that cannot show the original message, prefixes the
-  /// nick of its sender, as is customary on IRC.
+  /// Returns the text of a reply to a message by `other`. If the client cannot show the original
+  /// message, the text is prefixed with `other`'s nick, as is customary on IRC.
   private String addressed(Message message, String other) {
     String text = message.text();
     boolean isClear =

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// Decides which events an IRC client sees, and formats them as lines. Of the events that the
-/// client missed, only messages are replayed, because the welcome already shows the current state
-/// of its rooms.
+/// Decides which events an IRC client sees, and formats them as lines. When a client reconnects,
+/// only the messages that it missed are replayed. Other missed events are skipped, because the
+/// client is sent the current state of its rooms at sign-in.
 final class EventStream {
-  /// The age of an older message is shown in hours instead of minutes.
+  /// The age, in minutes, from which a deleted message's age is shown in hours.
   private static final int MINUTES_MAX = 120;
 
   private static final byte[] NOTHING = {};
@@ -114,7 +114,7 @@ final class EventStream {
       lines = join(lines, show(message.cursor(), personal));
     }
     if (client.has(Capability.CHATHISTORY)) {
-      // Such a client tracks its own position.
+      // A client with CHATHISTORY tracks its own position, so it needs no PING.
       return lines;
     }
     Optional<ServerLine> ping = deviceCursor.onWritten(message.cursor());
@@ -155,7 +155,8 @@ final class EventStream {
   }
 
   /// Returns whether the client has already displayed this message. A client without `echo-message`
-  /// displays its own messages as they are typed. Messages to oneself are still delivered.
+  /// displays its own messages as they are typed, so they are not sent back to it. The exception is
+  /// a message that the user addresses to their own nick.
   private boolean isShownAlready(ServerEvent.Message message) {
     if (client.has(Capability.ECHO_MESSAGE) || message.requestId().isEmpty()) {
       return false;
@@ -257,7 +258,8 @@ final class EventStream {
     return NOTHING;
   }
 
-  /// Returns the lines for a deletion that can be sent now. Lines that need a lookup follow later.
+  /// Returns the lines that report a deletion and can be sent now. Lines that require looking up
+  /// the message are sent later.
   private List<ServerLine> deleted(ServerEvent.MessageDeleted event) {
     String source = client.shared().source(event.by());
     String target = EventLines.of(client).target(event.conversation(), event.by());
@@ -278,7 +280,8 @@ final class EventStream {
         .toList();
   }
 
-  /// Returns the notice for clients without redaction, which still display the deleted text.
+  /// Returns the text of the notice that reports a deletion to a client without
+  /// `draft/message-redaction`. Such a client keeps displaying the deleted message.
   private String deletion(ServerEvent.MessageDeleted event, OkPayload.HistoryMessage last) {
     int count = event.seqs().size();
     String whose = last.sender().equals(event.by()) ? "my" : last.sender() + "'s";
@@ -290,8 +293,8 @@ final class EventStream {
             event.reason().map(": "::concat).orElse(""));
   }
 
-  /// Returns the line for a reaction if it can be sent now. A client without `echo-message` has
-  /// already displayed its own reaction.
+  /// Returns the line for a reaction, if it can be sent now. A client without `echo-message` gets
+  /// no line for its own reaction, which it has already displayed.
   private List<ServerLine> reaction(ServerEvent.Reaction event) {
     boolean isOwn = event.username().equals(client.nick());
     if (!client.has(Capability.MESSAGE_TAGS) || (isOwn && !client.has(Capability.ECHO_MESSAGE))) {
@@ -316,8 +319,9 @@ final class EventStream {
     return MessageId.of(conversation, client.nick(), message.seq(), message.time()).toString();
   }
 
-  /// Returns a line that refers to a message by its msgid. Events carry only the `seq`, so unless
-  /// the message was delivered recently, this method returns no line and sends it after a lookup.
+  /// Builds a line that refers to a message by its msgid. Events identify a message only by its
+  /// `seq`. If the msgid is in the cache of recent messages, returns the line. Otherwise returns an
+  /// empty list, looks up the message in the background, and sends the line then.
   private List<ServerLine> withId(
       String conversation, long seq, Function<String, ServerLine> line) {
     Optional<MessageId.Shown> known =

@@ -206,8 +206,8 @@ final class History {
     return position.seq().isPresent() ? position.seq().get() : firstSince(position.time());
   }
 
-  /// Returns the seq of the first message after `position`. A time is after all messages of its
-  /// millisecond.
+  /// Returns the seq of the first message after `position`. If the position is a time, messages
+  /// from that same millisecond are skipped.
   private long firstAfter(Reference position) throws RejectedException {
     return position.seq().isPresent() ? position.seq().get() + 1 : firstSince(position.time() + 1);
   }
@@ -274,9 +274,9 @@ final class History {
     return found;
   }
 
-  /// Adds a message unless it is deleted. Returns false, without adding it, if `found` is full. A
-  /// client may request the next page by time, so a reply never ends in the middle of a
-  /// millisecond.
+  /// Adds a message to `found`, unless the message is deleted. Returns false without adding it if
+  /// `found` is full. A message with the same timestamp as the previous one is added even then: a
+  /// client may request the next page by timestamp, and would miss the rest of that millisecond.
   private static boolean add(List<HistoryMessage> found, int limit, HistoryMessage next) {
     int text = found.stream().mapToInt(message -> message.text().length()).sum();
     if ((found.size() >= limit || text >= TEXT_MAX) && found.getLast().time() != next.time()) {
@@ -314,8 +314,9 @@ final class History {
     }
   }
 
-  /// Clamps a marker to the cluster time, so that a client whose clock is ahead cannot mark future
-  /// messages as read. The result is never before message `seq`, the last one that is read.
+  /// Returns the time to store for a read marker. A time in the future is replaced by the cluster
+  /// time, so that a client whose clock is ahead cannot mark future messages as read. The
+  /// replacement is never earlier than the time of message `seq`, the last message that was read.
   private long markerTime(Reference until, long seq) throws RejectedException {
     long now = reply.client().session().clusterTime();
     if (until.time() <= now) {

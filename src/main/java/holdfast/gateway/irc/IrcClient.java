@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The state of one IRC client. Commands change it on the connection's thread. Lookups for events
-/// change it on a virtual thread that exists only while there is work. The two never run
-/// concurrently. Events read the state on the replica thread.
+/// The state of one IRC client. It is changed by commands, on the connection's thread, and by tasks
+/// that look up data for events, on a temporary virtual thread. Commands and tasks never run
+/// concurrently. The replica thread reads the state when it formats events.
 final class IrcClient {
   /// The prefix of the `request_id`s of IRC clients.
   private static final String REQUEST_PREFIX = "irc.";
@@ -52,7 +52,7 @@ final class IrcClient {
   /// The nicks that the client watches with MONITOR.
   private final Set<String> monitored = ConcurrentHashMap.newKeySet();
 
-  /// Queued lookups for events. This queue's lock guards the queue and `hasThread`.
+  /// Queued tasks that look up data for events. This queue's lock guards the queue and `hasThread`.
   private final Queue<Runnable> tasks = new ArrayDeque<>(2);
 
   private boolean hasThread;
@@ -67,17 +67,18 @@ final class IrcClient {
   private volatile boolean isRegistered;
   private volatile Profiles.Profile profile = new Profiles.Profile("", "", Optional.empty());
 
-  /// The labeled reply that collects the events caused by its write.
+  /// The labeled reply in progress, if any. Events caused by that reply's write are added to the
+  /// reply.
   private volatile Optional<Reply> labeledReply = Optional.empty();
 
   /// The account that is signed in.
   ///
   /// @param device the name of the device; each device of an account has its own event cursor
-  /// @param connection distinguishes this connection from the device's earlier ones
-  /// @param token the token for another LOGIN on this connection
+  /// @param connection distinguishes this connection from the device's earlier connections
+  /// @param token the token with which this connection can send LOGIN again
   /// @param cursor the position of the event stream at sign-in
-  /// @param guest whether the account has no password. It then ends with the connection, and IRC
-  ///   treats the user as having no account.
+  /// @param guest whether this is a guest account, which has no password and is deleted after the
+  ///   connection ends. IRC clients are told that a guest has no account.
   record SignedIn(
       String username,
       String device,
@@ -177,7 +178,7 @@ final class IrcClient {
     isRegistered = true;
     shared.profiles().add(this);
     if (channel.isClosed()) {
-      // `onClosed` may have run before the line above.
+      // `onClosed` may have run before the client was added, so remove it here.
       shared.profiles().remove(this);
     }
   }
@@ -270,7 +271,8 @@ final class IrcClient {
     }
   }
 
-  /// Queues work that sends unsolicited lines and needs requests to build them. Never blocks.
+  /// Queues a task that makes requests and sends the resulting lines, although the client has not
+  /// asked for them. Never blocks.
   void sendUnsolicited(Consumer<Reply> work) {
     execute(() -> new Reply(this, 0).run(work));
   }

@@ -21,14 +21,15 @@ import java.util.concurrent.TimeUnit;
 /// The IRC protocol on one connection. Each line is handled completely before the next one is read,
 /// so commands take effect in order, even while a password is being hashed.
 public final class IrcConnection implements LineHandler, ClientProtocol {
-  /// A longer line closes the connection. A line that exceeds only IRC's own limits is skipped.
+  /// Maximum length of a line. A longer line closes the connection, whereas a line that exceeds
+  /// only IRC's much lower limit is just skipped.
   public static final int LINE_BYTES_MAX = 64 << 10;
 
   /// Estimated memory of this connection's objects, and of the input it may retain before sign-in.
   private static final int OVERHEAD_BYTES = 6 << 10;
 
-  /// HTTP methods close the connection, so that a web page cannot make a browser send commands to
-  /// this port.
+  /// The HTTP methods. A line that starts with one closes the connection, so that a web page cannot
+  /// make a browser send IRC commands to this port.
   private static final Set<String> HTTP =
       Set.of("GET", "POST", "PUT", "HEAD", "OPTIONS", "DELETE", "PATCH", "CONNECT");
 
@@ -53,8 +54,8 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   private final SignIn signIn;
   private final Multiline multiline = new Multiline();
 
-  /// The task that sends periodic PINGs. It must be cancelled on close, because it keeps the whole
-  /// connection reachable. Owned by the connection's thread.
+  /// The task that sends periodic PINGs. It must be cancelled on close, or it would prevent the
+  /// connection from being garbage-collected. Owned by the connection's thread.
   private Optional<ScheduledFuture<?>> keepAlive = Optional.empty();
 
   /// The state shared by all IRC connections of a server.
@@ -235,8 +236,9 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
     return events.event(event);
   }
 
-  /// Closes the connection. IRC cannot ask a client to switch servers or sign in again, but clients
-  /// reconnect on their own.
+  /// Encodes a server notice as an ERROR line, and closes the connection shortly afterwards. IRC
+  /// has no way to ask a client to switch servers or to sign in again, but clients reconnect on
+  /// their own.
   @Override
   public byte[] notice(Response.Rejected notice) {
     IrcClient.later(CLOSE_DELAY_MS, session::end);

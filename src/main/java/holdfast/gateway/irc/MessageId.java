@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.zip.CRC32;
 
-/// The `msgid` of a message, which is the same on every server, both live and in history. It
-/// consists of the conversation, the `seq` and the time. The time is needed because a room that all
-/// members have left may be created again and restart at seq 1.
+/// The `msgid` of a message. It is the same on every server, and the same in live events as in
+/// history. It consists of the conversation, the `seq` and the time. The time keeps the id unique:
+/// after all members have left a room, a new room with the same name starts again at seq 1.
 ///
 /// @param conversation a checksum of the conversation's name
 record MessageId(long conversation, long seq, long time) {
@@ -18,13 +18,13 @@ record MessageId(long conversation, long seq, long time) {
   /// A message that was delivered to a client.
   record Shown(MessageId id, String sender) {}
 
-  /// A cache of the messages most recently delivered to this server's clients. Events refer to a
-  /// message only by its `seq`, but its msgid also needs its time. Thread-safe.
+  /// A cache of the messages most recently delivered to this server's clients. It supplies the
+  /// msgid for events, which carry only a message's `seq` and not its time. Thread-safe.
   static final class Recent {
     private static final int MESSAGES_MAX = 16_384;
 
-    /// Uses the full name, because anyone could create a room whose checksum collides with another
-    /// conversation's.
+    /// A cache key. It holds the conversation's full name rather than the checksum, because anyone
+    /// could create a room whose checksum collides with that of another conversation.
     private record Key(String conversation, long seq) {}
 
     /// In insertion order, oldest first.

@@ -20,8 +20,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The reply to one line from a client. Collects the reply's lines, and sends the requests needed
-/// to build them. If the client's line has a label (`labeled-response`), a single line carries the
-/// label itself, several lines form a batch, and an empty reply becomes an ACK.
+/// to build them.
+///
+/// If the client's line has a label (`labeled-response`), the reply echoes it. A one-line reply
+/// carries the label directly, a longer reply is sent as a labeled batch, and an empty reply is
+/// sent as a labeled ACK.
 ///
 /// A request blocks the client's thread until its response arrives. If it fails because the cluster
 /// is changing its primary or is busy, it is retried with the same request_id for up to a minute.
@@ -62,11 +65,12 @@ final class Reply {
   /// The name of the batch, once part of a labeled reply has been sent.
   private Optional<String> batch = Optional.empty();
 
-  /// The index of the last write of a labeled reply. That write's events belong to the reply.
+  /// For a labeled reply, the log position of its last write. The events that this write causes are
+  /// sent as part of the reply.
   private volatile Optional<String> index = Optional.empty();
 
-  /// Whether the retries of a write timed out. The session accepts no other write until that one
-  /// succeeds.
+  /// Whether a write was abandoned after a minute of retries. The connection must then be closed,
+  /// because the session accepts no later write until the abandoned one succeeds.
   private boolean hasGivenUp;
 
   private volatile boolean isFinished;
@@ -98,8 +102,8 @@ final class Reply {
     return client;
   }
 
-  /// Runs a command and sends its reply. Input that is invalid in any request, such as control
-  /// characters, causes an error reply.
+  /// Runs a command and sends its reply. If the command's input cannot form a valid request, for
+  /// example because it contains control characters, sends an error reply.
   void run(Consumer<Reply> command) {
     try {
       try {
@@ -296,7 +300,8 @@ final class Reply {
       throws RejectedException {
     boolean isLogin = request instanceof ClientRequest.Login;
     long wantedMs = rejected.retryAfterMs().orElse(0);
-    // After wrong passwords, the required delay is longer than clients are willing to wait.
+    // Do not retry a login that must wait long, as it must after wrong passwords. The IRC client
+    // would time out first.
     if (!rejected.code().retry()
         || (isLogin && wantedMs > LOGIN_DELAY_MAX_MS)
         || System.nanoTime() - begunNanos >= RETRY_TIMEOUT.toNanos()) {

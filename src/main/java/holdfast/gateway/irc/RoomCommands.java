@@ -59,7 +59,7 @@ final class RoomCommands {
   /// Sends a write that concerns a room. If it is rejected, adds the reason to the reply and
   /// returns false.
   ///
-  /// @param roomInfo the user that the write affects, or the client's own nick
+  /// @param about the user that the write affects, or the client's own nick
   private boolean write(ClientRequest.RoomWrite write, String room, String about) {
     try {
       reply.request(write, OkPayload.class);
@@ -91,15 +91,16 @@ final class RoomCommands {
 
   // ---- JOIN and PART
 
-  /// Handles JOIN. Clients rejoin their rooms after every reconnect, so rooms that the welcome has
-  /// already announced are ignored.
+  /// Handles JOIN. Rooms that the client is already in are ignored: clients rejoin their rooms
+  /// after every reconnect, although the server has already announced those rooms at sign-in.
   void join(ClientLine line) {
     for (String name : line.list(0, ROOMS_MAX)) {
       room(name).filter(room -> !client.rooms().contains(room)).ifPresent(this::join);
     }
   }
 
-  /// Joins a room, or creates it. A room that can be neither found nor created is private.
+  /// Joins a room, and creates it if it does not exist. If the room cannot be found but its name is
+  /// taken, it is a private room.
   private void join(String room) {
     try {
       if (enter(new ClientRequest.JoinRoom(client.newWrite(), room), room)
@@ -111,7 +112,8 @@ final class RoomCommands {
       }
     } catch (RejectedException e) {
       switch (e.code()) {
-        // A private room is invisible to non-members, so a visible room implies a ban.
+        // Non-members cannot see a private room. So if this room is visible, it is public, and the
+        // client must be banned from it.
         case FORBIDDEN ->
             reply.numeric(roomInfo(room).isPresent() ? Numeric.BANNED : Numeric.INVITE_ONLY, room);
         case LIMIT -> reply.numeric(Numeric.TOO_MANY_CHANNELS, room, e.getMessage());
@@ -124,8 +126,8 @@ final class RoomCommands {
   /// create already does.
   private boolean enter(ClientRequest.RoomWrite write, String room) throws RejectedException {
     try {
-      // The OK precedes the event. The event then finds the room in `client.rooms()` and is
-      // suppressed.
+      // Send the JOIN line as soon as the OK arrives. The event for this join follows the OK, and
+      // is suppressed because the room is then already in `client.rooms()`.
       reply.request(
           write,
           () -> {
@@ -350,7 +352,8 @@ final class RoomCommands {
 
   // ---- MODE
 
-  /// Handles MODE. Users are never listed to unauthenticated clients, so every user has mode `+i`.
+  /// Handles MODE for a room or a user. Every user has the mode `+i` (invisible), because
+  /// unauthenticated clients can never list users.
   void mode(ClientLine line) {
     String target = line.params().getFirst();
     if (target.startsWith("#")) {
@@ -439,8 +442,8 @@ final class RoomCommands {
         after = Reply.nextPage(page.more(), page.bans(), OkPayload.BanInfo::username);
       } while (after.isPresent());
     } catch (RejectedException e) {
-      // Clients request the ban list automatically when they join, and would show FORBIDDEN as an
-      // error.
+      // Treat FORBIDDEN as an empty list. Clients request the ban list automatically when they join
+      // a room, and would show the error every time.
       if (e.code() != ErrorCode.FORBIDDEN) {
         reportRejection(room, client.nick(), e);
         return;

@@ -124,8 +124,8 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
     return line.toString().replace('\r', ' ').replace('\n', ' ').replace('\0', ' ');
   }
 
-  /// Makes a middle parameter a single valid word. Error replies echo client input, which may
-  /// contain anything.
+  /// Turns a parameter other than the last into a single valid word. This is needed because error
+  /// replies echo client input, which may contain anything.
   private static String inner(String param) {
     String word = param.replace(' ', '_');
     return word.isEmpty() ? "*" : word.startsWith(":") ? "_" + word.substring(1) : word;
@@ -150,8 +150,8 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
     boolean isAction =
         text.startsWith(ClientLine.ME) && !text.substring(ClientLine.ME.length()).isBlank();
     List<String> lines = new ArrayList<>();
-    // Lines beyond the limit are joined: a message may have thousands, and each IRC line has a
-    // large overhead.
+    // Split at no more than `MULTILINE_LINES_MAX` lines, and join the rest with spaces. A message
+    // may have thousands of lines, and each IRC line has a large overhead.
     for (String part : text.split("\n", Capability.MULTILINE_LINES_MAX)) {
       String line = part.replace('\n', ' ');
       if (!line.isBlank()) {

@@ -39,7 +39,7 @@ final class SignIn {
   /// A longer nick is rejected immediately. Account names have at most 32 characters.
   private static final int NICK_MAX = 64;
 
-  /// The highest number that is appended to a guest name that is taken.
+  /// The highest number that is appended to a guest's name to find a variant that is not taken.
   private static final int NUMBER_MAX = 9;
 
   /// The user name from USER is truncated to this length.
@@ -433,8 +433,8 @@ final class SignIn {
       conversations.stream().filter(row -> row.unread() > 0).forEach(row -> unread(reply, row));
       events.deviceCursor().onWritten(own.cursor()).ifPresent(reply::line);
     }
-    // Resume the events after this cursor. The events since the sign-in have not been delivered
-    // yet.
+    // Log in again to resume the event stream after this cursor. No events have been delivered
+    // since the first LOGIN.
     String cursor = tracksOwnCursor ? own.cursor() : storedCursor.orElse(own.cursor());
     reply.request(
         new ClientRequest.Login(

@@ -89,8 +89,8 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
     session.end();
   }
 
-  /// Returns true, because `printf '{…}' | nc` sends no final newline. A truncated JSON object is
-  /// never valid.
+  /// Returns true, because `printf '{…}' | nc` sends no final newline. This is safe: a line that
+  /// was cut off is never a valid JSON object.
   @Override
   public boolean acceptsUnterminatedLine() {
     return true;
@@ -118,9 +118,9 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
     return format.response(Optional.empty(), notice);
   }
 
-  /// Decides when to close a connection that sends invalid lines. A malicious web page can make a
-  /// browser send an HTTP request whose body contains valid frames: the request's first line must
-  /// close the connection before those are read. Not thread-safe.
+  /// Decides when to close a connection that sends invalid lines. An invalid first line closes the
+  /// connection immediately. This stops a malicious web page from making a browser send an HTTP
+  /// request whose body contains valid frames. Not thread-safe.
   private static final class InvalidLineLimit {
     /// Consecutive invalid lines after which the connection is closed.
     static final int LINES_MAX = 10;

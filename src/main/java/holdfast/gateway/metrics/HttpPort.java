@@ -56,7 +56,8 @@ public final class HttpPort implements AutoCloseable {
     this.ready = ready;
     this.metrics = metrics;
     long bytesMax = (long) CONNECTIONS_MAX * CONNECTION_BYTES;
-    // No connection is rejected: the budget closes an older one instead.
+    // Never reject a new connection. When the memory budget is full, an older connection is closed
+    // instead.
     ConnectionLimit limit =
         new ConnectionLimit(new ConnectionBudget(bytesMax, bytesMax), Integer.MAX_VALUE);
     server =

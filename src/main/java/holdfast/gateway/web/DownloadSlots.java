@@ -3,13 +3,13 @@ package holdfast.gateway.web;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Limits concurrent downloads. An account's quota shrinks as the pool fills, so the accounts that
-/// hold the most slots are rejected first, and the last slots go to accounts that hold none.
-/// Thread-safe.
+/// Limits concurrent downloads. An account's quota shrinks as fewer slots are free. The accounts
+/// that hold the most slots are therefore rejected first, and the last slots go to accounts that
+/// hold none. Thread-safe.
 final class DownloadSlots {
   private static final int ACCOUNT_SLOTS_MAX = 24;
 
-  /// An account may hold this fraction (1/n) of the free slots.
+  /// An account may hold at most one slot for every `FREE_SHARE` free slots.
   private static final int FREE_SHARE = 8;
 
   private final Map<Long, Integer> held = new HashMap<>();

@@ -14,16 +14,19 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Builds the emoji picker's list from JEmoji's data, which is more than ten times as large.
+/// Builds the emoji picker's list from JEmoji's data. That data is more than ten times as large as
+/// the list.
 ///
-/// The list has Unicode's groups in Unicode's order. `ui/emoji-data.js` describes an entry.
+/// The list uses Unicode's emoji groups, in Unicode's order. The format of an entry is described in
+/// `ui/emoji-data.js`.
 final class EmojiList {
   private static final String SOURCE = "/jemoji/emojis.json";
 
   private static final Pattern TONES_AND_SELECTORS =
       Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\x{FE0F}]");
 
-  /// All skin tones except the lightest, from which the web client derives the others.
+  /// Matches all skin tones except the lightest. The list includes only the lightest tone, and the
+  /// web client derives the others from it.
   private static final Pattern DARKER_TONES = Pattern.compile("[\\x{1F3FC}-\\x{1F3FF}]");
 
   private EmojiList() {}

@@ -116,14 +116,15 @@ public final class FileDownloads {
   private void send(Exchange exchange, long account, FileLinks.Granted granted)
       throws IOException, RequestRejectedException, InterruptedException {
     MediaType type = files.typeOf(account, granted.file());
-    // Version 1.0 marked files as images regardless of their size, and browsers ignore an image's
-    // content type.
+    // Do not send a file to an `<img>` element unless it is a safe image. Release 1.0 marked even
+    // oversized files as images, and a browser would decode them regardless of the content type.
     if (!type.isImage() && exchange.header("Accept").orElse("").startsWith("image/")) {
       exchange.respondText(406, "this file is not an image, or is too large to display");
       return;
     }
     long size = granted.file().size();
-    // Files are immutable, and the message's time is the same on every server.
+    // Use the message's time as Last-Modified. Files never change, and that time is the same on
+    // every server.
     String modified = DateGenerator.formatDate(granted.time());
     if (exchange.header("If-Modified-Since").equals(Optional.of(modified))) {
       describe(exchange.with("Last-Modified", modified), granted, type);

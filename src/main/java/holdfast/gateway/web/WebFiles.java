@@ -36,12 +36,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
-/// The web client's files, by URL path. On its first request, each file is read from the jar and
-/// compressed by a worker pool. Thread-safe.
+/// The web client's files, by URL path. A worker pool reads each file from the jar and compresses
+/// it when it is first requested. Thread-safe.
 ///
-/// Scripts and styles are served only under `/assets/VERSION/`, where the version is a digest of
-/// all files. So browsers can cache them indefinitely, and a page never mixes files of two
-/// versions.
+/// Scripts and styles are served only under `/assets/VERSION/`, where VERSION is a digest of all
+/// files. Browsers can therefore cache them indefinitely, and a page never mixes files from two
+/// builds of the web client.
 final class WebFiles implements AutoCloseable {
   private static final String DIRECTORY = "holdfast/web/";
 
@@ -57,8 +57,8 @@ final class WebFiles implements AutoCloseable {
           "woff2", "font/woff2",
           "txt", "text/plain; charset=utf-8");
 
-  /// Older browsers cannot import JSON. They import `NAME.json.js` instead, a module that exports
-  /// the JSON.
+  /// The end of a statement that imports JSON. Older browsers do not support this, so it is
+  /// rewritten to import `NAME.json.js`, a module that exports the JSON.
   private static final String JSON_IMPORT = ".json' with { type: 'json' }";
 
   private static final String JSON_MODULE = ".json.js";
@@ -66,7 +66,7 @@ final class WebFiles implements AutoCloseable {
   /// The absolute path by which sources import libraries. It is rewritten to a versioned path.
   private static final String LIBRARY_IMPORT = "'/lib/";
 
-  /// The placeholder for the version in the service worker's source.
+  /// The placeholder in the service worker's source that is replaced with `Catalog.version`.
   private static final String VERSION_PLACEHOLDER = "%VERSION%";
 
   /// Matches an HTML page's reference to a script or a stylesheet.
@@ -106,7 +106,8 @@ final class WebFiles implements AutoCloseable {
   private static final Map<String, String> PAGES =
       Map.of("/", "/index.html", "/cluster", "/cluster.html");
 
-  /// Browsers store these URLs with installed applications and notifications, so they never change.
+  /// The files that are served without a digest in their URL. Browsers store these URLs with
+  /// installed applications and notifications, so the URLs must never change.
   private static final Set<String> UNVERSIONED =
       Set.of("/icon.png", "/icon.svg", "/manifest.webmanifest");
 
@@ -121,7 +122,7 @@ final class WebFiles implements AutoCloseable {
   record WebFile(
       String type, String tag, String cacheControl, byte[] content, Optional<byte[]> compressed) {}
 
-  /// The files that this version serves.
+  /// The files of this build of the web client.
   ///
   /// @param version a digest of all files
   /// @param loaderHash the hash of the inline script, for the Content-Security-Policy
@@ -158,7 +159,7 @@ final class WebFiles implements AutoCloseable {
     return catalog.isPresent() ? catalog.get() : loaders.call(origin, this::buildCatalog);
   }
 
-  /// Returns the file at a URL path, or empty if this version has none.
+  /// Returns the file at a URL path, or empty if there is none.
   ///
   /// @param origin the client's address
   /// @throws RequestRejectedException BUSY if the file cannot be loaded in time
@@ -338,8 +339,8 @@ final class WebFiles implements AutoCloseable {
     }
   }
 
-  /// Lists the files that the service worker caches when it is installed. Workers of version 1.1
-  /// read this list too.
+  /// Lists the files that the service worker caches when it is installed. Service workers from
+  /// release 1.1 read this list too.
   private static byte[] list(Catalog served) {
     String files =
         served.sources().keySet().stream()

@@ -11,11 +11,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The origins that this cluster's web client may be loaded from, and the servers that it may
-/// connect to.
+/// The origins that this cluster's web client may be loaded from, and the servers that the web
+/// client may connect to.
 public final class WebOrigins {
-  /// The policy includes the request's host only if it stays within this length. nginx considers a
-  /// server failed if its response headers exceed 4 KiB.
+  /// Maximum length of the Content-Security-Policy. If the policy would be longer, the entries for
+  /// the request's host are left out. The reason is that nginx considers a server failed if its
+  /// response headers exceed 4 KiB.
   private static final int POLICY_CHARACTERS_MAX = 3_000;
 
   /// Matches an `Origin` header as browsers send it.
@@ -40,8 +41,9 @@ public final class WebOrigins {
     return Stream.concat(servers.get().stream(), others.stream()).distinct();
   }
 
-  /// Returns all addresses for a browser that reaches this server as `host`. Servers on the same
-  /// machine as this one are also reachable at that host, on their own ports.
+  /// Returns all web addresses of the cluster, for a browser that reaches this server under the
+  /// name `host`. The result also includes `host` with the port of each server on this machine,
+  /// because the browser can reach those servers under the same name.
   private Stream<String> all(String host) {
     Optional<String> requested = HostCheck.name(host);
     Optional<String> here = own.get().map(URI::create).map(URI::getHost);

@@ -31,7 +31,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   /// Minimum interval between log lines about rejected WebSockets.
   private static final Duration REJECTION_LOG_INTERVAL = Duration.ofMinutes(1);
 
-  /// The header with the version of the web client that this server has.
+  /// The header that reports the digest of this server's web client (`Catalog.version`).
   private static final String WEB_VERSION = "Holdfast-Web-Version";
 
   /// The files that are served with a Content-Security-Policy. Modules and styles inherit their
@@ -149,8 +149,9 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
     exchange.with("Content-Type", file.type()).respond(200, body);
   }
 
-  /// Opens a WebSocket, or responds with the reason why it cannot. Browsers hide that response from
-  /// scripts, so the web client repeats the request as a POST to read it.
+  /// Opens a WebSocket, or responds with the reason why that is not possible. Browsers do not let
+  /// scripts read the response to a failed handshake, so the web client repeats the request as a
+  /// POST to learn the reason.
   private void upgrade(Exchange exchange) {
     String origin = exchange.header("Origin").orElse("");
     boolean isUpgradeStripped = !origin.isEmpty() && !exchange.has("Upgrade", "websocket");

@@ -168,8 +168,8 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     }
   }
 
-  /// Sleeps at the end of a turn, so that other connections can run. Closing the socket ends the
-  /// sleep.
+  /// Sleeps if this connection has used up its share of the server's time, so that other
+  /// connections can run. Closing the socket ends the sleep.
   private void pace(int bytes, long workNanos) {
     pace.onWork(workNanos);
     pacedThread = Optional.of(Thread.currentThread());
@@ -342,9 +342,10 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     }
   }
 
-  /// Sends the close frame, and leaves the socket open for the client's close frame. After an
-  /// abnormal status code Jetty would close the socket at once, and unread input would make the
-  /// kernel discard the last messages.
+  /// Sends the close frame, and leaves the socket open until the client sends its own close frame.
+  /// The status is always reported to Jetty as normal, because Jetty would otherwise close the
+  /// socket at once. If the socket still had unread input, the kernel would then discard the last
+  /// outgoing messages.
   private void sendClose() {
     CloseStatus status =
         new CloseStatus(closeCode) {
@@ -362,7 +363,8 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     if (memory().isAuthenticated()) {
       discardAndClose(last, EVICTED_DRAIN);
     } else {
-      // Thousands may be evicted at once, so drop whatever the socket does not accept immediately.
+      // Thousands of unauthenticated connections may be evicted at once, so do not wait for the
+      // last message to be delivered.
       socket.sendFrame(textFrame(last), Callback.NOOP, false);
       sendClose();
       close();

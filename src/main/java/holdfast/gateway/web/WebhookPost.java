@@ -37,7 +37,8 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   /// Time allowed for a body to arrive.
   private static final Duration BODY_TIMEOUT = Duration.ofSeconds(10);
 
-  /// The number of threads that parse bodies. They leave at least half of the CPUs to the chat.
+  /// The number of threads that parse bodies. It is chosen to leave at least half of the CPUs for
+  /// other work.
   private static final int PARSER_THREADS =
       Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
 
@@ -144,8 +145,8 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
     return NOTHING;
   }
 
-  /// Sends the HTTP response. Never uses status 429, after which Alertmanager gives up until its
-  /// next interval.
+  /// Sends the HTTP response. Rate limiting is reported as status 503 rather than 429, because
+  /// Alertmanager does not retry a 429 until its next interval.
   private void respond(Response response) {
     if (!(response instanceof Response.Rejected rejected)) {
       exchange.closing().with("Content-Type", "text/plain").respond(200, POSTED);

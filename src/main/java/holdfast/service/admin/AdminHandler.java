@@ -49,7 +49,7 @@ public final class AdminHandler {
   /// Time allowed for the target of a transfer to be elected once it has caught up.
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Time allowed for this server to apply the log up to the index to be checked.
+  /// How long CHECK waits for this server to apply the log up to the requested index.
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -134,8 +134,9 @@ public final class AdminHandler {
         () -> dispatch(connection, login.account(), request));
   }
 
-  /// Returns the login if it belongs to an administrator who may make this request now, and throws
-  /// otherwise. The state machine checks a change again when it is applied.
+  /// Returns the connection's login if it belongs to an administrator who may make this request
+  /// now, and throws otherwise. For a change, the state machine checks the role again when the
+  /// command is applied.
   private Login requireAdministrator(ClientConnection connection, ClientRequest.Operator request)
       throws RequestRejectedException, InterruptedException {
     Optional<Login> login = connection.login();
@@ -312,8 +313,8 @@ public final class AdminHandler {
     }
   }
 
-  /// Waits until the target has nearly the whole log, because clients' writes are blocked during a
-  /// transfer.
+  /// Waits until the target has nearly the whole log. This keeps the transfer short, which matters
+  /// because it blocks clients' writes.
   private void awaitInSync(ServerId target) throws RequestRejectedException, InterruptedException {
     if (!await(
         () -> replicaExecutor.call((driver, _) -> driver.core().isInSync(target)),
@@ -376,7 +377,8 @@ public final class AdminHandler {
     }
     try {
       return operatorThread.run(() -> {
-        // The check reads the database file, so everything must be committed.
+        // The check reads the database file, so wait until SQLite has committed all applied
+        // commands.
         store.reads().awaitAnnounced();
         return store.check().run(logIndex);
       });

@@ -16,8 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends a backup in parts, which the operator's command assembles, so this server needs no disk
-/// space for a copy. Serves one backup at a time. Its state is owned by the operator thread.
+/// Sends a backup of the database in parts. The operator's command-line tool assembles the parts,
+/// so this server needs no disk space for a copy. Serves one backup at a time. The state of that
+/// backup is owned by the operator thread.
 final class BackupRequests {
   private static final Logger log = LoggerFactory.getLogger(BackupRequests.class);
 
@@ -25,8 +26,9 @@ final class BackupRequests {
   private final ClusterViews views;
   private final OperatorThread thread;
 
-  /// The open connections that have requested a part. Other connections must not queue cleanup work
-  /// when they close, because the operator thread may be busy for minutes. Thread-safe.
+  /// The open connections that have requested a part. Only these queue a cleanup task on the
+  /// operator thread when they close. If every connection did, tasks would pile up while that
+  /// thread is busy, which can last minutes. Thread-safe.
   private final Set<ClientConnection> requesters = ConcurrentHashMap.newKeySet();
 
   private Optional<Backup> current = Optional.empty();

@@ -60,9 +60,10 @@ final class DifferenceRequests {
     }
   }
 
-  /// Accepts the database of server `chosen`. That server clears its corruption mark. Any other
-  /// server marks its own database as corrupt if it differs from the chosen one and checksum voting
-  /// has no majority.
+  /// Handles ACCEPT_DATABASE, which declares the database of server `chosen` to be correct. If this
+  /// server is the chosen one, it clears its corruption mark. Otherwise, it marks its own database
+  /// as corrupt, provided that it differs from the chosen database and checksum voting has found no
+  /// majority.
   OkPayload accept(ServerId chosen) throws RequestRejectedException, InterruptedException {
     if (node.views().current().membership().member(chosen).isEmpty()) {
       throw new RequestRejectedException(

@@ -26,9 +26,9 @@ import java.util.function.Predicate;
 /// Reports file storage usage to operators and administrators. Thread-safe; blocks the calling
 /// virtual thread.
 ///
-/// To delete many files, a client shows the totals from the first page, and then passes each page
-/// to REMOVE_FILES. Later pages contain only older messages, so the client never deletes more than
-/// it has shown.
+/// To delete many files, a client first shows the user the totals, which come with the first page.
+/// It then passes each page to REMOVE_FILES. Later pages contain only older messages, so files that
+/// are sent in the meantime are never deleted unseen.
 final class FileRequests {
   private static final int ACCOUNTS_MAX = 200;
 
@@ -118,7 +118,8 @@ final class FileRequests {
         });
   }
 
-  /// Resolves the sender's name. Finds deleted accounts too, because their files remain.
+  /// Returns the account id for a sender's name. Also finds deleted accounts, because their files
+  /// are still stored.
   private OptionalLong sender(Optional<String> username) throws RequestRejectedException {
     if (username.isEmpty()) {
       return OptionalLong.empty();

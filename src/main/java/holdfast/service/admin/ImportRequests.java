@@ -47,9 +47,9 @@ import java.util.stream.Stream;
 
 /// Handles the requests of an import. Thread-safe; blocks the calling virtual thread.
 ///
-/// Every command gets a new request id, so that the request table does not replay an old rejection
-/// on the next attempt. The import rules detect duplicates by themselves, even after the request
-/// table has evicted them.
+/// Every command gets a new request id. With a reused id, a second attempt at an import would get
+/// the stored rejection of the first attempt. Request ids are not needed for deduplication, because
+/// the import rules recognize items that were already imported.
 final class ImportRequests {
   private static final int PAGE_ITEMS = 500;
   private static final int PAGE_MESSAGES = 2_000;
@@ -57,7 +57,8 @@ final class ImportRequests {
   /// Maximum number of imports in a status response, which must fit into a frame.
   private static final int SOURCES_MAX = 2_000;
 
-  /// Request ids are never used twice, so there is no content to compare.
+  /// The payload digest of every command. A digest is only compared when a request id is reused,
+  /// which never happens here.
   private static final Digest NO_PAYLOAD = new Digest(0, 0);
 
   private final ReplicaExecutor replicaExecutor;
@@ -104,8 +105,8 @@ final class ImportRequests {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     long fileBytes = files.bytesBelowLimit();
     long diskBytes = files.bytesOnDisk();
-    // Read everything from the database: `ClusterViews` may lag the operator's last change by a
-    // tick.
+    // Read the settings from the database too. `ClusterViews` is updated once per tick, so it may
+    // not show the operator's latest change yet.
     return reads.imports(rows -> {
       List<OkPayload.ImportItem> items =
           rows.page(request.source(), request.after(), PAGE_ITEMS).stream()
@@ -317,8 +318,8 @@ final class ImportRequests {
         .toList();
   }
 
-  /// Returns the commands that end an import. A direct conversation is first marked as read by both
-  /// accounts.
+  /// Returns the commands that end the import of a conversation. For a direct conversation, they
+  /// first mark it as read for both accounts.
   private List<Command.Write> commands(ImportAdmin.EndImport request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
@@ -357,8 +358,8 @@ final class ImportRequests {
     return new OkPayload.Empty();
   }
 
-  /// Waits for the writes and throws the first rejection. Ignores LIMIT, which only adding a member
-  /// can cause; that member is skipped.
+  /// Waits for the writes and throws the first rejection. LIMIT is ignored: it can only mean that a
+  /// member could not be added to a room, and the import continues without that member.
   private static void await(List<WriteFuture> pending)
       throws RequestRejectedException, InterruptedException {
     for (WriteFuture future : pending) {

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 /// Handles operators' membership changes: validates the change, submits it to the primary, and
 /// waits for the result. Thread-safe; blocks the calling (virtual) thread.
 final class MemberRequests {
-  /// How long to wait for a result. None may arrive if a server stops meanwhile.
+  /// How long to wait for the result of a change. The result may never arrive if a server stops in
+  /// the meantime.
   static final Duration RESULT_TIMEOUT = Duration.ofSeconds(12);
 
   private final Function<MemberChange, CompletableFuture<ChangeResult>> requestChange;
@@ -36,7 +37,7 @@ final class MemberRequests {
     this.hasSecret = hasSecret;
   }
 
-  /// Returns OK when the change is committed.
+  /// Submits a membership change, and returns OK once it is committed.
   OkPayload handle(MemberChange change) throws RequestRejectedException, InterruptedException {
     switch (change) {
       case MemberChange.Add(Member member) -> checkAddress(member);
@@ -49,7 +50,7 @@ final class MemberRequests {
     return new OkPayload.Empty();
   }
 
-  /// Returns OK when this server has bootstrapped a cluster.
+  /// Starts bootstrapping a cluster on this server, and returns OK once that has succeeded.
   OkPayload bootstrap(Supplier<CompletableFuture<ChangeResult>> order)
       throws RequestRejectedException, InterruptedException {
     awaitDone(order.get());
@@ -87,7 +88,8 @@ final class MemberRequests {
     checkAddress(member.id(), member.host(), member.clientPort(), member.peerPort());
   }
 
-  /// Rejects an invalid address. Once it is in the log, all members would keep dialling it.
+  /// Rejects an invalid address before it reaches the log. Otherwise, all members would keep trying
+  /// to connect to it.
   private void checkAddress(ServerId id, String host, int clientPort, int peerPort)
       throws RequestRejectedException {
     String address = "%s:%d:%d".formatted(bracketed(host), clientPort, peerPort);

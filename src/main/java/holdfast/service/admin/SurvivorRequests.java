@@ -18,10 +18,12 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles operators' requests about the last survivor: letting this server continue alone, and
-/// listing or deleting unreplayable writes. Thread-safe; blocks the calling virtual thread.
+/// Handles operators' requests for last-survivor mode: making this server continue without the
+/// others, and listing or deleting the writes of a lost timeline that could not be replayed.
+/// Thread-safe; blocks the calling virtual thread.
 final class SurvivorRequests {
-  /// Maximum number of commands, and of their bytes, in one response, which must fit into a frame.
+  /// `PAGE_COMMANDS` and `PAGE_BYTES` limit the number and total size of the commands in one
+  /// response, which must fit into a frame.
   private static final int PAGE_COMMANDS = 16;
 
   private static final int PAGE_BYTES = 48 << 10;
@@ -38,7 +40,7 @@ final class SurvivorRequests {
     this.views = views;
   }
 
-  /// Returns OK when this server continues alone.
+  /// Makes this server continue without the other servers, and returns OK once it does.
   OkPayload survive() throws RequestRejectedException, InterruptedException {
     log.warn("operator requested that server {} continue alone", self);
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();

@@ -50,7 +50,8 @@ final class UserRequests {
   /// Maximum number of messages on one page of an export.
   private static final int PAGE_MESSAGES = 200;
 
-  /// The value of `by`, normally an administrator's account id, if an operator made the request.
+  /// The value of the parameter `by` for requests from an operator. For all other requests, `by` is
+  /// the administrator's account id.
   static final long OPERATOR = 0;
 
   /// In the password hasher's fair queue, all operators and administrators count as this one
@@ -84,7 +85,7 @@ final class UserRequests {
         new Queries(reads, nameCache, new NameResolver(nameCache, reads), presence, budget);
   }
 
-  /// Logs the change and waits until it is applied here.
+  /// Submits the change to the replicated log, and waits until this server has applied it.
   OkPayload change(ClientConnection connection, long by, UserAdmin.Change request)
       throws RequestRejectedException, InterruptedException {
     long startNanos = System.nanoTime();
@@ -228,8 +229,9 @@ final class UserRequests {
     return Queries.codes(reads.inviteCodes(room, request.after(), request.limit()));
   }
 
-  /// Returns the room of a new invite code, or 0 if it has none. Only operators may name a room,
-  /// because an administrator could use such a code to enter it.
+  /// Returns the id of the room that a new invite code is for, or 0 if it is for no room.
+  /// Administrators may not name a room, because they could then use the code to enter that room
+  /// themselves.
   private long roomOfCode(long by, Optional<String> name)
       throws RequestRejectedException, InterruptedException {
     if (name.isPresent() && by != OPERATOR) {
@@ -281,7 +283,8 @@ final class UserRequests {
       shown.add(next);
       before = message.message().id();
     }
-    // The profile has a frame of its own, since it may be large.
+    // The first page contains only the profile, because the profile may be large. The messages
+    // follow on later pages.
     return request.after().isEmpty()
         ? new OkPayload.Exported(
             Optional.of(profile(account)), List.of(), Optional.of(consistency.indexOf(0)))

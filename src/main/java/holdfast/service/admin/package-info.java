@@ -1,4 +1,4 @@
-/// Handles the requests of operators, who prove that they know the cluster secret, and of
-/// administrators: members, users, imports, backups, differing databases, and the last survivor.
-/// Start with [AdminHandler].
+/// Handles the requests of operators and administrators. Operators authenticate by proving that
+/// they know the cluster secret. The requests cover membership changes, users, imports, backups,
+/// databases that differ between servers, and last-survivor mode. Start with [AdminHandler].
 package holdfast.service.admin;

@@ -27,11 +27,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The directory of the daily backups. A backup's name contains its start time, so the newest one
-/// can be found after a restart, and by other servers that share the directory.
+/// The directory of the daily backups. A backup's file name contains its start time, so that the
+/// newest backup can be found after a restart, and by other servers that share the directory.
 ///
 /// The name ends with `.incomplete.backup` until `files/` contains every file that the backup
-/// refers to. That state therefore survives a crash, and is visible to operators and other servers.
+/// refers to. Because the name records it, a backup is still known to be incomplete after a crash,
+/// and operators and other servers can see that too.
 final class BackupDirectory {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -43,7 +44,8 @@ final class BackupDirectory {
   private final String prefix;
   private final int keep;
 
-  /// Caches the origin of each backup, because the directory is listed every minute.
+  /// The cluster that each backup was taken from. It is cached because the directory is listed
+  /// every minute.
   private final Map<Backup, Optional<Origin>> origins = new HashMap<>();
 
   /// A daily backup.
@@ -126,9 +128,10 @@ final class BackupDirectory {
   /// deletes incomplete backups that a later attempt has superseded, so that they do not displace
   /// the backups of earlier days.
   ///
-  /// Always keeps the newest complete backup of this cluster, and of every other cluster that has
-  /// accounts. Otherwise, a new installation after the loss of the data disk would replace the last
-  /// good backup with empty ones.
+  /// The newest complete backup of this cluster is always kept. So is the newest complete backup of
+  /// every other cluster that has accounts. This protects an operator who reinstalls after losing
+  /// the data disk: the empty backups of the new cluster would otherwise displace the last good
+  /// backup of the old one.
   ///
   /// @param due when the newest backup was due
   void prune(Instant due, String clusterId) throws IOException {
@@ -152,8 +155,9 @@ final class BackupDirectory {
     BackupFiles.prune(FileDirectory.in(directory), usersOfFiles());
   }
 
-  /// Returns all backups that may use `files/`, including manual ones and those of other clusters.
-  /// Skips an unreadable backup only if it has its own directory for files.
+  /// Returns all backups that may refer to files in `files/`, including manual backups and those of
+  /// other clusters. An unreadable backup is included too, unless it keeps its files in a directory
+  /// of its own.
   private List<Path> usersOfFiles() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 
 /// Decides when a backup is due and which server makes it. All times are in ms since the epoch.
 ///
-/// Each server decides independently, from the table that STATUS shows. The first server in line
-/// starts when the backup is due. If there is still no backup `TURN_MS` later, the second one
-/// starts, and so on. Servers that are up to date come first, then the primary and lagging servers,
-/// and last those whose rows may be corrupt.
+/// Each server decides independently, based on the list of servers that STATUS shows. The servers
+/// take turns: the first starts when the backup is due. If there is still no backup `TURN_MS`
+/// later, the second starts, and so on. Up-to-date servers other than the primary come first, then
+/// the primary and lagging servers, and finally servers whose database may be corrupt.
 ///
 /// @param hour the hour of the day at which a backup is due, in UTC
 /// @param upSince when this server started
@@ -72,9 +72,9 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
     return turn >= 0 && now - Math.max(due, upSince) >= turn * TURN_MS;
   }
 
-  /// Returns true if an incomplete backup should keep waiting for its missing files. After
-  /// `TURN_MS`, a new backup is made instead, because those files may have been deleted with their
-  /// messages.
+  /// Returns true if an incomplete backup should keep waiting for its missing files. It waits for
+  /// at most `TURN_MS`, after which a new backup is made. The files may never arrive, because their
+  /// messages may have been deleted in the meantime.
   boolean waitsForFiles(long now, long startTime) {
     return startTime >= due(now) && now - startTime < TURN_MS;
   }

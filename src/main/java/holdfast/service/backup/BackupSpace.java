@@ -15,7 +15,8 @@ import java.nio.file.Path;
 /// @param freeBytes free space on that disk
 /// @param isDataDisk whether that disk also holds the server's data directory
 record BackupSpace(long databaseBytes, long diskBytes, long freeBytes, boolean isDataDisk) {
-  /// Space for the growth of the log and the database. A small disk reserves a tenth of its size.
+  /// Space reserved for the growth of the log and the database. On a small disk, a tenth of the
+  /// disk is reserved instead.
   private static final long GROWTH_BYTES_MAX = 1L << 30;
 
   /// Measures the database in `dataDirectory` and the disk of `backupDirectory`, which must exist.
@@ -28,8 +29,9 @@ record BackupSpace(long databaseBytes, long diskBytes, long freeBytes, boolean i
         Disks.isSameDisk(dataDirectory, backupDirectory));
   }
 
-  /// Returns the space that a backup and its files must leave free. On the data disk, this includes
-  /// twice the database, which the server needs to rebuild its indexes or to receive a snapshot.
+  /// Returns the space that a backup and its files must leave free. On the disk of the data
+  /// directory, this includes twice the size of the database, because the server needs that much to
+  /// rebuild its indexes or to receive a snapshot.
   long reserveBytes() {
     long forServer = Math.min(GROWTH_BYTES_MAX, diskBytes / 10) + 2 * databaseBytes;
     return SpareSpace.RESERVE_BYTES + (isDataDisk ? forServer : 0);

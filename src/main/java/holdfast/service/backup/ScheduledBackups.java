@@ -32,9 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes the daily backups, on a thread of its own, when `BackupSchedule` says that it is this
-/// server's turn. A failed backup does not affect the server, and is retried. A backup with missing
-/// files does not count as complete. It receives the files as this server fetches them; if that
-/// takes too long, the next server in line makes another backup.
+/// server's turn. A failed backup does not affect the server, and is retried.
+///
+/// A backup is incomplete as long as some attached files are missing from it. Those files are added
+/// as this server fetches them from the others. If that takes too long, the next server in line
+/// makes another backup.
 public final class ScheduledBackups {
   private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
 
@@ -67,8 +69,8 @@ public final class ScheduledBackups {
   /// Empty until the backup thread has learned which cluster this server belongs to.
   private Optional<String> clusterId = Optional.empty();
 
-  // The current warnings: about the directory or the last attempt, about `incomplete`, and about
-  // the last pruning.
+  // The current warnings. `failure` is about the directory or the last attempt, `missingFiles`
+  // about the incomplete backup, and `notPruned` about the last deletion of old backups.
   private final AtomicReference<Optional<Condition>> failure = noWarning();
   private final AtomicReference<Optional<Condition>> missingFiles = noWarning();
   private final AtomicReference<Optional<Condition>> notPruned = noWarning();
@@ -200,8 +202,8 @@ public final class ScheduledBackups {
       if (!isOurTurn()) {
         return CHECK_INTERVAL.toNanos();
       }
-      // Rescan first: a server that shares the directory may have made the backup before the order
-      // of turns changed.
+      // Rescan the directory first. If the order of turns has changed, another server that shares
+      // the directory may already have made the backup.
       scan(backups);
       if (!isOurTurn()) {
         return CHECK_INTERVAL.toNanos();

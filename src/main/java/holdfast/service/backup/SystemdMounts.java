@@ -14,7 +14,7 @@ import java.util.Optional;
 ///
 /// @param mountInfo the lines of `/proc/self/mountinfo`; see proc_pid_mountinfo(5)
 record SystemdMounts(List<String> mountInfo) {
-  /// Index of the field with the mounted directory's path in its own file system.
+  /// Index of the `root` field: the path of the mounted directory within its source file system.
   private static final int ROOT_FIELD = 3;
 
   private static final int MOUNT_POINT_FIELD = 4;

@@ -42,13 +42,15 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this server's file directory consistent with its database, on a thread of its own. It
-/// fetches offered and missing files, deletes the files of deleted messages and files that were
-/// never sent, and verifies every copy once a month. It polls the database, so it adds no work to
-/// the replica thread. Non-private methods may be called from any platform thread.
+/// Keeps this server's file directory consistent with its database. It fetches files that are
+/// missing or that other servers offer, deletes the files of deleted messages and files that were
+/// never sent, and verifies every copy once a month. It runs on its own thread and polls the
+/// database, so it adds no work to the replica thread. Non-private methods may be called from any
+/// platform thread.
 ///
-/// One mechanism repairs a new server, one that was offline, and one with a corrupt copy: each
-/// *shard* of the directory is compared with the database whenever either may have changed.
+/// The directory is divided into *shards* by the first byte of the file id. A shard is compared
+/// with the database whenever either of the two may have changed. This one mechanism repairs a new
+/// server, a server that was offline, and a server with a corrupt copy.
 final class FileKeeper implements Workers.Work {
   private static final Logger log = LoggerFactory.getLogger(FileKeeper.class);
 
@@ -61,15 +63,17 @@ final class FileKeeper implements Workers.Work {
   /// Files must be missing for this long before STATUS warns.
   private static final long MISSING_WARNING_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// Number of full comparisons per retention period of unsent files, which makes one per hour. A
-  /// lease lasts for one such interval.
+  /// How many times all shards are compared with the database during the retention period of unsent
+  /// files. For a period of one day, that is once an hour. A lease on a file (see `lease`) lasts as
+  /// long as one interval between comparisons.
   private static final int SWEEPS = 24;
 
   private static final int SHARDS = 256;
   private static final long SCRUB_SHARD_MS = TimeUnit.DAYS.toMillis(30) / SHARDS;
   private static final long SCRUB_BYTES_PER_SECOND = 5_000_000;
 
-  /// A file of up to this size is verified for download without waiting behind larger files.
+  /// Maximum size of a small file. Before a download, small files are verified without waiting in
+  /// the queue for large files.
   private static final long SMALL_BYTES_MAX = 1L << 20;
 
   private static final int PAGE_ROWS = 500;
@@ -81,8 +85,9 @@ final class FileKeeper implements Workers.Work {
 
   private static final int PIECE_BYTES_MIN = 4 << 10;
 
-  /// The piece size grows as long as a piece takes at most this much longer than the fastest one.
-  /// That bounds how long a heartbeat or a log entry waits behind a piece.
+  /// Maximum extra time that fetching a piece may take, compared with the fastest piece so far.
+  /// Pieces grow while they stay within this limit, and shrink otherwise. This bounds how long a
+  /// heartbeat or a log entry waits behind a piece on the same link.
   private static final long PIECE_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final FileService.Settings settings;
@@ -111,7 +116,8 @@ final class FileKeeper implements Workers.Work {
   /// server is missing.
   private final Map<String, Long> sentBytes = new ConcurrentHashMap<>();
 
-  /// The number of files that this server is missing, as of the command `asOf`.
+  /// The number of files that this server is missing, and the id of the last command that the count
+  /// takes into account.
   private volatile PeerFrame.FileReport report = new PeerFrame.FileReport(0, 0);
 
   private volatile List<Condition> warnings = List.of();
@@ -138,7 +144,8 @@ final class FileKeeper implements Workers.Work {
 
   private final Deque<StoredFile> toScrub = new ArrayDeque<>();
 
-  /// Every shard changed by a command up to this id is in `dirty` or has already been compared.
+  /// The id of the last command that the keeper has seen. Every shard that this command or an
+  /// earlier one changed is in `dirty`, or has already been compared.
   private long followedId;
 
   private List<ServerId> linked = List.of();
@@ -169,8 +176,9 @@ final class FileKeeper implements Workers.Work {
     this.scrubbedSlot = settings.clock().millis() / SCRUB_SHARD_MS;
   }
 
-  /// Keeps the copy of `file` for an hour, even if no message refers to it. That is long enough for
-  /// a SEND to be committed or lost. Returns true if there is a copy, which is then durable.
+  /// Protects the local copy of `file` from deletion for an hour, even if no message refers to it.
+  /// That is long enough for a pending SEND to be either committed or lost. Returns false if there
+  /// is no copy. If it returns true, the copy is durable.
   boolean lease(StoredFile file) throws IOException {
     leases.lock();
     try {
@@ -196,12 +204,13 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// Records a copy whose SHA-256 was computed while it was written.
+  /// Records a new copy as verified. Its SHA-256 was computed while it was written.
   void onArrived(StoredFile file) throws IOException {
     verified.add(file);
   }
 
-  /// Returns true if this server has an intact copy. Hashes it only on its first use after startup.
+  /// Returns true if this server has an intact copy of `file`. Hashes the copy unless it has
+  /// already been verified since startup.
   boolean verify(StoredFile file) throws IOException {
     return verified.contains(file) || hash(file);
   }
@@ -240,8 +249,8 @@ final class FileKeeper implements Workers.Work {
     return bytes <= freeBytes();
   }
 
-  /// Returns the bytes that may be added to the disk. The result is negative if the reserve is in
-  /// use.
+  /// Returns the free disk space minus the reserve for the log and a snapshot. The result is
+  /// negative if less than the reserve is free.
   long freeBytes() {
     return settings.dataDirectory().toFile().getUsableSpace() - reserveBytes();
   }
@@ -292,7 +301,12 @@ final class FileKeeper implements Workers.Work {
       }
       failureLog
           .next(System.nanoTime())
-          .ifPresent(more -> log.warn("cannot maintain {}{}", directory.root(), more, e));
+          .ifPresent(more ->
+              log.warn(
+                  "cannot fetch, verify or delete the files in {}; will retry{}",
+                  directory.root(),
+                  more,
+                  e));
       close();
       return FAILURE_BACKOFF_NANOS;
     }
@@ -351,8 +365,9 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// Reports to `FileCoverage` the log index up to which this server has all files. Lost files are
-  /// ignored, because they are no longer at risk from a failure.
+  /// Reports to `FileCoverage` the log index up to which this server has all files. Files that are
+  /// lost on all servers are ignored, because a further server failure cannot make them any less
+  /// available.
   private void publishCoverage() {
     if (!dirty.isEmpty()) {
       views.files().onFileSeen();
@@ -446,11 +461,14 @@ final class FileKeeper implements Workers.Work {
     discardUnwanted();
   }
 
-  /// Handles a file on disk that differs from the database row with its id. An id is sent only
-  /// once, so no other message can refer to the file. However, the row may be corrupt, and this may
-  /// be the only copy. The file is therefore deleted only if its message was deleted, or if the
-  /// file that the row describes is present and intact. Otherwise it is quarantined: it keeps its
-  /// name and is never served, and it becomes valid again if the row is repaired.
+  /// Handles a file on disk that does not match the database row with the same id.
+  ///
+  /// No other message can refer to the file, because an id is used only once. However, the row may
+  /// be corrupt, and the file may be the only copy. The file is therefore deleted only if its
+  /// message was deleted, or if the file that the row describes is also present and intact.
+  ///
+  /// Otherwise, the file is quarantined: it stays on disk under its name but is never served. It
+  /// becomes valid again if the row is repaired.
   private void deleteOrQuarantine(StoredFile file, SentFile row) throws IOException {
     boolean isObsolete =
         row.live().isPresent()
@@ -483,9 +501,9 @@ final class FileKeeper implements Workers.Work {
     return sent;
   }
 
-  /// Deletes files that were uploaded a day ago and never sent. It is not enough that this server
-  /// knows of no such message: the SEND may be in log entries that it has not received, or in
-  /// another timeline.
+  /// Deletes files that were uploaded more than a day ago and never sent. A file may have been sent
+  /// even though the local database has no message for it: the SEND may be in log entries that this
+  /// server has not received yet, or in another timeline. This method rules out both cases first.
   private void deleteExpired() throws IOException, InterruptedException {
     List<StoredFile> expired = unsent().stream().filter(this::isExpired).toList();
     if (expired.isEmpty()) {
@@ -513,8 +531,9 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// Returns true if both the lease and the retention period have expired. Leases use the monotonic
-  /// clock, so a wrong wall clock cannot delete a file that is being sent.
+  /// Returns true if both the file's lease and its retention period have expired. Leases use the
+  /// monotonic clock, so a wrong wall clock cannot cause a file to be deleted while it is being
+  /// sent.
   private boolean isExpired(StoredFile file) {
     return isDue(unsent.getOrDefault(file, System.nanoTime()) + leaseNanos())
         && directory
@@ -609,6 +628,8 @@ final class FileKeeper implements Workers.Work {
     return false;
   }
 
+  /// Records a file as lost if none of the other members has a copy.
+  ///
   /// @param withoutCopy the members that have just reported that they have no intact copy
   private void markIfLost(StoredFile file, Set<ServerId> withoutCopy) {
     // A file that has only been offered belongs to no message yet, so it cannot be lost.
@@ -668,7 +689,10 @@ final class FileKeeper implements Workers.Work {
         lastSource = Optional.of(sources.element());
         return false;
       }
-      log.warn("file {} from server {} has the wrong SHA-256", file.id(), sources.element());
+      log.warn(
+          "file {} from server {} has the wrong SHA-256; discarding this copy",
+          file.id(),
+          sources.element());
       draft.discard();
       draft = directory.createPartial();
       return nextSource();

@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 /// Sends requests about files to the other servers and waits for their responses. Frames may be
 /// lost, so every request is either resent or fails after a timeout. Thread-safe.
 final class FilePeers {
-  /// How long a FILE_HELD confirmation is valid. Its sender keeps the file much longer; see
-  /// `FileKeeper.lease`.
+  /// How long this server relies on a FILE_HELD confirmation. The confirming server keeps the file
+  /// for much longer; see `FileKeeper.lease`.
   private static final long HELD_VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /// Interval at which an offer is resent.
@@ -102,8 +102,8 @@ final class FilePeers {
     return linked().stream().filter(peer -> !offer.holders.contains(peer)).toList();
   }
 
-  /// Counts the confirmed copies. During a membership change, a file needs a majority of both voter
-  /// lists, just like a commit.
+  /// Counts the confirmed copies. During a membership change, a file needs a majority of both the
+  /// old and the new voters, just like a log entry.
   private synchronized FileService.Copies copies(StoredFile file) {
     Set<ServerId> holders = offers.containsKey(file) ? offers.get(file).holders : Set.of(self);
     JointMembership lists = views.current().jointMembership();

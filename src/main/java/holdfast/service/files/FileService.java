@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class FileService {
   private static final Logger log = LoggerFactory.getLogger(FileService.class);
 
-  /// Maximum number of pixels that a browser must decode to display one message, which takes 100 MB
-  /// of its memory. Further images are attached as plain files.
+  /// Maximum total number of pixels in the images of one message. A browser needs 100 MB of memory
+  /// to decode that many. Images beyond the limit are attached as plain files.
   private static final long MESSAGE_PIXELS_MAX = 25_000_000;
 
   /// Matches runs of spaces and invisible characters, which can push a file's extension out of
@@ -50,7 +50,8 @@ public final class FileService {
   /// How long UPLOAD waits for a majority before it reports its progress.
   private static final Duration UPLOAD_WAIT = Duration.ofSeconds(1);
 
-  /// How long SEND waits for a majority. Later writes of its connection wait, too.
+  /// How long SEND waits for a majority of the voters to have its files. Later writes on the same
+  /// connection wait too.
   private static final Duration SEND_WAIT = Duration.ofSeconds(2);
 
   /// How long a download waits for this server to fetch the file.
@@ -73,13 +74,13 @@ public final class FileService {
   /// senders retry.
   private static final int PEER_TASKS_MAX = 64;
 
-  /// Timeouts of writes and reads. A read gets more time, because it may have to hash the whole
-  /// file first.
+  /// Timeouts for file writes and file reads. A read gets more time, because it may have to hash
+  /// the whole file first.
   private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The `WorkerPool` owner for the tasks of backups and imports.
+  /// The key under which the tasks of backups and imports are queued in a `WorkerPool`.
   private static final String OPERATOR = "operator";
 
   private static final int NEARLY_FULL_PERCENT = 80;
@@ -101,7 +102,8 @@ public final class FileService {
   private final WorkerPool copiers =
       new WorkerPool("file-copy", DISK_THREADS, PEER_TASKS_MAX, READ_TIMEOUT);
 
-  /// Verifies one large download at a time, which leaves the other CPUs to the chat.
+  /// Verifies large files before they are downloaded. It has a single thread, so that hashing
+  /// cannot occupy more than one CPU.
   private final WorkerPool hasher = new WorkerPool("file-hash", 1, CLIENT_TASKS_MAX, READ_TIMEOUT);
 
   private volatile Optional<Workers.Worker> worker = Optional.empty();
@@ -236,8 +238,9 @@ public final class FileService {
     };
   }
 
-  /// Returns the attachments for the files of a SEND by `account`. Waits until a majority of the
-  /// voters has the files on disk and has leased them for long enough to commit the message.
+  /// Returns the attachments for the files of a SEND by `account`. First waits until a majority of
+  /// the voters has the files on disk. Those voters then keep the files for long enough to commit
+  /// the message.
   public List<Attachment> attach(long account, List<ClientRequest.SentFile> files)
       throws RequestRejectedException, InterruptedException {
     List<Attachment> attachments;
@@ -270,7 +273,8 @@ public final class FileService {
     String owner = owner(account);
     long pixelsLeft = MESSAGE_PIXELS_MAX;
     for (ClientRequest.SentFile file : files) {
-      // One task per step, so that the pool's timeout does not limit the number of files.
+      // Submit each step as its own task. A single task for all files could exceed the pool's
+      // timeout if there are many.
       StoredFile content = writers.call(owner, () -> uploaded(account, file.file()));
       MediaType type = writers.call(owner, () -> detectType(content));
       MediaType displayed = type;
@@ -282,7 +286,7 @@ public final class FileService {
         if (!type.isImage() || !displayed.isImage()) {
           throw new RequestRejectedException(
               ErrorCode.BAD_REQUEST,
-              "a file with a `preview` and the preview must both be images of at most %d megapixels"
+              "if a file has a `preview`, both the file and the preview must be images of at most %d megapixels"
                   .formatted(MediaType.PIXELS_MAX / 1_000_000));
         }
       }
@@ -325,8 +329,9 @@ public final class FileService {
     return readers.call(owner(account), () -> detectType(file));
   }
 
-  /// Waits until this server has a verified copy of a message's file, for a download by `account`.
-  /// Fetches it first if it is missing or corrupt here. Returns false if that takes too long.
+  /// Prepares a download by `account`: waits until this server has a verified copy of the file. If
+  /// the local copy is missing or corrupt, fetches the file from another server. Returns false if
+  /// that takes too long.
   public boolean awaitVerified(long account, StoredFile file)
       throws IOException, RequestRejectedException, InterruptedException {
     String owner = owner(account);
@@ -423,21 +428,24 @@ public final class FileService {
     }
   }
 
-  /// Returns true if any message has a file. Without a primary, this trusts the local database,
-  /// because the removal will then fail anyway, with a more useful error.
+  /// Returns true if any message has a file. Confirms a read index first if there is a primary.
+  /// Without a primary, a stale result is harmless: the member's removal will fail anyway, with a
+  /// more useful error than this check could give.
   private boolean hasFiles() throws InterruptedException {
     if (views.current().primary().isPresent()) {
       try {
         consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
       } catch (RequestRejectedException e) {
-        log.debug("no read index before a removal: {}", e.getMessage());
+        log.debug(
+            "cannot confirm a read index before removing a member; using the local database: {}",
+            e.getMessage());
       }
     }
     return !reads.files(FileRows::prefixes).isEmpty();
   }
 
-  /// Returns the reason why `server` may lack a file of the commands up to `asOf`, or empty if it
-  /// has them all.
+  /// Checks whether `server` has the files of all commands up to `asOf`. Returns empty if it does,
+  /// and otherwise the reason why it may not.
   private Optional<String> gapOf(ServerId server, long asOf) throws InterruptedException {
     Optional<PeerFrame.FileReport> report =
         server.equals(settings.self()) ? Optional.of(keeper.report()) : peers.report(server);
@@ -485,7 +493,10 @@ public final class FileService {
         prioritize(file, Optional.of(from));
       }
     } catch (IOException e) {
-      log.warn("cannot sync {}: {}", directory.path(file), FileOwner.describe(e));
+      log.warn(
+          "cannot fsync {}, so this copy is not confirmed to the server that offered it: {}",
+          directory.path(file),
+          FileOwner.describe(e));
     }
   }
 }

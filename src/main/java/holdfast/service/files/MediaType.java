@@ -12,9 +12,9 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// The media type of a file, detected from its header without decoding it. An image gets its type
-/// only if it declares a size that a browser can safely decode: a PNG of 31 KB can expand to a
-/// gigabyte.
+/// The media type of a file, detected from the file's header. An image is given an image type only
+/// if its declared dimensions are small enough for a browser to decode safely. This matters because
+/// a 31 KB PNG can expand to a gigabyte.
 ///
 /// @param name such as `image/png`
 /// @param pixels width times height for an image, or 0 for other types
@@ -27,7 +27,8 @@ public record MediaType(String name, long pixels) {
 
   private static final int HEAD_BYTES = 32;
 
-  /// Maximum number of JPEG segments or GIF blocks before the image size.
+  /// Maximum number of JPEG segments or GIF blocks that are skipped in search of the image's
+  /// dimensions.
   private static final int SEGMENTS_MAX = 1_000;
 
   /// The types that browsers display or play, and never execute.
@@ -102,8 +103,9 @@ public record MediaType(String name, long pixels) {
     };
   }
 
-  /// Reads the sizes of the logical screen and the first image. Browsers enlarge the screen to fit
-  /// that image (GIF89a, sections 18 and 20).
+  /// Returns the number of pixels of a GIF. Reads the dimensions of both the logical screen and the
+  /// first image, because browsers enlarge the screen to fit that image (GIF89a, sections 18 and
+  /// 20).
   private static long gifPixels(DataInputStream in) throws IOException {
     in.skipNBytes(6);
     ByteBuffer screen = read(in, 7);
@@ -138,8 +140,9 @@ public record MediaType(String name, long pixels) {
     return littleEndian(bytes);
   }
 
-  /// Reads the frame header (ITU T.81, annex B). Gives up where decoders would search for the next
-  /// marker, because they might find another frame.
+  /// Returns the number of pixels in a JPEG's frame header (ITU T.81, annex B). Returns 0 if
+  /// unexpected data precedes that header. A browser would skip such data, and might then find a
+  /// different header with larger dimensions.
   private static long jpegPixels(DataInputStream in) throws IOException {
     in.skipNBytes(2);
     for (int segments = 0; segments < SEGMENTS_MAX; segments++) {

@@ -21,14 +21,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Tracks the uploads in progress on this server, and enforces the quotas. An upload counts against
-/// its account with its announced size, but against the shared space only with the bytes that have
-/// arrived. Servers check the quotas independently, so concurrent uploads can exceed them slightly.
-/// Thread-safe.
+/// its account's quota with its full announced size. Against the cluster-wide `files.limit`, it
+/// counts only with the bytes that have arrived. Servers check the quotas independently, so
+/// concurrent uploads can exceed them slightly. Thread-safe.
 final class Uploads {
   private static final long ACCOUNT_DAY_BYTES_MAX = 20 * StoredFile.BYTES_MAX;
 
-  /// One account may use at most `1 / ACCOUNT_SHARE` of the limit, and no more than is still free.
-  /// As the space fills up, the accounts that use the most are therefore rejected first.
+  /// Determines an account's quota: at most `1 / ACCOUNT_SHARE` of `files.limit`, and no more than
+  /// the space that is still free. The quota therefore shrinks as the space fills up, and the
+  /// accounts that store the most are rejected first.
   private static final int ACCOUNT_SHARE = 10;
 
   /// Maximum number of concurrent uploads per account. A further upload cancels the one that has
@@ -38,11 +39,12 @@ final class Uploads {
   /// Maximum number of files that one account may upload within a day without sending them.
   private static final int ACCOUNT_UNSENT_MAX = 200;
 
-  /// When the server has this many uploads and unsent files in total, each uninvited account is
-  /// limited to `CROWDED_UNSENT_MAX`.
+  /// The total number of uploads and unsent files at which this server counts as crowded. Each
+  /// uninvited account may then have only `CROWDED_UNSENT_MAX` of them.
   private static final int UNINVITED_PENDING_MAX = 10_000;
 
-  /// Enough for the files of one message, with their previews.
+  /// Maximum number of uploads and unsent files per uninvited account while this server is crowded.
+  /// It is enough for the files of one message and their previews.
   private static final int CROWDED_UNSENT_MAX = 20;
 
   private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
@@ -89,8 +91,8 @@ final class Uploads {
     this.keeper = keeper;
   }
 
-  /// Appends `piece` if the upload's length is exactly `at`. Ignores any other piece, so that
-  /// retries are idempotent.
+  /// Appends `piece` to an upload if exactly `at` bytes have arrived so far. Otherwise ignores the
+  /// piece, which makes retries idempotent.
   Progress append(long account, String id, long size, long at, byte[] piece, boolean isImported)
       throws RequestRejectedException, IOException {
     Key key = new Key(account, id);
@@ -102,7 +104,8 @@ final class Uploads {
         return new Progress(size, stored);
       }
       if (reads.files(rows -> rows.isSent(id))) {
-        // The file was already sent. A duplicate SEND needs no bytes, and any other SEND is
+        // A message with this file has already been sent, so report the upload as complete. If the
+        // client now retries that SEND, the bytes are not needed. Any other SEND with this file is
         // rejected.
         return new Progress(size, Optional.empty());
       }
@@ -185,8 +188,8 @@ final class Uploads {
     }
   }
 
-  /// Returns the files that the account has uploaded but not sent. Checks the database, because the
-  /// keeper learns of a SEND up to a second late.
+  /// Returns the files that the account has uploaded but not sent. Checks the keeper's list against
+  /// the database, because the keeper notices a SEND up to a second late.
   private List<StoredFile> unsentOf(long account) {
     List<StoredFile> own =
         keeper.unsent().stream()
@@ -240,8 +243,9 @@ final class Uploads {
         own.add(upload.size);
       }
     });
-    // Older unsent files remain while their lease is renewed or a member is outside the voter list.
-    // They count against the account's share, but not against its daily limit.
+    // An unsent file can outlive the retention period, either because its lease was renewed or
+    // because a SEND from another timeline may still be replayed. Such older files count against
+    // the account's quota, but not against its daily limit.
     Instant recent = settings.clock().instant().minus(settings.unsentRetention());
     Pending older = new Pending();
     unsent.forEach(
@@ -264,7 +268,7 @@ final class Uploads {
 
   /// Throws unless `bytes` more fit within the limit and on the disks.
   private void checkSpace(Account account, long bytes) throws RequestRejectedException {
-    rejectIf(settings.limitBytes() == 0, "files are turned off here");
+    rejectIf(settings.limitBytes() == 0, "file uploads are disabled on this server");
     rejectIf(
         !keeper.hasSpaceOnQuorum(bytes),
         "the servers have no disk space for more files; ask an administrator");
@@ -279,8 +283,9 @@ final class Uploads {
     }
   }
 
-  /// Returns the part of the limit that is free for this account. Uninvited accounts must leave a
-  /// fifth of the limit to the others, because one person can create any number of them.
+  /// Returns how many bytes of `files.limit` are still available to this account. Uninvited
+  /// accounts may not use the last fifth of the limit, because one person can create any number of
+  /// such accounts.
   private long freeBytes(Account account) {
     return (account.uninvited() ? settings.nearlyFullBytes() : settings.limitBytes())
         - keeper.sentBytes()

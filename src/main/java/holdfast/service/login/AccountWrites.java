@@ -115,8 +115,8 @@ public final class AccountWrites {
     }
   }
 
-  /// Handles SET_PASSWORD. Checks for a duplicate before it checks the old password, because the
-  /// first attempt may have changed it.
+  /// Handles SET_PASSWORD. Checks for a duplicate before it verifies the old password, because the
+  /// first attempt may already have changed the password.
   private void setPassword(Responder responder, ClientRequest.SetPassword set)
       throws RequestRejectedException, InterruptedException {
     String origin = responder.connection().origin();
@@ -142,9 +142,10 @@ public final class AccountWrites {
     WriteHandler.awaitResponse(responder.connection().lastWrite());
   }
 
-  /// Requires the old or the new password to match. An unauthenticated client may learn whether its
-  /// request is a duplicate only if it knows the account's password, and after the first attempt
-  /// that is the new one.
+  /// Throws unless either the old or the new password matches the account. An unauthenticated
+  /// client must prove that it knows the account's current password before it may learn whether its
+  /// request is a duplicate. If the request is a duplicate, the current password is already the new
+  /// one.
   private void requireEitherPassword(
       Login owner, PasswordVerifier.Attempt old, PasswordVerifier.Attempt next)
       throws RequestRejectedException, InterruptedException {
@@ -206,13 +207,15 @@ public final class AccountWrites {
     WriteHandler.awaitResponse(responder.connection().lastWrite());
   }
 
-  /// Waits until the login session is in the replicated state. LOGIN does not wait for that.
+  /// Waits until the login session has been recorded in the replicated state. LOGIN responds
+  /// without waiting for that.
   private void awaitLogged(Responder responder, Login login)
       throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> logged =
         replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login));
     if (!logged.isDone()) {
-      // Without a primary, the session is never logged. This call makes the error name that cause.
+      // Without a primary, the session would never be recorded. Confirm a read index first, so that
+      // the client gets an error about the missing primary instead of a timeout.
       consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
       ReplicaExecutor.await(logged, Duration.ZERO);
     }
@@ -238,8 +241,8 @@ public final class AccountWrites {
     });
   }
 
-  /// Handles REGISTER. Hashes the password once, on this server, and waits for the outcome, so that
-  /// a LOGIN sent right afterwards finds the account.
+  /// Handles REGISTER. Hashes the password on this server, so that the other servers do not have
+  /// to. Waits for the outcome, so that a LOGIN sent right afterwards finds the account.
   ///
   /// @param login the connection's login; a guest who registers their own name keeps their account
   private void register(Responder responder, ClientRequest.Register register, Login login)
@@ -249,7 +252,8 @@ public final class AccountWrites {
     gate.checkAvailable();
     RequestKey key = writeHandler.key(register, 0, Optional.of(register.username()));
     boolean isOwnName = login.username().equals(register.username()) && isGuest(login);
-    // A name that exists here is taken, unless this request is a duplicate.
+    // If the local database already has the name, it is taken, unless this request is a duplicate
+    // of the one that registered it.
     if (!isOwnName && reads.accountNamed(register.username()).isPresent()) {
       Optional<ChatMachine.EarlierRequest> remembered =
           replicaExecutor.call((driver, _) -> driver.pendingWrites().duplicates().findEarlier(key));

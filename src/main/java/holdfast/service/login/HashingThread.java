@@ -17,11 +17,12 @@ import java.util.concurrent.locks.ReentrantLock;
 /// new ones, so that sign-ins do not wait behind registrations. Each queue is served round-robin by
 /// address. Thread-safe.
 final class HashingThread implements AutoCloseable {
-  /// Maximum number of tasks in each queue. A full queue rejects a task of the address with the
-  /// most tasks.
+  /// Maximum number of tasks in each queue. When a queue is full, one task is rejected from the
+  /// address that has the most queued tasks.
   static final int QUEUE_MAX = 64;
 
-  /// Every `NEW_EVERY`th task is a new password, even if sign-ins are waiting.
+  /// One in every `NEW_EVERY` tasks is taken from the queue of new passwords, even if sign-ins are
+  /// waiting.
   private static final int NEW_EVERY = 4;
 
   /// How long a task may wait in its queue before it fails with BUSY. This is shorter than the
@@ -93,8 +94,9 @@ final class HashingThread implements AutoCloseable {
     }
   }
 
-  /// Waits for a task's result. A task that has started gets extra time to finish. Under load,
-  /// tasks start just before their timeout, and abandoning them would waste nearly all the work.
+  /// Waits for a task's result. A task that has already started gets extra time to finish. Under
+  /// load, most tasks start just before their timeout, so without the extra time nearly all hashes
+  /// would be computed in vain.
   private <T> T result(FairQueue<FutureTask<?>> queue, String origin, FutureTask<T> task)
       throws InterruptedException, ExecutionException, TimeoutException {
     try {

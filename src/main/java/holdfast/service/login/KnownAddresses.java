@@ -136,7 +136,8 @@ public final class KnownAddresses {
     }
   }
 
-  /// Appends pairs to the file, or rewrites it once half of its lines may be obsolete.
+  /// Appends pairs to the file. If the file has grown to more than twice `PAIRS_MAX` lines,
+  /// rewrites it without the evicted pairs instead.
   private void write(List<Long> added) throws IOException {
     List<Long> all = List.of();
     synchronized (this) {
@@ -157,8 +158,8 @@ public final class KnownAddresses {
     Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /// Formats pairs as lines. The newline comes first, so that a torn line does not corrupt the next
-  /// one.
+  /// Formats pairs as lines. Each line starts with its newline, so that a line left incomplete by a
+  /// crash does not corrupt the next one.
   private static String text(List<Long> pairs) {
     return pairs.stream()
         .map(pair -> "\n" + HexFormat.of().toHexDigits(pair))
@@ -178,7 +179,7 @@ public final class KnownAddresses {
 
   private void warn(IOException e) {
     log.warn(
-        "cannot read or write {}; after a restart, password guessing may lock users out of their accounts: {}",
+        "cannot read or write {}; after a restart, an attacker who guesses passwords may lock users out of their accounts: {}",
         file,
         e.toString());
   }

@@ -36,16 +36,17 @@ import java.util.stream.Collectors;
 /// confirmed with a read index, because this server may lag. Thread-safe; blocks the calling
 /// virtual thread.
 public final class LoginHandler {
-  /// Maximum number of logins that use the database or the replica thread at the same time. When
-  /// all clients of a failed server reconnect at once, the others wait here, so that requests of
-  /// connected clients are not delayed.
+  /// Maximum number of logins that use the database or the replica thread at the same time. Further
+  /// logins wait for a slot. This keeps the requests of connected clients fast when all clients of
+  /// a failed server reconnect at once.
   private static final int CONCURRENT_MAX = 16;
 
   /// How long a login waits for a slot before it fails with BUSY.
   private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(4);
 
-  /// `last_seen` is set up to this long after a connection closes. With this margin, an
-  /// announcement may be shown twice, but is never missed.
+  /// Maximum delay between the end of a connection and the update of `last_seen`. LOGIN includes
+  /// announcements from this long before `last_seen`, so an announcement may be shown twice but is
+  /// never missed.
   private static final long SEEN_LATE_MS_MAX = TimeUnit.SECONDS.toMillis(5);
 
   /// The LOGIN response includes at most `ANNOUNCEMENTS_MAX` announcements, none older than this.
@@ -53,7 +54,7 @@ public final class LoginHandler {
 
   private static final int ANNOUNCEMENTS_MAX = 10;
 
-  /// Maximum number of password resets listed in the notice at sign-in. SESSIONS lists all of them.
+  /// Maximum number of password resets that the notice at sign-in lists. SESSIONS lists all resets.
   private static final int RESETS_NAMED_MAX = 3;
 
   private static final DateTimeFormatter RESET_TIME =
@@ -120,11 +121,12 @@ public final class LoginHandler {
         new LoginTokens.Claims(account.id(), account.generation(), begin, tokens.newSession()));
   }
 
-  /// Issues a token to a client that has just proved its password.
+  /// Issues a token to a client that has just provided the correct password.
   ///
   /// @param login the login whose session continues, or `Login.NONE` to start a new session
   /// @param isDuplicate whether the request duplicates an earlier password change. No password was
-  ///   checked in that case, so the new token expires together with the login's current one.
+  ///   checked in that case, so the new token expires at the same time as the login's current
+  ///   token.
   public String token(long account, long generation, Login login, boolean isDuplicate)
       throws RequestRejectedException {
     return tokens.issue(
@@ -203,15 +205,16 @@ public final class LoginHandler {
     }
   }
 
-  /// Returns false if the account's tokens were revoked in the meantime.
+  /// Logs the connection in to an authenticated account, and queues the OK. Returns false if the
+  /// account's tokens were revoked in the meantime.
   private boolean logIn(
       Responder responder,
       ClientRequest.Login request,
       Optional<EventCursor.Position> cursor,
       Account account)
       throws RequestRejectedException, InterruptedException {
-    // Count the unread messages at one position and start the events right after it, so that no
-    // message is missed or counted twice.
+    // Count the unread messages as of one applied command, and start the event stream right after
+    // that command. That way, no message is missed or counted twice.
     reads.awaitAnnounced();
     long now = reads.appliedId();
     Unread unread = reads.unread(account.id());
@@ -252,9 +255,9 @@ public final class LoginHandler {
         sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
   }
 
-  /// Returns the login that this sign-in renews, or `Login.NONE`. Administrators often have to
-  /// enter their password again on an open connection. Doing so keeps the login session and its
-  /// push subscription.
+  /// Returns the connection's current login if this sign-in merely renews it, and `Login.NONE`
+  /// otherwise. Only administrators renew logins: they often have to re-enter their password on an
+  /// open connection, and should keep their login session and its push subscription when they do.
   private Login renewed(Responder responder, Account account) {
     return responder
         .connection()
@@ -264,9 +267,10 @@ public final class LoginHandler {
         .orElse(Login.NONE);
   }
 
-  /// Returns the notice that an administrator has reset the password. Every sign-in by password
-  /// gets it, so that the administrator cannot dismiss it by signing in first. Clients that resume,
-  /// as IRC clients always do, get it only while the reset is recent.
+  /// Returns the notice that an administrator has reset the account's password, if one has. The
+  /// notice is repeated at every sign-in with a password. If it were shown only once, the
+  /// administrator could hide it by signing in before the user. Clients that resume from a cursor,
+  /// as IRC clients always do, get the notice only while the reset is recent.
   private Optional<OkPayload.Announcement> resetNotice(Account account, boolean isResumed) {
     List<AdminAction> resets = reads.admin(admin -> admin.resets(account.id()));
     if (resets.isEmpty()
@@ -323,8 +327,8 @@ public final class LoginHandler {
     Optional<Account> account = attempt(request, seen, origin);
     // A disabled account is checked again too, because it may have been enabled since.
     if (account.map(Account::isDisabled).orElse(true)) {
-      // The account may be missing or outdated on this server only: confirm a read index and check
-      // again. If the stored hash is unchanged, the password need not be hashed again.
+      // This server's copy of the account may be missing or outdated, so confirm a read index and
+      // check again. If the stored hash is unchanged, the password need not be hashed again.
       consistency.confirmAbsence();
       Optional<Account> now = accountNamed(request);
       boolean isSame =
@@ -335,7 +339,7 @@ public final class LoginHandler {
     if (account.isEmpty()) {
       throw badCredentials();
     }
-    // Skip guests, because their names can be reused by other users.
+    // Do not remember a guest's address, because another user may take the same name later.
     if (!account.get().isGuest()) {
       throttle.addKnownAddress(account.get().username(), origin);
     }

@@ -15,12 +15,12 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Limits password guessing. After several wrong passwords for an account, from one address or from
-/// all unknown addresses together, further attempts are rejected for a minute. Addresses from which
-/// the account has logged in before are counted separately, so that an attacker cannot lock the
-/// owner out. Thread-safe.
+/// Limits password guessing. After several wrong passwords for an account, further attempts are
+/// rejected for a minute. Failures are counted per address, and also in one shared counter for all
+/// addresses from which the account has never logged in. The owner's usual addresses are exempt
+/// from the shared counter, so an attacker cannot lock the owner out. Thread-safe.
 ///
-/// Attempts in flight count against the limit, too. If they could use it up by failing, the next
+/// Attempts in flight count as potential failures. If they would reach the limit by failing, a new
 /// attempt waits for their results.
 final class LoginThrottle {
   /// Length of the window in which failures are counted.
@@ -29,9 +29,9 @@ final class LoginThrottle {
   /// How long an attempt waits for the results of other attempts before it fails with BUSY.
   private static final long WAIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  /// Maximum number of counters. Each counter stands for a password comparison within the window,
-  /// and a server performs far fewer. If the limit is reached anyway, new sources are rejected:
-  /// recent failures are never evicted.
+  /// Maximum number of counters. A server cannot check anywhere near this many passwords within one
+  /// window, so the limit should never be reached. If it is, attempts that need a new counter are
+  /// rejected, so that recent failures are never forgotten.
   private static final int SOURCES_MAX = 65_536;
 
   /// Minimum interval between two log lines about rejected logins.
@@ -122,8 +122,9 @@ final class LoginThrottle {
 
   /// One attempt in flight. It does not count if it is closed without a result.
   final class Attempt implements AutoCloseable {
-    /// The counter of the client's address, followed by the shared counter if that address is
-    /// unknown.
+    /// The counters that this attempt affects. The first is the one for the client's address. For a
+    /// password from an unknown address, the second is the counter that all unknown addresses
+    /// share.
     private final List<Source> sources;
 
     private Attempt(List<Source> sources) {
@@ -188,7 +189,7 @@ final class LoginThrottle {
     return begin(List.of(new Source(Kind.INVITE_CODE, "", origin)));
   }
 
-  /// Begins an attempt with a provider's authorization code. These are counted per address, too.
+  /// Begins an attempt with a single sign-on authorization code. Failures are counted per address.
   Attempt beginSso(String origin) throws RequestRejectedException, InterruptedException {
     return begin(List.of(new Source(Kind.SSO, "", origin)));
   }

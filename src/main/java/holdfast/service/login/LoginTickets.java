@@ -51,14 +51,15 @@ public final class LoginTickets {
 
   /// The content of a ticket.
   ///
-  /// @param begin when the requesting session signed in with the password; the new token expires
-  ///   together with that session's token
+  /// @param begin when the requesting session signed in with the password; the new token expires at
+  ///   the same time as that session's token
   /// @param until the cluster time at which the ticket expires, in ms since the epoch
   /// @param session the id of the login session that the ticket starts
   /// @param requester the id of the login session that requested the ticket
   public record Ticket(
       long account, long generation, long begin, long until, long session, long requester) {
-    /// Returns the command that uses this ticket for a session of the program `client`.
+    /// Returns the command that marks this ticket as used and starts its login session. `client` is
+    /// the name of the client program.
     Command.Write use(RequestKey key, String client) {
       return new Command.UseTicket(
           WriteHandler.UNSTAMPED, key, generation, session, requester, until, client);

@@ -82,9 +82,12 @@ public final class LoginWrites {
             request.cursor()));
   }
 
-  /// Creates a guest account and returns its id. Always uses a new request_id, because others could
-  /// guess the client's and take over the account. If the response is lost, the account has no
-  /// connection, so its name is soon free again.
+  /// Creates a guest account and returns its id.
+  ///
+  /// This always uses a new random request_id. The client's own id could be guessed, and a
+  /// duplicate request would then give the attacker the account. A retry therefore cannot recover
+  /// the account after a lost response, but that account has no connection, so its name is soon
+  /// free again.
   private long enter(ClientConnection connection, ClientRequest.Login request)
       throws RequestRejectedException, InterruptedException {
     String username = request.username().orElseThrow();
@@ -123,8 +126,8 @@ public final class LoginWrites {
     return account.isGuest() && !presence.isOnline(account.id());
   }
 
-  /// Waits until the guest who holds the name is deleted. The rejected command has prompted the
-  /// primary to do that.
+  /// Waits until the offline guest who holds the name is deleted. The primary deletes that guest in
+  /// response to the command that was just rejected.
   private void awaitDeletion(Account holder, long deadline, Outcome.Rejected rejected)
       throws RequestRejectedException, InterruptedException {
     while (reads.account(holder.id()).filter(this::isOfflineGuest).isPresent()) {
@@ -162,7 +165,8 @@ public final class LoginWrites {
     Command.Write command = ticket.use(key, connection.client());
     if (writeHandler.submitAndWait(connection, request.header(), key, command, startNanos).outcome()
         instanceof Outcome.Rejected rejected) {
-      // NOT_LOGGED_IN means that the account was deleted. That code is meant for signed-in clients.
+      // NOT_LOGGED_IN here means that the account was deleted. Report it as BAD_CREDENTIALS,
+      // because this client is only trying to log in.
       throw rejected.code() == RejectionCode.NOT_LOGGED_IN
           ? LoginHandler.badCredentials()
           : RequestRejectedException.of(rejected);

@@ -15,9 +15,9 @@ import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
 /// Computes and verifies Argon2id password hashes (RFC 9106) with OWASP's minimum parameters: 19
-/// MiB, 2 passes, 1 lane. One thread does all hashing, so that a flood of logins cannot starve the
-/// chat of CPU. The server that handles the request computes the hash once. It is stored with its
-/// salt and parameters in the usual form `$argon2id$v=19$m=19456,t=2,p=1$salt$hash`.
+/// MiB, 2 passes, 1 lane. One thread does all hashing, so that a flood of logins cannot use up the
+/// CPUs. Only the server that handles a request computes the hash. The hash is stored with its salt
+/// and parameters in the usual form `$argon2id$v=19$m=19456,t=2,p=1$salt$hash`.
 public final class PasswordHasher implements AutoCloseable {
   public static final int MEMORY_KIB = 19 * 1024;
 
@@ -36,12 +36,13 @@ public final class PasswordHasher implements AutoCloseable {
   private final SecureRandom random = new SecureRandom();
   private final HashingThread thread = new HashingThread();
 
-  /// The memory blocks of the last hash, unless the garbage collector has reclaimed them.
-  /// Allocating them for each hash would cause young collections of 20 to 60 ms and fill the old
-  /// generation. Owned by the hashing thread.
+  /// The memory blocks of the last hash, kept for reuse unless the garbage collector reclaims them.
+  /// Allocating new blocks for each hash would cause young collections of 20 to 60 ms and fill the
+  /// old generation. Owned by the hashing thread.
   private SoftReference<Blocks> kept = new SoftReference<>(null);
 
-  /// Blocks are cleared when returned, so that no trace of a password remains.
+  /// A pool of Argon2 memory blocks. Each block is cleared when it is returned, so that no trace of
+  /// a password remains.
   private static final class Blocks implements Argon2BytesGenerator.BlockPool {
     private final ArrayDeque<Argon2BytesGenerator.Block> free = new ArrayDeque<>();
 

@@ -63,17 +63,18 @@ public final class PasswordVerifier {
   /// and counts as a failure, so that a rejection does not reveal which names exist.
   public void verifyForUnknownName(String password, String username, String origin)
       throws RequestRejectedException, InterruptedException {
-    // Throttled under another key, so that a later sign-up with this name does not find it locked.
+    // Count the failure under a prefixed name, so that a user who later registers this name is not
+    // locked out.
     try (LoginThrottle.Attempt attempt = throttle.begin("?" + username, origin)) {
       hasher.verifyAgainstDummy(password, origin);
       attempt.failed();
     }
   }
 
-  /// Creates a check of the password that a logged-in user must enter again for sensitive requests,
-  /// in case another person is using the device. The check can run twice: first on the local
-  /// database, which may lag, and again after a read index is confirmed. The result is not
-  /// thread-safe.
+  /// Creates a check of the password that a logged-in user re-enters for a sensitive request. This
+  /// guards against another person using the device. The check can be run twice: first against the
+  /// local database, which may lag, and again after a read index is confirmed. The returned object
+  /// is not thread-safe.
   ///
   /// @param origin the client's address; see `ClientChannel.origin`
   public Attempt attempt(String password, String origin) {

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 /// hash on them. Also throttles the guessing of invite codes. The state machine checks again when
 /// the command is applied. Thread-safe; blocks the calling virtual thread.
 public final class RegistrationGate {
-  /// The preferences of this account are the cluster's settings.
+  /// The pseudo-account whose preferences hold the cluster's settings.
   private static final long CLUSTER = 0;
 
   private final Reads reads;

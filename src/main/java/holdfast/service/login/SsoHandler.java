@@ -78,7 +78,8 @@ public final class SsoHandler {
 
   private OkPayload token(ClientConnection connection, ClientRequest.SsoToken request)
       throws RequestRejectedException, InterruptedException {
-    // Check this first, so that a rejection does not use up the code.
+    // Check the account to link before redeeming the authorization code, so that a rejection does
+    // not use up the code.
     Optional<Account> toLink =
         request.link() ? Optional.of(accountToLink(connection, request)) : Optional.empty();
     Person person = redeem(request, connection.origin());
@@ -97,11 +98,13 @@ public final class SsoHandler {
     return new OkPayload.SsoToken(account.username(), logins.newToken(account, begin(person)));
   }
 
-  /// Returns the start time of the login session. If the provider reused an old session of its own
-  /// and did not ask for credentials, the sign-in does not count as recent.
+  /// Returns the start time to record for the login session, based on when the provider last asked
+  /// the user for credentials. If the provider merely reused an old session of its own, this time
+  /// is old enough that the sign-in does not count as recent.
   private long begin(Person person) {
     long now = views.time();
-    // The factor 2 is a margin for servers whose cluster time lags slightly.
+    // Backdate by up to twice `RECENT_MS`, so that an old sign-in is not recent even on a server
+    // whose cluster time lags slightly.
     return Math.clamp(person.authenticatedAt().orElse(now), now - 2 * Login.RECENT_MS, now);
   }
 
@@ -120,8 +123,9 @@ public final class SsoHandler {
     }
   }
 
-  /// Returns the account to link, after checking its password. Without that check, a stolen token
-  /// could lock the owner out permanently.
+  /// Returns the account to link to the provider's identity, after checking the account's password.
+  /// Without that check, an attacker with a stolen token could link their own identity and lock the
+  /// owner out permanently.
   private Account accountToLink(ClientConnection connection, ClientRequest.SsoToken request)
       throws RequestRejectedException, InterruptedException {
     Login login = RequestGate.requireLogin(connection);
@@ -187,8 +191,9 @@ public final class SsoHandler {
     }
   }
 
-  /// Creates an app password, which is the token of a new login session started with a ticket. It
-  /// is therefore listed, revoked and expired like the session of any other device.
+  /// Creates an app password, with which a single sign-on user can log in over IRC or the console.
+  /// The password is the token of a new login session, which this method starts with a ticket. It
+  /// can therefore be listed and revoked, and it expires, like the session of any other device.
   private OkPayload appPassword(ClientConnection connection, ClientRequest request)
       throws RequestRejectedException, InterruptedException {
     Login login = RequestGate.requireLogin(connection);

@@ -41,7 +41,7 @@ final class Discovery {
     this.http = http;
   }
 
-  /// Returns the metadata, and fetches it first if the cached one is older than `ageMax`.
+  /// Returns the provider's metadata. Fetches it again if the cached copy is older than `ageMax`.
   Metadata metadata(Duration ageMax) throws ProviderException, InterruptedException {
     try {
       return fetchOrReuse(ageMax).get();
@@ -77,7 +77,7 @@ final class Discovery {
     Map<String, Object> document = http.get(uri).json();
     if (!issuer.equals(document.get("issuer"))) {
       throw new ProviderException(
-          "its issuer is %s, and oidc.issuer must be exactly that"
+          "its issuer is %s, which differs from oidc.issuer; the two must match exactly"
               .formatted(document.get("issuer")));
     }
     return new Metadata(

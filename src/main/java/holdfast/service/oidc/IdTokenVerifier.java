@@ -18,10 +18,11 @@ import org.jose4j.keys.resolvers.JwksVerificationKeyResolver;
 final class IdTokenVerifier {
   private static final int CLOCK_SKEW_SECONDS_MAX = 60;
 
-  /// OpenID Connect Core, §2.
+  /// Maximum length of the `sub` claim (OpenID Connect Core, §2).
   private static final int SUBJECT_CHARACTERS_MAX = 255;
 
-  /// Public-key algorithms only: neither `none` nor an HMAC.
+  /// The accepted signature algorithms. All use public keys; `none` and the HMAC algorithms are
+  /// excluded.
   private static final String[] ALGORITHMS = {
     "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"
   };
@@ -45,7 +46,8 @@ final class IdTokenVerifier {
       this.isBadSignature = isBadSignature;
     }
 
-    /// Returns true if the signature matched no key, so that newer keys may still verify it.
+    /// Returns true if the signature matched none of the known keys. Fetching the provider's keys
+    /// again may then help.
     boolean isBadSignature() {
       return isBadSignature;
     }
@@ -56,7 +58,7 @@ final class IdTokenVerifier {
     this.clock = clock;
   }
 
-  /// Returns the claims of a valid token. They include `sub`.
+  /// Verifies a token and returns its claims, which always include `sub`.
   Map<String, Object> verify(String token, String nonce, List<JsonWebKey> keys)
       throws InvalidTokenException {
     JwksVerificationKeyResolver resolver = new JwksVerificationKeyResolver(keys);

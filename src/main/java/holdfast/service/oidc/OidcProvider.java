@@ -33,12 +33,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The client for the configured OpenID provider. Implements the authorization code flow with PKCE
-/// (RFC 7636). Keeps no state about a sign-in in progress: the client holds the code verifier, from
-/// which the challenge and the nonce are derived, so any server can finish a sign-in that another
-/// one began.
+/// (RFC 7636).
 ///
-/// Also polls the provider in the background, so that STATUS warns before a sign-in fails.
-/// Thread-safe; blocks the calling virtual thread.
+/// A sign-in in progress needs no state on the server: the browser holds the code verifier, and the
+/// challenge and the nonce are derived from it. Any server can therefore finish a sign-in that
+/// another server began.
+///
+/// This class also polls the provider in the background, so that STATUS warns before a sign-in
+/// fails. Thread-safe; blocks the calling virtual thread.
 public final class OidcProvider implements Workers.Work {
   private static final Duration METADATA_LIFETIME = Duration.ofMinutes(5);
 
@@ -53,7 +55,8 @@ public final class OidcProvider implements Workers.Work {
 
   private static final Duration SECRET_READ_TIMEOUT = Duration.ofSeconds(5);
 
-  /// The `max_age` of a reauthentication. Not 0, which some providers ignore.
+  /// The `max_age` parameter that makes the provider ask for credentials again. It is not 0,
+  /// because some providers ignore that value.
   private static final Duration AUTHENTICATION_AGE_MAX = Duration.ofSeconds(1);
 
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
@@ -170,7 +173,8 @@ public final class OidcProvider implements Workers.Work {
     if (response.isError("invalid_client") || response.isError("unauthorized_client")) {
       throw new ProviderException("it rejects oidc.client, or the secret in oidc.secret.file");
     }
-    // Anyone can send a malformed code, and that must not raise the warning.
+    // Report these errors as the client's fault, not the provider's. Otherwise, anyone could
+    // trigger the STATUS warning by sending a malformed code.
     if (response.isError("invalid_grant") || response.isError("invalid_request")) {
       throw new RequestRejectedException(
           ErrorCode.BAD_CREDENTIALS,
@@ -202,8 +206,9 @@ public final class OidcProvider implements Workers.Work {
     }
   }
 
-  /// Verifies an ID token. Fetches the keys again if none matches, because the provider may have
-  /// rotated them. The token comes from the provider, so client input cannot trigger that fetch.
+  /// Verifies an ID token. If no cached key matches its signature, fetches the keys again, because
+  /// the provider may have rotated them. Clients cannot abuse this to force fetches, because the
+  /// token comes directly from the provider.
   private Map<String, Object> verify(String idToken, String nonce, Metadata metadata)
       throws InvalidTokenException, ProviderException, InterruptedException {
     try {
@@ -216,7 +221,8 @@ public final class OidcProvider implements Workers.Work {
     }
   }
 
-  /// Applies `oidc.allow`. Some providers have names and groups only at their UserInfo endpoint.
+  /// Returns the user if `oidc.allow` admits them, and throws otherwise. Also queries the UserInfo
+  /// endpoint if necessary, because some providers leave names and groups out of the ID token.
   private Person admit(Map<String, Object> idClaims, Metadata metadata, String accessToken)
       throws RequestRejectedException, ProviderException, InterruptedException {
     Map<String, Object> claims = new HashMap<>();

@@ -1,8 +1,7 @@
 package holdfast.service.oidc;
 
 /// Thrown if the provider is unreachable or its response is unusable. The message never contains a
-/// token or a code. The exception has no cause, because the libraries' exceptions quote their
-/// input.
+/// token or a code. No cause is attached, because a library's exception may quote a token.
 final class ProviderException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -65,7 +65,8 @@ final class ProviderHttp implements AutoCloseable {
 
   Response send(HttpRequest.Builder builder) throws ProviderException, InterruptedException {
     HttpRequest request = builder.header("Accept", "application/json").build();
-    // The request's own timeout would not cover a body that trickles in.
+    // Send asynchronously and time out on the future. `HttpRequest.timeout` would not cover a body
+    // that arrives slowly.
     CompletableFuture<HttpResponse<String>> pending;
     try {
       pending =

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Deletes messages that no user can read any more: those in rooms that were closed at least a day
-/// ago, and those between accounts that were both deleted by then. The primary proposes the
-/// deletions in batches. The state machine checks each batch when it is applied
+/// Deletes messages that no user can read any more. A message is deleted a day after its room was
+/// closed or, for a direct message, a day after both accounts were deleted. The primary proposes
+/// the deletions in batches. The state machine checks each batch when it is applied
 /// (`MessageRules.purge`), and SQLite reuses the space.
 public final class MessagePurge implements Workers.Work {
   private static final Logger log = LoggerFactory.getLogger(MessagePurge.class);
@@ -25,16 +25,18 @@ public final class MessagePurge implements Workers.Work {
   /// slow disk takes several milliseconds per message.
   static final int BATCH_MESSAGES = 20;
 
-  /// Number of closed rooms and deleted accounts per read.
+  /// Maximum number of closed rooms and deleted accounts that one database read returns.
   private static final int ENDED_PER_READ = 100;
 
   private static final long BATCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /// Number of checks per retention period. For a period of one day, that is one every ten minutes.
+  /// Number of searches for messages to purge per retention period. For a period of one day, that
+  /// is one every ten minutes.
   private static final int CHECKS = 144;
 
-  /// A batch that still exists after this many proposals is postponed to the next check. This
-  /// happens, for example, while a member is outside the voter list.
+  /// Maximum number of times that the same batch is proposed before it is postponed to the next
+  /// check. A proposal can have no effect: for example, the state machine ignores purges while a
+  /// member that has lost its vote may still return with writes that refer to these messages.
   private static final int PROPOSALS_MAX = 10;
 
   private final Reads reads;

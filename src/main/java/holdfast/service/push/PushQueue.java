@@ -16,12 +16,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 
-/// The push notifications that a primary has yet to send in its term. Decides when each is due, and
-/// summarizes them for the next primary (`PushProgress`). Uses no clock or I/O. Owned by one
-/// thread.
+/// The push notifications that the primary has yet to send in its current term. Decides when each
+/// one is due, and reports the progress from which the next primary can continue (`PushProgress`).
+/// Uses no clock or I/O. Owned by one thread.
 final class PushQueue {
-  /// Maximum number of queued notifications per account. Beyond that, one of the account's own is
-  /// dropped, so that a flood of messages to one account does not affect the others.
+  /// Maximum number of queued notifications per account. Beyond that, one of the same account's
+  /// notifications is dropped, so a flood of messages to one account does not affect other
+  /// accounts.
   static final int PER_ACCOUNT_MAX = 32;
 
   /// Maximum number of accounts with queued notifications. Further accounts get none.
@@ -30,7 +31,8 @@ final class PushQueue {
   /// Maximum number of deliveries in flight. Each account has at most one.
   private static final int DELIVERIES_MAX = 64;
 
-  /// Maximum number of account backlogs in a heartbeat. If there are more, the next primary sends
+  /// Maximum number of accounts whose backlog of notifications is reported individually in a
+  /// heartbeat. If more accounts have a backlog, the next primary must start further back and sends
   /// more duplicates.
   static final int BACKLOGS_MAX = 32;
 
@@ -45,7 +47,7 @@ final class PushQueue {
   /// The deliveries in progress, by account.
   private final Map<Long, Delivery> deliveries = new HashMap<>();
 
-  /// The receivers of all messages up to this id have been added.
+  /// The id up to which messages have been scanned and their notifications queued.
   private long cursor;
 
   /// The notification of one account about one message.
@@ -55,8 +57,8 @@ final class PushQueue {
   /// @param served the login sessions that need no further attempt
   record Notification(Receiver receiver, int failures, long notBefore, Set<Long> served) {}
 
-  /// The due notifications of one account in one conversation, newest first. A device shows one per
-  /// conversation, so only the newest that still applies is sent.
+  /// The due notifications of one account in one conversation, newest first. A device shows only
+  /// one notification per conversation, so only the newest one that is still relevant is sent.
   record Delivery(long account, List<Notification> notifications) {}
 
   /// @param inherited the progress of earlier primaries
@@ -92,9 +94,9 @@ final class PushQueue {
     cursor = slice.upTo();
   }
 
-  /// Returns the index of the notification to drop. Prefers one whose conversation has both an
-  /// older notification, which is due sooner, and a newer one, which supersedes it. Otherwise picks
-  /// the oldest.
+  /// Returns the index of the notification to drop from a full queue. Prefers one that lies between
+  /// two other notifications for the same conversation: the older one is due sooner, and the newer
+  /// one supersedes it. If there is no such notification, picks the oldest.
   private static int leastNeeded(List<Notification> own) {
     Map<ConversationId, List<Integer>> indexes = new HashMap<>();
     for (int i = 0; i < own.size(); i++) {

@@ -45,8 +45,9 @@ import org.slf4j.LoggerFactory;
 
 /// Sends push notifications for new messages while this server is primary. It polls the database
 /// for committed messages, so it adds no work to the write path. Heartbeats carry its progress to
-/// the backups, and the next primary continues from there. That primary may resend the last
-/// second's notifications; the service worker shows a duplicate silently.
+/// the backups, so that the next primary can continue where this one stopped. The next primary may
+/// resend the notifications of the last second, but the web client's service worker shows
+/// duplicates without alerting the user again.
 public final class PushSender implements Workers.Work {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
@@ -94,7 +95,8 @@ public final class PushSender implements Workers.Work {
 
   private long term;
 
-  /// Present if the last request got no response and was the final attempt for its notification.
+  /// The most recent failure to reach a push service on a notification's final attempt. It is
+  /// cleared as soon as any push service responds.
   private volatile Optional<Outage> outage = Optional.empty();
 
   private record Outage(String host, long time) {}
@@ -177,7 +179,8 @@ public final class PushSender implements Workers.Work {
 
   // ---- on the virtual thread of a delivery
 
-  /// Sends the newest notification that still applies. Returns the notification to retry, if any.
+  /// Sends the newest of the delivery's notifications that is still relevant. Returns the
+  /// notification to retry, if any.
   private Optional<Notification> deliver(Delivery delivery) {
     try {
       for (Notification notification : delivery.notifications()) {
@@ -310,8 +313,8 @@ public final class PushSender implements Workers.Work {
     if (GONE.contains(status)) {
       Digest digest = Digest.of(Digest.bytesOf(device.endpoint()));
       RequestKey key = new RequestKey(account, Optional.empty(), "~" + UUID.randomUUID(), digest);
-      // The primary sets the time. If the proposal is lost, the next notification proposes it
-      // again.
+      // The time is 0 because the primary sets it. If this proposal is lost, the next notification
+      // to this device causes it to be proposed again.
       propose.accept(new Command.EndPush(0, key, device.endpoint()));
     } else if (status >= REDIRECTS_FROM) {
       logFailure(device, "HTTP status " + status);

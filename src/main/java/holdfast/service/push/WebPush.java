@@ -51,22 +51,24 @@ import javax.crypto.spec.SecretKeySpec;
 /// A client of the browsers' push services (RFC 8030). It encrypts each message for its device (RFC
 /// 8291) and signs the request with the cluster's VAPID key (RFC 8292). Thread-safe.
 ///
-/// Browsers bind a subscription to that key, so it must outlive a change of `cluster.secret`. It is
-/// derived from the random key in the bootstrap entry, which only `restore` replaces.
+/// Browsers bind each subscription to the VAPID key, so the key must stay the same when
+/// `cluster.secret` changes. It is therefore derived from the random key in the bootstrap entry,
+/// which only `restore` replaces.
 public final class WebPush implements AutoCloseable {
   /// How long a push service keeps a message for a device that is offline.
   static final Duration TTL = Duration.ofDays(1);
 
-  /// The push services of Google, Mozilla, Apple and Microsoft. Users choose the endpoint, so any
-  /// other host would let them send requests into the servers' network.
+  /// The hosts to which notifications may be sent: the push services of Google, Mozilla, Apple and
+  /// Microsoft. Users choose the endpoint URL, so allowing arbitrary hosts would let them make the
+  /// servers send requests to their internal network.
   private static final TrustedHosts SERVICES =
       new TrustedHosts(
           Pattern.compile(
               "fcm\\.googleapis\\.com|jmt17\\.google\\.com"
                   + "|[a-z0-9-]+\\.(push\\.services\\.mozilla|push\\.apple|notify\\.windows)\\.com"));
 
-  /// Matches a URL that can serve as the contact. Apple rejects a token whose contact is missing or
-  /// is a local name.
+  /// Matches a URL that can serve as the contact address in a VAPID token. Apple rejects a token
+  /// whose contact is missing or is a local host name.
   private static final Pattern PUBLIC_URL =
       Pattern.compile("https://([a-z0-9-]+\\.)+(?!(local|localhost)$)[a-z][a-z0-9-]*");
 
@@ -74,7 +76,8 @@ public final class WebPush implements AutoCloseable {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
-  /// RFC 8292 allows 24 hours. Half of that tolerates a wrong clock in both directions.
+  /// The lifetime of a VAPID token. RFC 8292 allows at most 24 hours. With half of that, tokens are
+  /// accepted whether this server's clock is ahead or behind.
   private static final Duration TOKEN_LIFETIME = Duration.ofHours(12);
 
   /// Messages are padded to this size, which hides the length of their text.
@@ -93,7 +96,8 @@ public final class WebPush implements AutoCloseable {
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
 
-  /// Encodes to 32 base64 characters, the maximum length of a `Topic`.
+  /// The size of a topic's hash. It encodes to 32 base64 characters, the maximum length of the
+  /// `Topic` header.
   private static final int TOPIC_BYTES = 24;
 
   private final Supplier<Optional<byte[]>> bootstrapKey;
@@ -125,8 +129,8 @@ public final class WebPush implements AutoCloseable {
     return SERVICES.allows(endpoint);
   }
 
-  /// Returns the public VAPID key, which a browser needs to subscribe. Requires the bootstrap
-  /// entry, which is always applied once a client is logged in.
+  /// Returns the public VAPID key, which a browser needs in order to subscribe. The bootstrap entry
+  /// must have been applied, which is always the case once a client is logged in.
   public String publicKey() {
     return text(bytes(key().getPublic()));
   }
@@ -181,12 +185,14 @@ public final class WebPush implements AutoCloseable {
               .header("Content-Type", "application/octet-stream")
               .header("TTL", Long.toString(TTL.toSeconds()))
               .header("Urgency", "high")
-              // Keyed, so that the push service cannot guess the conversation.
+              // Hash the topic with the device's keys, so that the push service cannot guess the
+              // conversation.
               .header("Topic", text(hkdf(bytes(to.auth()), bytes(to.p256dh()), topic, TOPIC_BYTES)))
               .POST(HttpRequest.BodyPublishers.ofByteArray(encrypt(to, message)))
               .build();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the subscription was checked when it was stored", e);
+      throw new IllegalStateException(
+          "cannot sign or encrypt a push message for a subscription that passed validation", e);
     }
     return exchange(request);
   }
@@ -216,8 +222,8 @@ public final class WebPush implements AutoCloseable {
     }
   }
 
-  /// Returns the HTTP client, creating it on first use. Creation reads the trust store, so it runs
-  /// on a platform thread.
+  /// Returns the HTTP client, creating it on first use. It is created on a platform thread, because
+  /// reading the trust store would block a virtual thread's carrier.
   private synchronized HttpClient http() {
     if (http.isEmpty()) {
       http =
@@ -284,7 +290,8 @@ public final class WebPush implements AutoCloseable {
       throws GeneralSecurityException {
     byte[] auth = bytes(to.auth());
     if (auth.length != AUTH_BYTES) {
-      throw new InvalidKeyException("an authentication secret of " + auth.length + " bytes");
+      throw new InvalidKeyException(
+          "the authentication secret has the wrong length: " + auth.length + " bytes");
     }
     byte[] devicePoint = bytes(to.p256dh());
     byte[] ownPoint = bytes(own.getPublic());

@@ -16,10 +16,12 @@ public record PageBudget(long pageBytes) {
   /// Allowance for the field names, numbers and names of one item.
   private static final int ITEM_BYTES = 512;
 
-  /// Allowance for one reaction: a name with quotes and comma, and the JSON around its emoji.
+  /// Allowance for one reaction: a username with its quotes and comma, plus the JSON syntax around
+  /// the emoji.
   private static final int REACTION_BYTES = 40;
 
-  /// Size of the longest name, which is a former guest's, with quotes and comma.
+  /// Size of the longest possible username, including its quotes and comma. Former guests have the
+  /// longest names.
   private static final int NAME_BYTES = 50;
 
   /// Size of the longest seq in a list.

@@ -71,8 +71,9 @@ public final class Queries {
   /// Maximum number of saved messages that one SAVED request examines.
   private static final int SAVED_PAGE = 50;
 
-  /// The search for mentions in an imported message stops after this many unknown names. Each costs
-  /// a database read, because only existing accounts are cached.
+  /// Maximum number of unknown names that are looked up when searching an imported message for
+  /// mentions. Each unknown name costs a database read, because the cache holds only existing
+  /// accounts.
   private static final int UNKNOWN_MENTIONS_MAX = 8;
 
   private static final OkPayload RESET = new OkPayload.Synced(Optional.empty(), false, true);
@@ -116,8 +117,8 @@ public final class Queries {
     Optional<ConversationId> after = Optional.empty();
     if (request.after().isPresent()) {
       String name = request.after().get();
-      // If the account has left that room, it may not be found. Paging then restarts from the
-      // beginning.
+      // The room named by `after` may not be found if the account has left it since the previous
+      // page. Paging then restarts from the beginning.
       after =
           name.startsWith("#")
               ? names.findRoom(name, login).map(ConversationId::room)
@@ -226,9 +227,9 @@ public final class Queries {
     return new OkPayload.History(shown.messages(), shown.more(), page.next());
   }
 
-  /// Lists the addressees that a message cannot reach. A direct message addresses its receiver. A
-  /// room message addresses the accounts that it mentions, and the author of the message that it
-  /// replies to.
+  /// Lists the accounts that a message addresses but cannot reach. A direct message addresses its
+  /// receiver. A room message addresses the accounts that it mentions, and the author of the
+  /// message that it replies to.
   private OkPayload unreached(ClientRequest.Unreached request, Login login)
       throws RequestRejectedException {
     ConversationId conversation = names.conversationOfMessage(request.conversation(), login);
@@ -327,8 +328,8 @@ public final class Queries {
     List<OkPayload.HistoryMessage> messages = new ArrayList<>();
     long bytes = usedBytes;
     boolean cut = false;
-    // An oversized page loses the messages farthest from the starting point: the last ones going
-    // forward, the first ones going back.
+    // If the page is too large, drop the messages farthest from the starting point: the newest when
+    // paging forward, and the oldest when paging backward.
     List<ShownMessage> nearestFirst = forward ? page.items() : page.items().reversed();
     for (ShownMessage message : nearestFirst) {
       OkPayload.HistoryMessage shown = historyMessage(message, login);
@@ -402,8 +403,8 @@ public final class Queries {
         unfinished);
   }
 
-  /// Lists a room's pins, newest first, starting after `before`. Starts from the beginning if that
-  /// message is no longer pinned.
+  /// Lists a room's pinned messages, newest first. The page starts after the message `before`, or
+  /// at the beginning if that message is no longer pinned.
   private OkPayload pins(ClientRequest.Pins request, Login login) throws RequestRejectedException {
     ConversationId conversation = names.conversation(request.room(), login);
     List<Long> pins =
@@ -517,8 +518,8 @@ public final class Queries {
         /* mentions= */ message.isImported() ? mentions(message.text()) : List.of());
   }
 
-  /// Returns the names that an imported text mentions. They are not stored, because an import
-  /// notifies no one.
+  /// Returns the names that an imported message mentions. They must be parsed from the text:
+  /// imported messages notify no one, so no mentions are stored for them.
   private List<String> mentions(String text) {
     if (!Mentions.mayBeIn(text)) {
       return List.of();
@@ -762,7 +763,7 @@ public final class Queries {
 
   // ---- missed events
 
-  /// Queues the missed events. Returns the OK that follows them.
+  /// Handles SYNC: queues the events that the client missed, and returns the OK to send after them.
   OkPayload handle(ClientConnection connection, ClientRequest.Sync sync, Login login) {
     Optional<EventCursor.Position> cursor =
         EventCursor.positionIn(reads.clusterId(), sync.cursor());
@@ -780,7 +781,7 @@ public final class Queries {
       case MissedEvents.Page page -> {
         for (ChatEvent event : page.events()) {
           if (new EventCursor.Position(event.id(), event.part()).compareTo(until) > 0) {
-            break; // The rest of the command was pushed already.
+            break; // Later events were already delivered live.
           }
           events.event(event, login.account()).ifPresent(connection::pushNow);
         }

@@ -54,7 +54,8 @@ public final class ReadHandler {
   static final class ReadSlots {
     static final int RUNNING_MAX = 16;
 
-    /// Maximum number of waiting reads. A full queue rejects a read of the account with the most.
+    /// Maximum number of waiting reads. When the queue is full, one read is rejected from the
+    /// account that has the most waiting reads.
     static final int WAITING_MAX = 8_192;
 
     // Guarded by this object's lock.
@@ -136,8 +137,8 @@ public final class ReadHandler {
     }
   }
 
-  /// Waits briefly for earlier writes, so that a script that writes and then reads sees its write.
-  /// The read goes ahead if the cluster is slow.
+  /// Waits briefly for the connection's earlier writes, so that a script that writes and then reads
+  /// sees its own write. If the writes take too long, the read proceeds without them.
   private static void awaitWrites(CompletableFuture<Void> writes) throws InterruptedException {
     try {
       writes.get(EARLIER_WRITES_TIMEOUT_MS, TimeUnit.MILLISECONDS);

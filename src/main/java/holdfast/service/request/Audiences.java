@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides whom a new room message notifies. The result is stored in the command, so these rules
-/// can change in any version. Commands omit it until all members can read that field. Thread-safe;
-/// may block on the read pool.
+/// Decides whom a new room message notifies. The result is stored in the command rather than
+/// computed by the state machine, so any release may change these rules. The result is omitted
+/// until all members can read command version 2. Thread-safe; may block on the read pool.
 public final class Audiences {
 
   private final NameCache names;

@@ -30,8 +30,8 @@ public final class AuditLog {
   /// Throttles the lines about bans, per moderator.
   private static final LogThrottle MODERATORS = new LogThrottle(Duration.ofMinutes(1), 60, 1_024);
 
-  /// Throttles the lines about reads, per administrator. Changes are always logged, because they
-  /// are rate-limited.
+  /// Throttles the lines about reads, per administrator. Lines about changes need no throttle,
+  /// because the changes themselves are rate-limited.
   private static final LogThrottle READS = new LogThrottle(Duration.ofMinutes(1), 10, 1_024);
 
   private AuditLog() {}
@@ -76,7 +76,8 @@ public final class AuditLog {
   }
 
   /// Returns the suffix of the request's log line, or empty if the line is throttled. Without
-  /// throttling, an administrator could rotate old log files away by flooding the log with reads.
+  /// throttling, an administrator could hide earlier actions by flooding the log with reads until
+  /// the old log files are rotated out.
   private static Optional<String> lineSuffix(
       ClientConnection connection, String actor, ClientRequest.Operator request) {
     return request instanceof UserAdmin.Change || connection.operatorAuth().isAuthenticated()
@@ -84,7 +85,8 @@ public final class AuditLog {
         : READS.next(actor, System.nanoTime());
   }
 
-  /// Returns true if the request had no effect and the operator's command retries it automatically.
+  /// Returns true if a rejected request had no effect and the operator's command-line tool will
+  /// retry it automatically.
   static boolean isRetried(ClientRequest.Operator request, ErrorCode code) {
     return request instanceof UserAdmin.Change && code.retry() && code != ErrorCode.TIMEOUT;
   }

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Resolves the names in requests to ids, and throws if a name is unknown. A name may be unknown
-/// only because this server lags. Thread-safe; may block on the read pool.
+/// Resolves the names in requests to ids, and throws if a name is unknown. The name may still exist
+/// in log entries that this server has not applied yet. Thread-safe; may block on the read pool.
 public final class NameResolver {
   /// Maximum number of rooms listed in the error about an ambiguous title.
   private static final int MATCHES_SHOWN_MAX = 10;
@@ -45,9 +45,12 @@ public final class NameResolver {
     return conversation;
   }
 
-  /// Throws NOT_A_MEMBER unless this login may see the conversation, which the request calls
-  /// `name`. Callers must read the data for the response before this check. Otherwise, an account
-  /// that is removed from the room in between could receive messages written after its removal.
+  /// Throws NOT_A_MEMBER unless this login may see the conversation. `name` is used in the error
+  /// message.
+  ///
+  /// Callers must first read the data for the response, and then call this method. In the opposite
+  /// order, an account that is removed from the room between the two steps could receive messages
+  /// written after its removal.
   public void requireParty(ConversationId conversation, String name, Login login)
       throws RequestRejectedException {
     if (conversation.isRoom()) {
@@ -55,9 +58,9 @@ public final class NameResolver {
     }
   }
 
-  /// Resolves the conversation in which the caller will look up a message. Rejects non-members of a
-  /// private room at this point, so that they cannot learn which messages exist. For a public room,
-  /// a missing message is reported before a missing membership.
+  /// Resolves the conversation in which the caller will look up a message. For a private room, this
+  /// method also rejects non-members, so that they cannot learn which messages exist. For a public
+  /// room, membership is checked later, so an error about a missing message takes precedence.
   public ConversationId conversationOfMessage(String name, Login login)
       throws RequestRejectedException {
     ConversationId conversation = conversation(name, login);
@@ -88,8 +91,8 @@ public final class NameResolver {
     return found.get();
   }
 
-  /// Resolves the value of a search's `in:` to a conversation name. Matches titles only against the
-  /// login's own rooms.
+  /// Resolves the value of a search's `in:` filter to a conversation name. The value may also be a
+  /// room title, but only the titles of the login's own rooms are searched.
   ///
   /// @throws RequestRejectedException BAD_REQUEST if several rooms match
   public String conversationName(String text, Login login) throws RequestRejectedException {
@@ -115,8 +118,8 @@ public final class NameResolver {
 
   /// Resolves a room like `room`, but returns empty instead of throwing.
   public Optional<Long> findRoom(String name, Login login) {
-    // Do not cache the result: the room may be closed or private by then. Only the replica thread
-    // caches rooms.
+    // Do not add the result to the cache: the room could be closed or made private between the read
+    // and the insertion. Only the replica thread adds rooms to the cache.
     return nameCache.cachedRoomId(name).or(() -> uncachedRoom(name, login));
   }
 

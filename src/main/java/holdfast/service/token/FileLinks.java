@@ -18,16 +18,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Signed links to files, valid on every server. A link is `/f/` + base64url(account id,
-/// generation, week, file id, session, begin, HMAC-SHA-256), signed like `LoginTokens`. It only
-/// identifies the requester. Each download checks that the session is valid and may read the file,
-/// so signing needs no lookup. Thread-safe.
+/// generation, week, file id, session, begin, HMAC-SHA-256), signed like `LoginTokens`.
+///
+/// A link identifies its requester but grants no access by itself: each download checks that the
+/// login session is still valid and may read the file. Signing a link therefore needs no database
+/// lookup. Thread-safe.
 public final class FileLinks {
   public static final String PREFIX = "/f/";
 
   private static final int ID_BYTES = 16;
 
-  /// Links of release 1.0 lack `session` and `begin`, and those of 1.1 lack `begin`. Each format is
-  /// issued until all members can read the next one, and accepted until the link expires.
+  /// The length of a link's fields in each release. Links of release 1.0 lack `session` and
+  /// `begin`, and links of release 1.1 lack `begin`. A server issues an older format until all
+  /// members can read the next one. Links in any format are accepted until they expire.
   private static final int FIELDS_BYTES_1_0 = 2 * Long.BYTES + Integer.BYTES + ID_BYTES;
 
   private static final int FIELDS_BYTES_1_1 = FIELDS_BYTES_1_0 + Long.BYTES;
@@ -122,9 +125,10 @@ public final class FileLinks {
         });
   }
 
-  /// Returns the file if the account may read its message now.
+  /// Returns the linked file if the link's account may currently read the message that contains it.
   ///
-  /// @throws RequestRejectedException NO_SUCH_MESSAGE if not; BEHIND if this server cannot tell
+  /// @throws RequestRejectedException NO_SUCH_MESSAGE if it may not; BEHIND if this server lags and
+  ///   cannot tell
   public Granted authorize(Claims claims) throws RequestRejectedException, InterruptedException {
     return consistency.confirmed(() ->
         granted(claims)

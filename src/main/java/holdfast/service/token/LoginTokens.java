@@ -16,10 +16,11 @@ import javax.crypto.spec.SecretKeySpec;
 /// session, HMAC-SHA-256). While the cluster secret is being rotated, a token has two HMACs, so
 /// that servers with either secret accept it.
 ///
-/// The signing key combines a key in the replicated state with one derived from the cluster secret.
-/// Neither a copy of the database nor an old secret is therefore enough to forge a token, and
-/// replacing the secret revokes all tokens. Tokens are not stored: incrementing an account's
-/// generation revokes all of its tokens.
+/// The signing key combines a key from the replicated state with a key derived from the cluster
+/// secret. Forging a token therefore requires both the database and the current secret, and
+/// replacing the secret revokes all tokens.
+///
+/// Tokens are not stored. Incrementing an account's generation revokes all of its tokens.
 public final class LoginTokens {
   private static final String PREFIX = "h1.";
   private static final int FIELDS_BYTES = 4 * Long.BYTES;
@@ -101,7 +102,8 @@ public final class LoginTokens {
             new Claims(values.getLong(), values.getLong(), values.getLong(), values.getLong()));
   }
 
-  /// Returns the fields that `sign` has signed with `key`, or empty for any other text.
+  /// Verifies a value that `sign` created with `key`, and returns its fields. Returns empty if the
+  /// value is malformed or its signature is invalid.
   public Optional<byte[]> open(byte[] key, String signed, int fieldsBytes) {
     byte[] bytes;
     try {

@@ -38,11 +38,11 @@ import java.util.regex.Pattern;
 
 /// Handles POST_WEBHOOK. Thread-safe; blocks the calling virtual thread.
 ///
-/// Most senders provide no request id. They retry with the same text when they get no response, but
-/// they may also post the same text twice on purpose. An equal text therefore counts as a retry
-/// only if the earlier attempt may have gone unanswered: it failed here, it lost its connection, or
-/// the server that handled it is gone. The retry is then submitted under the request id of that
-/// attempt.
+/// Most senders provide no request id, so retries must be recognized by their text. However, a
+/// sender may also post the same text twice on purpose. A post therefore counts as a retry only if
+/// an earlier attempt with the same text may have gone unanswered: that attempt failed on this
+/// server, its connection was lost, or the server that handled it is gone. A retry is submitted
+/// under the request id of the earlier attempt.
 public final class WebhookPosts {
   /// A post with the same text counts as a retry only within this time.
   private static final long RETRY_WINDOW_MS = 60_000;
@@ -56,12 +56,13 @@ public final class WebhookPosts {
   /// How long a post waits for a primary.
   private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(3);
 
-  /// How long this server resubmits a post whose outcome is unknown. It does not leave that to the
-  /// sender, whose retry may go to another server that does not know of this attempt.
+  /// How long this server keeps resubmitting a post whose outcome is unknown. Leaving the retry to
+  /// the sender could create a duplicate, because the sender may retry on another server, which
+  /// does not know this attempt's request id.
   private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(10);
 
-  /// Matches a generated request id: the id of the server that handled the post, a random name of
-  /// that process, and a counter.
+  /// Matches a request id that this class has generated. It consists of the id of the server that
+  /// handled the post, a random name that identifies the server's process, and a counter.
   private static final Pattern GENERATED_ID = Pattern.compile("(\\d{1,4})(~[\\w-]++)\\.\\d++");
 
   private final int server;
@@ -82,7 +83,9 @@ public final class WebhookPosts {
 
   private long lastNumber;
 
-  /// @param content the digest of the webhook and the text
+  /// One attempt to post a text.
+  ///
+  /// @param content the digest of the webhook's secret and the text
   /// @param waiting the sender's connection, while the attempt is in flight
   private record Attempt(
       Digest content, long time, Optional<ClientConnection> waiting, boolean hasResponse) {
@@ -108,8 +111,8 @@ public final class WebhookPosts {
   public OkPayload post(
       ClientConnection connection, RequestHeader header, String secret, ChatSession.PostText body)
       throws RequestRejectedException, InterruptedException {
-    // After this, the local database has every webhook, and every post that a failed server
-    // committed.
+    // Confirm a read index first. The local database then has every webhook, and also every post
+    // that another server committed before it failed.
     consistency.confirm(READ_INDEX_TIMEOUT);
     Webhook webhook =
         reads
@@ -122,7 +125,8 @@ public final class WebhookPosts {
     ClientRequest.PostWebhook post = body.read();
     Digest content = Digest.of(webhook.secret().toBytes(), Digest.bytesOf(post.text()));
     if (header.requestId().isPresent()) {
-      // Webhooks share accounts, so derive an id that is unique to this webhook.
+      // Several webhooks can post under the same account, so derive a request id that is unique to
+      // this webhook.
       Digest id = Digest.of(content.toBytes(), Digest.bytesOf(header.requestId().get()));
       return submit(connection, webhook, post, HexFormat.of().formatHex(id.toBytes()), content);
     }
@@ -137,8 +141,9 @@ public final class WebhookPosts {
     }
   }
 
-  /// Returns the request ids of recent messages with this content whose server has since restarted,
-  /// failed or lost its link.
+  /// Finds recent messages with this content whose sender may not have received a response, because
+  /// the server that handled them has since restarted, failed or lost its link. Returns their
+  /// request ids.
   private List<String> orphans(Webhook webhook, Digest content) {
     long since = time.getAsLong() - RETRY_WINDOW_MS;
     if (webhook.used() < since) {
@@ -169,8 +174,8 @@ public final class WebhookPosts {
         : !presence.isLinkedSince(handlingServer, message.time());
   }
 
-  /// Records an attempt and returns its request id, which is that of an earlier attempt if this is
-  /// a retry. Only one retry at a time can take over an earlier attempt.
+  /// Records an attempt and returns the request id to use for it. A retry gets the id of the
+  /// earlier attempt, unless another retry is already using that id.
   private synchronized String begin(
       ClientConnection connection, Digest content, List<String> orphans) {
     long now = time.getAsLong();

@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Builds the command of a write, without its time. Resolves names to ids, because commands refer
-/// to accounts, rooms and messages by immutable ids (DESIGN, "Determinism and time"). Thread-safe;
-/// may block on the read pool.
+/// Builds the command for a write request. The command's time is left for the primary to set. Names
+/// are resolved to ids, because commands refer to accounts, rooms and messages by immutable ids
+/// (DESIGN, "Determinism and time"). Thread-safe; may block on the read pool.
 public final class WriteCommands {
   /// Variation selector for the coloured form of the previous character.
   private static final int EMOJI_SELECTOR = 0xFE0F;
@@ -176,7 +176,7 @@ public final class WriteCommands {
   private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)
       throws RequestRejectedException {
     ConversationId conversation = names.conversation(mark.conversation(), login);
-    // A seq after the last message means the last message.
+    // If the seq is beyond the last message, mark everything up to the last message as read.
     long seq = Math.min(mark.seq(), reads.lastSeq(conversation));
     long message = seq == 0 ? 0 : names.messageAt(conversation, seq).id();
     return new Command.MarkRead(UNSTAMPED, key, conversation, message);

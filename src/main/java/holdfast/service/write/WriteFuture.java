@@ -20,7 +20,7 @@ public final class WriteFuture implements WriteReply {
 
   @Override
   public void accepted() {
-    throw new IllegalStateException("accepted() although needsOutcome() is true");
+    throw new IllegalStateException("accepted() was called for a write that needs its outcome");
   }
 
   @Override

@@ -55,12 +55,13 @@ public final class WriteHandler {
   private final TokenIssuer tokens;
   private final SecureRandom random = new SecureRandom();
 
-  /// Builds a command without its time. May block, and may be called again after it has thrown.
+  /// Builds a command, leaving its time for the primary to set. May block, and may be called again
+  /// after it has thrown.
   public interface CommandBuilder {
     Command.Write build(RequestKey key) throws RequestRejectedException, InterruptedException;
   }
 
-  /// Issues the new token with which a login continues after a password change.
+  /// Issues a new token after a password change, so that the client stays logged in.
   public interface TokenIssuer {
     String issue(long account, long generation, Login login, boolean isDuplicate)
         throws RequestRejectedException;
@@ -120,13 +121,14 @@ public final class WriteHandler {
       return false;
     }
     RequestKey key = key(write, login.account(), Optional.empty());
-    // Do not call `beginWrite`: if this is no duplicate, nothing would complete that future.
+    // Use a dummy future instead of calling `beginWrite`. If the write is not a duplicate, the
+    // future is never completed, and later requests must not wait for it.
     return respondIfDuplicate(
         write, key, replyTo(responder, write, key, new CompletableFuture<>()));
   }
 
-  /// Waits until a write has its response. Times out silently, because there may be no response if
-  /// the connection is closed.
+  /// Waits until the response to a write has been sent. A timeout is ignored, because a write on a
+  /// closed connection may never get a response.
   ///
   /// @param write a future from `ClientConnection.lastWrite`
   public static void awaitResponse(CompletableFuture<Void> write) throws InterruptedException {
@@ -190,15 +192,17 @@ public final class WriteHandler {
         consistency.since(write.header()));
   }
 
-  /// Creates a request_id for a write without one, so that this server can safely forward it again.
+  /// Creates a request_id for a write that has none. With an id, this server can safely forward the
+  /// write to the primary more than once.
   public String newRequestId() {
     byte[] bytes = new byte[NEW_ID_BYTES];
     random.nextBytes(bytes);
     return "~" + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /// Builds the command. If a name is not found, tries again after the connection's previous write,
-  /// which may create it, and after a read index, because this server may lag.
+  /// Builds the command, and retries up to twice if a name is not found. The first retry waits for
+  /// the connection's previous write, which may create the name. The second waits for a read index,
+  /// because this server may lag.
   private Command.Write resolve(
       CommandBuilder builder, RequestKey key, CompletableFuture<Void> earlier)
       throws RequestRejectedException, InterruptedException {
@@ -215,16 +219,16 @@ public final class WriteHandler {
     return consistency.confirmed(() -> builder.build(key));
   }
 
-  /// Returns true for writes that secure an account, which are exempt from the disk budget. They
-  /// are hard to abuse, because each costs a login or a password check.
+  /// Returns true for writes that secure an account. These writes are exempt from the disk budget.
+  /// The exemption is hard to abuse, because each of them requires a new login or a password check.
   private static boolean protectsAccount(ClientRequest.Write write) {
     return write instanceof ClientRequest.Logout
         || write instanceof ClientRequest.SetPassword
         || write instanceof ClientRequest.DeleteAccount;
   }
 
-  /// Responds to a duplicate with its first outcome, even if something that it names no longer
-  /// exists.
+  /// If `write` is a duplicate, responds with the outcome of the original and returns true. This
+  /// works even if a room, account or message that the write names no longer exists.
   private boolean respondIfDuplicate(ClientRequest.Write write, RequestKey key, WriteReply reply)
       throws RequestRejectedException, InterruptedException {
     if (write.header().requestId().isEmpty()) {
@@ -240,6 +244,8 @@ public final class WriteHandler {
         || command instanceof Command.DeleteAccount;
   }
 
+  /// Creates the callback that sends the response to a write.
+  ///
   /// @param responded completed when the response is sent
   private WriteReply replyTo(
       Responder responder,
@@ -282,7 +288,8 @@ public final class WriteHandler {
       @Override
       public void failed(RequestRejectedException rejection) {
         if (rejection.code() != ErrorCode.TIMEOUT) {
-          // After a timeout, the write may still be applied, so keep the entry in that case.
+          // This write will not revoke any tokens. After a TIMEOUT it still might, so it then
+          // remains a pending revocation.
           connection.pendingRevocations().remove(key.requestId());
         }
         responder.reject(rejection);

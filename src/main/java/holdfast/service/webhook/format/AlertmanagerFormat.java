@@ -20,8 +20,8 @@ final class AlertmanagerFormat {
   /// Annotations that are shown first, without their names.
   private static final Set<String> PROMINENT = Set.of("summary", "description");
 
-  /// Matches Grafana's default title. It is omitted, like the default message, because it only
-  /// repeats the alerts.
+  /// Matches Grafana's default title. The default title and the default message are left out of the
+  /// post, because they only repeat the alerts.
   private static final Pattern DEFAULT_TITLE =
       Pattern.compile("\\[(FIRING:\\d++(, RESOLVED:\\d++)?|RESOLVED)] .*+");
 
@@ -37,7 +37,8 @@ final class AlertmanagerFormat {
     return body.items("alerts").anyMatch(alert -> alert.at("labels").isObject());
   }
 
-  /// Lists firing alerts first, so that shortening the message cannot leave only resolved ones.
+  /// Formats a body. Firing alerts are listed first, so that they are not cut off if the message
+  /// has to be shortened.
   static String read(Json body) {
     Map<Boolean, List<Json>> byResolved =
         body.items("alerts").collect(partitioningBy(AlertmanagerFormat::isResolved));

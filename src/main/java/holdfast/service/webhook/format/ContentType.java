@@ -26,8 +26,8 @@ record ContentType(Kind kind, Charset charset, String boundary) {
     JSON,
     TEXT,
     MULTIPART,
-    /// A URL-encoded form, or no type at all. The body is inspected, because `curl -d` labels
-    /// everything as a form.
+    /// A URL-encoded form, a binary type, or no type at all. The actual format is detected from the
+    /// body, because `curl -d` labels every body as a form.
     UNSPECIFIC
   }
 
@@ -65,7 +65,8 @@ record ContentType(Kind kind, Charset charset, String boundary) {
     };
   }
 
-  /// Decodes text. A UTF-16 byte order mark, which PowerShell writes, overrides UTF-8.
+  /// Decodes text in this charset. If the charset is UTF-8 but the bytes start with a UTF-16 byte
+  /// order mark, as PowerShell's output does, decodes them as UTF-16.
   ///
   /// @throws RequestRejectedException BAD_REQUEST if the bytes are not valid in the charset
   String decode(byte[] bytes) throws RequestRejectedException {

@@ -25,8 +25,9 @@ import org.eclipse.jetty.util.BufferUtil;
 
 /// A URL-encoded or multipart form.
 ///
-/// @param fields the values by name; those of a repeated name are joined as lines
-/// @param files the names of uploaded files, whose content is dropped
+/// @param fields the values by field name; if a name occurs more than once, its values are joined
+///   with newlines
+/// @param files the names of the uploaded files; their content is dropped
 record Form(Map<String, String> fields, List<String> files) {
   /// The field in which Slack and GitHub wrap their JSON.
   static final String PAYLOAD = "payload";
@@ -36,11 +37,12 @@ record Form(Map<String, String> fields, List<String> files) {
 
   private static final int FIELDS_MAX = 100;
 
-  /// The limit from RFC 2046, §5.1.1. It also bounds the cost of searching for the boundary, which
-  /// is up to its length for each byte of the body.
+  /// Maximum length of a multipart boundary (RFC 2046, §5.1.1). The limit also keeps parsing fast,
+  /// because the parser may compare the whole boundary at each byte of the body.
   private static final int BOUNDARY_CHARACTERS_MAX = 70;
 
-  /// Matches a properly encoded field. Plain text passed to `curl -d` rarely matches.
+  /// Matches a properly URL-encoded field. This tells a real form from plain text that `curl -d`
+  /// has labelled as a form.
   private static final Pattern ENCODED_FIELD = Pattern.compile("[\\w.%\\[\\]-]++=\\S*+");
 
   private static final Pattern REPLACEMENT_CHARACTER = Pattern.compile("(?i)%EF%BF%BD|\ufffd");

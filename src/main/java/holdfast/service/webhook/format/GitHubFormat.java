@@ -10,8 +10,8 @@ import static holdfast.service.webhook.format.Texts.linked;
 import static holdfast.service.webhook.format.Texts.prefixed;
 import static holdfast.service.webhook.format.Texts.words;
 
-/// Formats the events of GitHub, and those of Gitea, Forgejo and Gogs, which imitate them. Every
-/// event is accepted, because GitHub never retries one.
+/// Formats the events of GitHub, and those of Gitea, Forgejo and Gogs, which use the same format.
+/// Even unknown events are accepted, because GitHub never retries a failed delivery.
 final class GitHubFormat {
   private GitHubFormat() {}
 
@@ -123,7 +123,8 @@ final class GitHubFormat {
                         words(page.text("title"), page.text("action")), page.text("html_url")))));
   }
 
-  /// Reads an alert or an advisory. A leaked secret is named by its type only.
+  /// Reads a security alert or advisory. If the alert is about a leaked secret, the message shows
+  /// only the type of the secret, not its value.
   private static ProjectEvent securityAlert(String event, Json body) {
     Json alert = body.object("alert", event);
     String action = body.text("action");
@@ -174,7 +175,8 @@ final class GitHubFormat {
                 : action.matches("opened|created") ? subject.text("body") : ""));
   }
 
-  /// Reads any other event. Most events have an object with the same name as the event.
+  /// Reads an event that has no method of its own. Most events keep their details in a JSON object
+  /// that is named after the event.
   private static ProjectEvent other(String event, Json body) {
     Json subject =
         body.object(event, "forkee", "member", "rule", "key", "workflow_run", "package", "team");

@@ -11,13 +11,14 @@ import static holdfast.service.webhook.format.Texts.words;
 
 import java.util.List;
 
-/// Formats the events of GitLab's project, group and system hooks. Every event is accepted, because
-/// GitLab disables a hook after four failures.
+/// Formats the events of GitLab's project, group and system hooks. Even unknown events are
+/// accepted, because GitLab disables a hook after four failed deliveries.
 final class GitLabFormat {
   /// Maximum number of failed jobs listed for a pipeline. The rest are only counted.
   private static final int JOBS_MAX = 50;
 
-  /// Maximum length of a project URL that is used for links, because it is repeated for each job.
+  /// Maximum length of a project URL from which links are built. The limit is needed because the
+  /// URL is repeated in the link of every job.
   private static final int PROJECT_URL_CHARACTERS_MAX = 1_000;
 
   private GitLabFormat() {}
@@ -87,7 +88,8 @@ final class GitLabFormat {
 
   private static ProjectEvent job(Json body) {
     String status = body.text("build_status");
-    // GitLab sends the reason `unknown_failure` for every job that has not failed.
+    // Show the failure reason only for a failed job. For all other jobs, GitLab sends
+    // `unknown_failure`.
     boolean failed = status.equals("failed");
     return ProjectEvent.of(
         status,

@@ -43,7 +43,8 @@ record Json(JsonNode node) {
         MAPPER.readerFor(JsonNode.class).<JsonNode>readValues(MAPPER.createParser(text))) {
       return Optional.of(values.readAll().stream().map(Json::new).flatMap(Json::each).toList());
     } catch (JacksonException | NumberFormatException e) {
-      // Jackson does not wrap the failure for an exponent that is too large for BigDecimal.
+      // An exponent that is too large for BigDecimal causes a NumberFormatException, which Jackson
+      // does not wrap.
       return Optional.empty();
     }
   }

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /// A body may hold cookies or tokens, so a field is shown only if its name is well known, or if its
 /// value is too short to be a secret.
 final class OtherJson {
-  /// The meaning of a field. It is found by matching the field's name, in lower case and without
-  /// `_` and `-`. The first match wins.
+  /// The meaning of a field. A field has the first role whose pattern matches its name. Before
+  /// matching, the name is converted to lower case, and `_` and `-` are removed.
   private enum Role {
     TITLE("title|subject|summary|headline|(description|activity|alert|event)title"),
     MESSAGE(
@@ -28,7 +28,8 @@ final class OtherJson {
             + "|(alert|event|error|long)(message|msg|description)|activity(text|subtitle)"),
     NAME("name|(alert|alarm|check|rule|monitor|job|task|display)(friendly)?name"),
     LINK("weburl|htmlurl|permalink|(rule|alert|full|incident|build|run)url|link|url"),
-    /// An outcome. It is always shown, but is not enough for a message by itself.
+    /// An outcome, such as `failed`. It is always shown, but a body that contains nothing else is
+    /// rejected.
     STATUS(
         ".*(status|state|statevalue|level|severity|priority|result|outcome|conclusion|reason)"
             + "|ok|up|healthy|passed|succe(ss|ssful|eded)|resolved|phase|action|event"
@@ -40,7 +41,8 @@ final class OtherJson {
             + "|job|branch|culprit|value|threshold"),
     /// A list of names and values.
     FACTS("facts|fields|evalmatches"),
-    /// A wrapper around the actual event. An object in a field with another role is unwrapped, too.
+    /// A wrapper object around the actual event. Its fields are read as if they were at the top
+    /// level. Objects in most other roles are unwrapped in the same way.
     ENVELOPE(
         "data|payload|issue|incident|alerts?|alarm|check|build|notification|metricalert|sections"
             + "|events|messages");
@@ -60,8 +62,8 @@ final class OtherJson {
     }
   }
 
-  /// Maximum length of a field name that can have a role. The name is repeated for each value of a
-  /// list, so it must be bounded.
+  /// Maximum length of a field name that can have a role. The limit is needed because the message
+  /// repeats the name for each value in a list.
   private static final int NAME_CHARACTERS_MAX = 64;
 
   /// Maximum depth of nested objects that are read.
@@ -76,7 +78,7 @@ final class OtherJson {
 
   private OtherJson() {}
 
-  /// Reads a body. Returns the empty string if nothing in it says what happened.
+  /// Formats a body as a message. Returns the empty string if the body does not say what happened.
   ///
   /// @param slackText the text that [SlackFormat] extracted from the body, including the field
   ///   `text`
@@ -154,8 +156,9 @@ final class OtherJson {
     return join(", ", fields(role).map(field -> labelled(field.name(), field.value())).distinct());
   }
 
-  /// Returns a status dot only if all fields agree on it. Never returns a green one, because the
-  /// meaning of an unknown sender's fields is only a guess.
+  /// Returns the coloured dot for the status fields, or the empty string if they disagree. Never
+  /// returns a green dot: the meaning of an unknown sender's fields is only a guess, so it could
+  /// wrongly signal success.
   private String dot() {
     List<String> dots =
         values(Role.STATUS).map(StatusDot::ofStatus).filter(d -> !d.isEmpty()).distinct().toList();

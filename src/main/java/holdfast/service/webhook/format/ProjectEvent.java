@@ -11,7 +11,7 @@ import java.util.List;
 
 /// An event of GitHub or GitLab, as a headline with details below it.
 ///
-/// @param status the outcome or severity, which selects the dot; may be empty
+/// @param status the outcome or severity, which selects the [StatusDot]; may be empty
 /// @param summary what happened, such as `job unit-tests failed on main`
 record ProjectEvent(String status, String summary, String details) {
   /// Maximum number of commits listed for a push. The rest are only counted.

@@ -26,8 +26,8 @@ public final class SlackFormat {
 
   private static final Set<String> BROADCASTS = Set.of("!channel", "!here", "!everyone");
 
-  /// Maximum depth of nested blocks that are read, because each level copies the text inside it.
-  /// Block Kit has at most five levels.
+  /// Maximum depth to which nested blocks are read. The limit is needed because the text of a block
+  /// is copied once per enclosing level. Valid Block Kit has at most five levels.
   private static final int DEPTH_MAX = 10;
 
   /// The fields that may hold the children of a block.
@@ -41,7 +41,8 @@ public final class SlackFormat {
 
   private SlackFormat() {}
 
-  /// Reads a body. The text is empty if it has none of Slack's fields.
+  /// Converts a body to a message. The message's text is empty if the body has none of Slack's
+  /// fields.
   static WebhookMessage read(Json body) {
     SlackFormat format = new SlackFormat();
     String text =
@@ -51,8 +52,8 @@ public final class SlackFormat {
                     format.blocks(body),
                     lines(body.items("attachments").map(format::attachment)))
                 .distinct());
-    // `username` goes into the text and does not replace the account name, because the sender could
-    // choose any name.
+    // Show `username` as a prefix of the text. It must not replace the account name, because a
+    // sender could then impersonate any user.
     return new WebhookMessage(
         text.isEmpty() ? "" : labelled(body.text("username"), text), format.notifiesRoom);
   }
@@ -62,7 +63,7 @@ public final class SlackFormat {
     return new SlackFormat().blocks(new Json(message));
   }
 
-  /// Returns the text of one attachment, with mentions as in `blocksOf`.
+  /// Returns the text of one attachment. Mentions keep Slack's ids, as in `@U123`.
   public static String attachmentOf(JsonNode attachment) {
     return new SlackFormat().attachment(new Json(attachment));
   }
@@ -108,7 +109,7 @@ public final class SlackFormat {
       case "plain_text", "raw_text" -> unescaped(block.text("text"));
       case "markdown" -> block.text("text");
       case "button" -> {
-        // Without a link, a button only calls back to the sender's Slack app.
+        // Omit a button that has no link. It would only call back to the sender's Slack app.
         String url = block.text("url");
         yield url.isEmpty() ? "" : linked(block(block.at("text")), url);
       }
@@ -148,7 +149,8 @@ public final class SlackFormat {
     };
   }
 
-  /// Converts markup to text. Unescapes last, so that an escaped `<!channel>` stays plain text.
+  /// Converts Slack's markup to plain text. HTML entities are decoded last, so that
+  /// `&lt;!channel&gt;` does not notify the room.
   private String markup(String text) {
     if (text.isEmpty()) {
       return text;

@@ -41,7 +41,8 @@ final class StatusDot {
     };
   }
 
-  /// Returns the dot that is closest to a colour. Grey and blue have none.
+  /// Returns the dot whose colour is closest to `rgb`, or the empty string for shades of grey and
+  /// blue.
   static String ofRgb(int rgb) {
     int red = (rgb >> 16) & 0xff;
     int green = (rgb >> 8) & 0xff;

@@ -23,8 +23,8 @@ final class Texts {
     return parts.filter(part -> !part.isEmpty()).collect(Collectors.joining(separator));
   }
 
-  /// Joins the parts that are not empty. Avoids streams, because it runs several times per list
-  /// element.
+  /// Joins the parts that are not empty. Uses a loop rather than a stream for speed: it is called
+  /// several times for each element of a body's lists.
   static String join(String separator, String... parts) {
     String joined = "";
     for (String part : parts) {
@@ -47,12 +47,12 @@ final class Texts {
     return join("\n", parts);
   }
 
-  /// Formats `name: value`, or whichever is not empty.
+  /// Formats `name: value`. If one of the two is empty, returns just the other.
   static String labelled(String name, String value) {
     return join(": ", name, value);
   }
 
-  /// Formats `label (url)`, or whichever is not empty.
+  /// Formats `label (url)`. If one of the two is empty, or both are equal, returns just one.
   static String linked(String label, String url) {
     return label.isEmpty() || url.isEmpty() || label.equals(url)
         ? first(url, label)
@@ -74,8 +74,9 @@ final class Texts {
     return "";
   }
 
-  /// Returns whether a text contains a name, so that the name need not be shown again. A long name
-  /// is not searched for: the search takes up to the product of the two lengths.
+  /// Returns whether a text already contains a name, in which case the name need not be shown
+  /// again. Always returns false for a long name, because the search time can grow with the product
+  /// of the two lengths.
   static boolean containsName(String text, String name) {
     return name.length() <= NAME_CHARACTERS_MAX && text.contains(name);
   }

@@ -19,7 +19,8 @@ public final class WebhookBody {
   /// The start of a JSON object or array, as opposed to a text such as `[prod] disk full`.
   private static final Pattern JSON_START = Pattern.compile("\\{|\\[\\s*+[{\"]");
 
-  /// `curl -d 'payload={…}'` sends the field without encoding it.
+  /// Matches the start of a `payload` field that is not URL-encoded, as sent by `curl -d
+  /// 'payload={…}'`.
   private static final Pattern UNENCODED_PAYLOAD =
       Pattern.compile(Form.PAYLOAD + "=(?=\\{\\s*+\")");
 
@@ -38,7 +39,8 @@ public final class WebhookBody {
   public static WebhookMessage read(WebhookHeaders headers, byte[] body)
       throws RequestRejectedException {
     String encoding = headers.contentEncoding();
-    // Some scripts put the charset here. Only compression makes a body unreadable.
+    // Reject only compressed bodies, and ignore any other value: some scripts put the charset in
+    // Content-Encoding.
     if (encoding.matches("(?i).*\\b(gzip|deflate|br|zstd|compress)\\b.*")) {
       throw new RequestRejectedException(
           ErrorCode.UNKNOWN_TYPE, "compressed bodies are not supported: omit Content-Encoding");
@@ -81,7 +83,7 @@ public final class WebhookBody {
       WebhookMessage message = form.isPresent() ? form(headers, form.get()) : WebhookMessage.of("");
       if (hasPayload && form.isEmpty()) {
         throw new RequestRejectedException(
-            ErrorCode.BAD_REQUEST, "the field payload is not URL-encoded");
+            ErrorCode.BAD_REQUEST, "the form field `payload` is not URL-encoded");
       }
       // A body without a usable field is plain text that only resembles a form, such as `load=9`.
       if (hasPayload || !message.text().isEmpty()) {
@@ -117,8 +119,8 @@ public final class WebhookBody {
     List<WebhookMessage> messages = new ArrayList<>();
     for (Json event : events.get()) {
       WebhookMessage message = event(headers, event);
-      // Reject the whole batch if one event is unreadable: it may be the only one that reports a
-      // failure.
+      // Reject the whole batch if one event is unreadable. Skipping that event could hide the only
+      // report of a failure.
       if (message.text().isEmpty()) {
         throw noText();
       }
@@ -129,8 +131,8 @@ public final class WebhookBody {
         messages.stream().anyMatch(WebhookMessage::notifiesRoom));
   }
 
-  /// Formats one event in the first format that matches. The text is empty if no format can read
-  /// it.
+  /// Converts one event to a message, using the first format that matches. The message's text is
+  /// empty if no format can read the event.
   private static WebhookMessage event(WebhookHeaders headers, Json event) {
     if (!event.isObject()) {
       return WebhookMessage.of(event.node().isString() ? event.value() : "");
@@ -145,7 +147,8 @@ public final class WebhookBody {
       return WebhookMessage.of(DiscordFormat.read(event));
     }
     WebhookMessage slack = SlackFormat.read(event);
-    // Gitea sends its event header with every format, so the body decides.
+    // Gitea sends GitHub's event header even with a body in Slack's format. Use GitHub's format
+    // only if the body has no Slack text.
     if (slack.text().isEmpty() && GitHubFormat.matches(headers, event)) {
       return WebhookMessage.of(GitHubFormat.read(headers.gitHubEvent(), event));
     }

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 /// @param gitLabEvent the event name that GitLab sent
 public record WebhookHeaders(
     String contentType, String contentEncoding, String gitHubEvent, String gitLabEvent) {
-  /// Longer values are truncated, because they are held in memory before the secret is checked.
+  /// Maximum length of a header value. Longer values are truncated, because they are held in memory
+  /// before the secret is checked.
   private static final int VALUE_CHARACTERS_MAX = 200;
 
   /// Extracts the headers from a request.
