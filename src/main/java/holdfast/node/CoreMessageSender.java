@@ -15,7 +15,8 @@ import java.util.function.Supplier;
 /// Sends the core's messages to the other servers, and attaches status reports to heartbeats and
 /// heartbeat acks. Owned by the replica thread.
 final class CoreMessageSender {
-  /// The STATUS table is attached to one in this many heartbeat rounds.
+  /// The primary attaches its STATUS table to the heartbeats of every Nth round, where N is this
+  /// value.
   private static final long STATUS_INTERVAL_ROUNDS = 5;
 
   private final Peers peers;
@@ -23,8 +24,9 @@ final class CoreMessageSender {
   private final Supplier<PeerFrame.Report> report;
   private final ClusterViews views;
 
-  /// COMMIT messages of the current pass. Each is sent at the end of the pass, unless a REPLICATE
-  /// to the same backup has carried the commit index.
+  /// The COMMIT messages that are delayed until the end of the current pass of the event loop, by
+  /// receiver. A COMMIT is dropped if a REPLICATE is sent to the same backup first, because a
+  /// REPLICATE also carries the commit index.
   private final Map<ServerId, PeerMessage.Commit> commits = new TreeMap<>();
 
   /// @param report supplies this server's report for heartbeat acks
@@ -36,7 +38,7 @@ final class CoreMessageSender {
     this.views = views;
   }
 
-  /// Queues a message. A COMMIT is delayed to the end of the pass.
+  /// Queues a message for its receiver. A COMMIT is held back until `sendCommits` is called.
   void send(Envelope envelope) {
     PeerMessage message = envelope.message();
     if (message instanceof PeerMessage.Commit commit) {
@@ -61,7 +63,7 @@ final class CoreMessageSender {
     peers.send(envelope.to(), frame);
   }
 
-  /// Queues the COMMITs of this pass.
+  /// Queues the COMMIT messages that `send` has held back.
   void sendCommits() {
     commits.forEach((to, commit) -> peers.send(to, new PeerFrame.Core(commit)));
     commits.clear();

@@ -90,7 +90,7 @@ public final class Node {
     return store.reads();
   }
 
-  /// Returns the means to wait until the local database is recent enough for a read.
+  /// Returns the object that makes a read wait until the local database is recent enough.
   public ReadConsistency consistency() {
     return consistency;
   }
@@ -155,16 +155,17 @@ public final class Node {
     }
   }
 
-  /// Marks a corrupt database for replacement and restarts, if the cluster can tolerate the loss of
-  /// this server. Otherwise a partly readable database is better than none.
+  /// Handles a failed database read. If the database is corrupt and the cluster can tolerate the
+  /// loss of this server, marks the database for replacement and restarts. If the cluster needs
+  /// this server, it keeps running, because a partly readable database is better than none.
   private void onReadFailure(DiskFailedException failure) {
     if (views().current().failuresTolerated() > 0 && DatabaseFile.markIfCorrupt(failure)) {
       host.restart();
     }
   }
 
-  /// Waits until the entries committed before this start are applied, or until applying stops
-  /// making progress.
+  /// Waits until the entries that were committed before this server started are applied. Gives up
+  /// if applying stops making progress.
   private void awaitRecovery(long committed) {
     long applied = -1;
     while (applied != store.reads().appliedId()

@@ -29,7 +29,8 @@ public final class NodeMetrics {
     return driver.snapshots().differing();
   }
 
-  /// Returns the offset of each voter's clock from the median in ms, omitting unknown clocks.
+  /// Returns how far each voter's clock is ahead of the median clock, in ms. Omits voters whose
+  /// clocks are unknown.
   public Map<ServerId, Long> clockOffsetsMs() {
     Map<ServerId, Long> offsets = new TreeMap<>();
     for (ServerId voter : driver.views().current().membership().voters()) {

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Handles the events of peer links, and decides which servers may connect. Runs on the links'
-/// threads, where it decodes frames before it passes them to the replica thread.
+/// threads. It decodes frames there, and then passes them to the replica thread.
 public final class PeerLinkHandler implements PeerLinks.Handler {
   /// The rejection codes below are sent to the other server.
   static final String OTHER_CLUSTER = "OTHER_CLUSTER";
@@ -81,8 +81,9 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     return rejection;
   }
 
-  /// Rejects the link if one of the two servers cannot read this cluster's log. That server would
-  /// stop at the first newer command.
+  /// Returns a rejection if either server is too old to read the command version that the other
+  /// server's log uses. The older server would stop applying the log at the first command that it
+  /// cannot read.
   private Optional<PeerLinks.Rejection> checkVersion(int peer, PeerIdentity presented) {
     Versions own = views.commandVersions();
     Versions other = presented.commandVersions();
@@ -103,8 +104,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
         && view.clusterId().isPresent()
         && !clusterId.equals(view.clusterId())) {
       onForeignServer(id, other);
-      // Omit the data counts: they change with every message, and the line should be logged only
-      // once.
+      // Leave the amount of data in each cluster out of the text. That amount changes with every
+      // chat message, so the rejection would be logged again and again.
       return rejection(
           OTHER_CLUSTER,
           "server %d belongs to %s, but server %s belongs to %s; `status` shows how much data each has"
@@ -119,7 +120,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     Optional<Member> member =
         view.membership().member(id).or(() -> view.jointMembership().before().member(id));
     if (member.isEmpty()) {
-      // This server's membership may be outdated, so accept any server with the same cluster id.
+      // The peer belongs to a cluster, but is not a known member. Accept it anyway, because this
+      // server's membership may be outdated.
       return clusterId.isPresent()
           ? Optional.empty()
           : rejection(
@@ -140,10 +142,11 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     return Optional.empty();
   }
 
-  /// Returns advice about a member whose data directory has changed. After a restore, that member
-  /// is the healthy one, and this server is left over from the old cluster. So `replace` is
-  /// recommended only if this cluster has a primary and no member is known to have moved to another
-  /// cluster.
+  /// Returns advice for the operator about a member that connects with a different data directory.
+  /// Usually that member has lost its disk. But if the cluster was restored from a backup, that
+  /// member is healthy, and this server is the one with outdated data. The advice therefore
+  /// recommends `replace` only if this cluster has a primary and no other member is known to have
+  /// moved to another cluster.
   private String lostDiskAdvice(ServerId peer, ClusterView view) {
     String restored =
         "If the cluster was restored from a backup, server %s still has the old data: stop it, rename its data directory, and restart it"
@@ -179,7 +182,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     for (byte[] line : lines) {
       PeerCodec.PeerReceived received = frameOf(from, line);
       frames.add(received);
-      // Decoded commands take about as much memory as their bytes.
+      // A decoded command takes about as much memory as its encoded form, so count the line twice.
       bytes += received.decoded().isEmpty() ? line.length : 2 * line.length;
     }
     tasks.accept(() -> frames.forEach(frame -> deliver(memberKey, frame)), bytes);
@@ -251,13 +254,14 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     ServerId id = new ServerId(peer);
     by.ifPresent(other -> post(() -> driver.bootstrap().onRejected(id, other, rejection)));
     switch (rejection.code()) {
-      // The peer repeats these rejections until this server stops. MembershipManager decides when
-      // it does.
+      // These rejections mean that this server may have to stop. The peer repeats them on every
+      // connection attempt, and MembershipManager decides when to stop.
       case PeerLinks.Rejection.REMOVED, LOST_DISK, PeerLinks.Rejection.COPY ->
           post(() -> driver.members().onRejectedBy(id, rejection));
       case OTHER_CLUSTER -> by.ifPresent(other -> onForeignServer(id, other));
-      // The link logs the reason and reconnects. A server with an outdated membership rejects new
-      // members only until it catches up.
+      // Other rejections need no action here: the link logs the reason and reconnects. They may be
+      // temporary. For example, a peer with an outdated membership rejects a new member until it
+      // has caught up.
       default -> {}
     }
   }
@@ -310,7 +314,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   private HandshakeFrame joinReply(String clusterId, Member member, ChangeResult outcome) {
     return switch (outcome) {
       case ChangeResult.Done _ -> {
-        // This server's membership may lag behind the primary's.
+        // This server's membership may lag behind the primary's, so add the new member if it is
+        // missing.
         Membership known = views.current().membership();
         yield new HandshakeFrame.Joined(
             clusterId,

@@ -13,11 +13,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Waits until the local database is recent enough for a read, or for a rejection that could be
-/// caused by replication lag. Thread-safe. Most methods block the calling (virtual) thread.
+/// Waits until the local database is recent enough to serve a read. Also double-checks rejections
+/// such as "not found", which replication lag could have caused. Thread-safe. Most methods block
+/// the calling (virtual) thread.
 public final class ReadConsistency {
-  /// How long to wait for a primary to confirm a read index before a rejection, or for this server
-  /// to catch up with a cursor or an index.
+  /// How long a request waits for this server to catch up with a cursor, a log index or a read
+  /// index. The time includes waiting for the primary to confirm the read index.
   public static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
   private final ReplicaExecutor replicaExecutor;
@@ -35,8 +36,8 @@ public final class ReadConsistency {
     T run() throws RequestRejectedException, InterruptedException;
   }
 
-  /// Runs `query`. If its rejection could be caused by lag, confirms a read index and runs it
-  /// again.
+  /// Runs `query`. If it is rejected for a reason that replication lag could explain, catches up
+  /// with the primary and runs the query again.
   public <T> T confirmed(Query<T> query) throws RequestRejectedException, InterruptedException {
     try {
       return query.run();
@@ -49,7 +50,8 @@ public final class ReadConsistency {
     }
   }
 
-  /// Runs `lookup`. If `mayBeStale` accepts the result, confirms a read index and runs it again.
+  /// Runs `lookup`. If `mayBeStale` returns true for the result, catches up with the primary and
+  /// runs the lookup again.
   public <T> T confirmed(Supplier<T> lookup, Predicate<T> mayBeStale)
       throws RequestRejectedException, InterruptedException {
     T result = lookup.get();
@@ -82,8 +84,9 @@ public final class ReadConsistency {
     }
   }
 
-  /// Waits until the write with the given `index` is applied locally; see `awaitApplied`. Returns
-  /// immediately if the index belongs to another cluster, whose history a restore has replaced.
+  /// Waits until the write that the token `index` identifies is applied locally; see
+  /// `awaitApplied`. Returns immediately if the token was issued by another cluster, as happens
+  /// after a restore, because that write will never arrive.
   public void awaitMinIndex(String index) throws RequestRejectedException, InterruptedException {
     Optional<Long> id = idOf(index);
     if (id.isPresent()) {
@@ -91,15 +94,19 @@ public final class ReadConsistency {
     }
   }
 
-  /// Waits until the command `id` is applied locally. If its timeline was lost, waits for the start
-  /// of the timeline that replaced it. Fails with BEHIND after the timeout.
+  /// Waits until the command `id` is applied locally, or fails with BEHIND after the timeout. A
+  /// last-survivor take-over adds two special cases:
   ///
-  /// Also returns if the command's timeline has not arrived by then and a primary confirms that
-  /// this server is up to date, because the servers of that timeline may never return.
+  /// - The command was lost with its timeline. This method then waits for the start of the timeline
+  ///   that replaced it.
+  /// - The command belongs to a later timeline that has not reached this server by the timeout. The
+  ///   servers of that timeline may never return, so this method succeeds if a primary confirms
+  ///   that this server is up to date.
   public void awaitApplied(long id, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     try {
-      // A new timeline is committed to the database immediately, so readers know all timelines.
+      // This lookup never misses an applied timeline, because the SQL transaction is committed as
+      // soon as a timeline begins.
       awaitIndex(() -> reads.timelines().indexOf(id), timeout);
     } catch (RequestRejectedException e) {
       if (e.code() != ErrorCode.BEHIND || !reads.timelines().isAhead(id)) {
@@ -120,8 +127,8 @@ public final class ReadConsistency {
     return reads.clusterId().isEmpty() ? Optional.empty() : Optional.of(indexOf(reads.appliedId()));
   }
 
-  /// Returns the command id in the request's `since` field, or 0 if that belongs to another
-  /// cluster.
+  /// Returns the command id in the request's `since` token, or empty if the request has none.
+  /// Returns 0 if the token was issued by another cluster.
   public Optional<Long> since(RequestHeader header) {
     return header.since().map(index -> idOf(index).orElse(0L));
   }
@@ -131,7 +138,8 @@ public final class ReadConsistency {
     return IndexToken.idIn(reads.clusterId(), index);
   }
 
-  /// Waits until reads include everything that `connection` may have seen.
+  /// Waits until database reads include every command whose effects the client of `connection` may
+  /// already have seen.
   public void awaitVisible(ClientConnection connection) {
     reads.awaitVisible(connection.visibleId());
   }

@@ -85,7 +85,8 @@ public final class ReplicaDriver {
   private final PrimaryTransfers transfers;
   private final StatusPublisher status;
 
-  /// Empty in the simulation, whose disks have no tables, and while this server has no database.
+  /// The scrubber. It is absent while this server has no database, and in the simulation, which has
+  /// no SQL tables to compare.
   private Optional<Scrubber> scrubber = Optional.empty();
 
   /// The members that reported a lost database in their last handshake.
@@ -98,9 +99,10 @@ public final class ReplicaDriver {
   /// Whether the core has been notified that applying has stopped.
   private boolean applyStopped;
 
-  /// The commit index when the last rescued write was marked as done. The next rescued write may
-  /// refer to something that an earlier one created, so after a restart or a rollback it waits
-  /// until this index is applied again.
+  /// The log index that must be applied before the next rescued write (a write of a lost timeline)
+  /// is replayed. It is the commit index at which the previous rescued write was marked as done.
+  /// The next write may refer to something that the previous one created, and after a restart or a
+  /// rollback the database may not contain that yet.
   private long rescuedIndex;
 
   /// Ticks until the periodic work is due.
@@ -164,8 +166,8 @@ public final class ReplicaDriver {
   private MembershipManager newMembershipManager() {
     DedupFreezePolicy freeze =
         new DedupFreezePolicy(
-            // Without a database these facts are unknown. Assuming true is safe, because it only
-            // retains deduplication entries for longer.
+            // Without a database, the next two conditions cannot be evaluated. Assuming that they
+            // are true is safe, because it only retains deduplication entries for longer.
             () -> !store.hasState() || store.chat().dedupFreeze().outside(),
             () -> !store.hasState() || mayRescue(),
             () ->
@@ -239,8 +241,9 @@ public final class ReplicaDriver {
     scrubber.ifPresent(Scrubber::scrubNow);
   }
 
-  /// See [Scrubber#yieldTo]. Returns true if this server has no database, because it then needs a
-  /// snapshot anyway.
+  /// Applies an operator's decision to keep the database of server `chosen`; see
+  /// [Scrubber#yieldTo]. Returns true if this server will need a snapshot, which is always the case
+  /// if it has no database.
   public boolean yieldDatabaseTo(ServerId chosen) {
     return scrubber.map(one -> one.yieldTo(chosen)).orElse(true);
   }
@@ -263,8 +266,8 @@ public final class ReplicaDriver {
     bootstrap.request(result);
   }
 
-  /// Accepts that entries may have been lost with a corrupt log record, so that this server takes
-  /// part in elections again.
+  /// Tells the core that an operator accepts the loss of any entries that a corrupt log record
+  /// contained. This server then takes part in elections again.
   public void acceptLoss() {
     events.add(new Event.LossAccepted());
   }
@@ -341,13 +344,15 @@ public final class ReplicaDriver {
     return taken;
   }
 
-  /// @param listened the number of elapsed ticks during which the replica thread waited for input
+  /// Reports to the core that `elapsed` ticks have passed.
+  ///
+  /// @param listened how many of those ticks the replica thread spent waiting for input
   void onTick(int elapsed, int listened) {
     events.add(new Event.Tick(elapsed, listened, bootstrap.mayStartElection()));
     periodTicks -= elapsed;
   }
 
-  /// Returns the number of ticks until the next pass is due if no input arrives.
+  /// Returns the number of ticks until a timer of the core or the periodic work is due.
   int ticksToWork() {
     return Math.min(replica.ticksToTimer(), Math.max(1, periodTicks));
   }
@@ -426,7 +431,7 @@ public final class ReplicaDriver {
   /// Handles a full disk. The caller has already rolled back the store's transaction and the
   /// applier.
   void onDiskFull() {
-    // Entries that were rolled back can no longer be read.
+    // The rollback has lowered the applied index, so reads must wait for those entries again.
     requests.readIndexes().onApplied(applier.appliedIndex());
     diskFull = true;
     status.publish();
@@ -446,7 +451,7 @@ public final class ReplicaDriver {
     peers.send(peer, new PeerFrame.DiskFull(0, diskFull));
   }
 
-  /// Returns true if there are updates to the rescued writes to store.
+  /// Returns true if the table of rescued writes has changes that `writeRows` must store.
   boolean hasRows() {
     return rescueReplayer.hasRows();
   }

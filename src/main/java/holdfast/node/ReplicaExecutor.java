@@ -32,8 +32,8 @@ import java.util.function.BiFunction;
 /// owns. Each task receives the `ReplicaDriver` and the `SessionRegistry`. Tasks run in the order
 /// in which they were queued. Only `call` and `await` block. Thread-safe.
 public final class ReplicaExecutor {
-  /// Extra time that the replica thread gets to respond after a deadline. If it takes longer, it is
-  /// probably blocked on the disk.
+  /// Extra time that a caller waits for the replica thread after the caller's own deadline. If the
+  /// replica thread has still not responded, it is probably blocked on the disk.
   private static final Duration RESPONSE_GRACE = Duration.ofSeconds(2);
 
   private final ReplicaDriver driver;
@@ -70,8 +70,9 @@ public final class ReplicaExecutor {
     return tasks.call(() -> task.apply(driver, sessions), RESPONSE_GRACE);
   }
 
-  /// Queues a task that must not be lost, even if the queue is full. The caller bounds the number
-  /// of such tasks, for example to one per connection. Returns false if the server is stopping.
+  /// Queues a task that must not be lost, so it is accepted even if the queue is full. The caller
+  /// must limit how many tasks it queues this way, for example to one per connection. Returns false
+  /// if the server is stopping.
   public boolean post(BiConsumer<ReplicaDriver, SessionRegistry> task) {
     return tasks.add(() -> task.accept(driver, sessions), 0);
   }
@@ -115,8 +116,9 @@ public final class ReplicaExecutor {
     }
   }
 
-  /// Fails a write that was never submitted, in order with the connection's other writes. The
-  /// connection's request window bounds the number of these tasks.
+  /// Fails a write that was never submitted. The failure goes through the task queue, so that it
+  /// stays in order with the connection's other writes. These tasks bypass the queue's limit, but
+  /// the connection's request window bounds their number.
   public void failEarly(
       WriteSession session,
       Optional<String> requestId,
@@ -128,7 +130,7 @@ public final class ReplicaExecutor {
   }
 
   /// Proposes a command on behalf of this server, with no guarantee of delivery. Does nothing if a
-  /// member cannot read the command.
+  /// member is too old to read the command.
   public void propose(Command command) {
     byte[] body = CommandCodec.body(command);
     tasks.tryOffer(() -> driver.requests().proposeIfReadable(body), body.length);

@@ -51,14 +51,15 @@ public final class ReplicaLoop {
   /// Initial delay before a write to a full disk is retried.
   private static final long DISK_FULL_RETRY_NANOS = 1_000_000_000L;
 
-  /// Maximum retry delay. The delay doubles while the disk has space for the log but not for the
-  /// database.
+  /// Maximum delay before a write to a full disk is retried. The delay doubles if the disk fills up
+  /// again soon after a successful retry, as happens when there is space for the log but not for
+  /// the database.
   private static final long DISK_FULL_RETRY_NANOS_MAX = 32 * DISK_FULL_RETRY_NANOS;
 
   /// The retry delay is reset after this long without a failure.
   private static final long DISK_RETRY_RESET_NANOS = 60 * DISK_FULL_RETRY_NANOS;
 
-  /// A pass that starts this late is logged.
+  /// A warning is logged if a pass starts at least this much later than planned.
   private static final long LATE_NANOS = 1_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(ReplicaLoop.class);
@@ -80,8 +81,8 @@ public final class ReplicaLoop {
           "Time to apply a batch of committed entries to the database");
   private long ticks;
 
-  /// The number of ticks that the thread intended to wait for input since the last pass; at least
-  /// 1.
+  /// How many ticks the thread planned to sleep after the last pass; at least 1. Any further ticks
+  /// that elapse mean that the next pass is late.
   private int idleTicks = 1;
 
   private final UnsavedState unsaved = new UnsavedState();
@@ -89,7 +90,8 @@ public final class ReplicaLoop {
   private long diskTriedNanos;
   private long diskRetryNanos = DISK_FULL_RETRY_NANOS;
 
-  /// True if the previous step skipped applying, so that this step must apply.
+  /// True if the previous step postponed applying committed entries. The current step must not
+  /// postpone it again.
   private boolean applyPending;
 
   /// The index of the last entry whose outcome and events were sent to clients.
@@ -174,8 +176,9 @@ public final class ReplicaLoop {
     compact();
   }
 
-  /// Logs a stall before its consequences, such as the loss of the primary role or of links, are
-  /// logged.
+  /// Logs a warning if this server has stalled. It is called before the ticks are processed, so
+  /// that the warning precedes the log lines about the consequences, such as the loss of the
+  /// primary role.
   private void logIfLate(int lateTicks) {
     long lateNanos = lateTicks * tickNanos;
     if (lateNanos >= LATE_NANOS) {
@@ -189,7 +192,7 @@ public final class ReplicaLoop {
   void commitStore() {
     Check.that(
         unsaved.isEmpty() || diskFull,
-        "transaction committed before the step's entries were saved");
+        "cannot commit the SQL transaction: the step's log entries or hard state are not saved");
     try {
       store.commit();
     } catch (DiskFullException e) {
@@ -228,8 +231,9 @@ public final class ReplicaLoop {
     }
     Effects effects = replica.step(events);
     requests.slowWrites().onStep(replica, effects);
-    // While the disk is full, the current term may not be saved. A message must not contain a term
-    // that this server could forget, so all messages wait for the disk.
+    // While the disk is full, the current term may not be on disk yet. A message must not contain a
+    // term that this server could forget in a crash, so in that case every message waits until the
+    // term is saved.
     boolean termSaved = unsaved.hardState().isEmpty();
     if (termSaved) {
       send(effects.sendBeforeSync());
@@ -259,10 +263,12 @@ public final class ReplicaLoop {
     messages.flush();
   }
 
-  /// Saves a step's hard state and entries, and applies committed entries, either now or in the
-  /// next step. Returns false if the disk is full. The caller then sends no messages at all, even
-  /// those that depend on no write, so that the other servers treat this one as down and continue
-  /// without it.
+  /// Saves a step's hard state and entries. Also applies committed entries, unless that is
+  /// postponed to the next step.
+  ///
+  /// Returns false if the disk is full. The caller then skips the messages that it has not sent
+  /// yet, even those that depend on no disk write. The other servers therefore treat this server as
+  /// down and continue without it.
   private boolean persist(Effects effects, List<AppliedEntry> applied) {
     unsaved.add(effects);
     if (diskFull && !retrySaving()) {
@@ -290,7 +296,7 @@ public final class ReplicaLoop {
         driver.writeRows();
       }
       if (!replica.mayHaveLostEntries()) {
-        store.clearLostTail(); // safe now: the entry that resolved the possible loss is on disk
+        store.clearLostTail(); // the entry that rules out a loss is now on disk
       }
     } catch (DiskFullException e) {
       onDiskFull(applied);
@@ -351,8 +357,8 @@ public final class ReplicaLoop {
     driver.onDiskFull();
   }
 
-  /// Retries saving the state that did not fit on the disk. Returns true if the disk has space
-  /// again.
+  /// Retries saving the state that did not fit on the disk, if the retry delay has passed. Returns
+  /// true if the state is now saved.
   private boolean retrySaving() {
     long now = nanoTime.getAsLong();
     if (now - diskTriedNanos < diskRetryNanos) {
@@ -373,8 +379,9 @@ public final class ReplicaLoop {
     return true;
   }
 
-  /// Hard state and log entries that the core has produced but that are not on disk yet: those of
-  /// the current step and, while the disk is full, of earlier ones. Owned by the replica thread.
+  /// Hard state and log entries that the core has produced but that are not on disk yet. Normally
+  /// they come from the current step only. While the disk is full, they accumulate over several
+  /// steps. Owned by the replica thread.
   private static final class UnsavedState {
     private Optional<HardState> hardState = Optional.empty();
     private List<LogEntry> entries = List.of();

@@ -36,7 +36,7 @@ final class StatusPublisher {
   private final ClusterViews views;
   private final HealthMonitor health;
 
-  /// @param driver its components must already exist
+  /// @param driver the source of the state; it must already have created its components
   StatusPublisher(
       NodeSettings settings,
       Store store,
@@ -83,7 +83,8 @@ final class StatusPublisher {
             driver.takeover().advice(),
             fault,
             isAvoided());
-    // The host's warnings are not part of the view: this server adds them to each STATUS response.
+    // The host's warnings are sent to the other members, but are not stored in the view. This
+    // server adds them separately to each STATUS response.
     List<Condition> all = new ArrayList<>(host.warnings());
     all.addAll(views.publish(replica, applier, store, driver.rescue().counts(), diagnosis));
     List<String> lines = all.stream().map(WarningText::forPeers).toList();
@@ -128,8 +129,9 @@ final class StatusPublisher {
     return warnings;
   }
 
-  /// Returns true if clients should use another server. If no server can apply the log, clients
-  /// stay, because they can still read.
+  /// Returns true if clients should use another server. A server that has stopped applying its log
+  /// sends its clients away only if another server has applied more. Otherwise the clients stay,
+  /// because they can still read here.
   private boolean isAvoided() {
     return !store.hasState()
         || (driver.isDiskFull() && replica.membership().members().size() > 1)

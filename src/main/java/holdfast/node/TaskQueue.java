@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /// The input of the replica thread: one queue of tasks from peers, and one from clients. Peer tasks
-/// run first, so that a primary sees its heartbeat acks under any client load. When its queue is
-/// full, a client's task is rejected, and a link's thread blocks.
+/// run first, so that a primary sees its heartbeat acks under any client load. If the clients'
+/// queue is full, new tasks are rejected. If the peers' queue is full, the link's thread blocks.
 final class TaskQueue {
   /// Capacity of the clients' queue in tasks.
   static final int QUEUE_MAX = 65_536;
@@ -71,7 +71,7 @@ final class TaskQueue {
     return queuedTasks.get() < QUEUE_MAX && queuedBytes.get() < BYTES_MAX && add(task, bytes);
   }
 
-  /// Like `tryOffer`, but throws the client's rejection instead of returning false.
+  /// Like `tryOffer`, but throws BUSY or SHUTTING_DOWN instead of returning false.
   void offer(Runnable task, int bytes) throws RequestRejectedException {
     if (!tryOffer(task, bytes)) {
       throw closed
@@ -137,7 +137,8 @@ final class TaskQueue {
     wakeUp();
   }
 
-  /// Makes the current `await` return, or the next one unless `runUntil` is called first.
+  /// Wakes the thread that is waiting in `await`. If no thread is waiting, the next `await` returns
+  /// immediately, unless `runUntil` is called before it.
   void wakeUp() {
     if (signal.availablePermits() == 0) {
       signal.release();

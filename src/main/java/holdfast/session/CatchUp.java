@@ -16,14 +16,14 @@ import org.slf4j.LoggerFactory;
 
 /// Streams missed events from the database to a connection that resumes from an old cursor. Runs on
 /// one virtual thread per connection, only as fast as the client reads. Afterwards, the replica
-/// thread makes the connection live.
+/// thread takes over and pushes new events as they happen.
 final class CatchUp {
   /// Number of events per database read.
   private static final int PAGE_EVENTS = 256;
 
-  /// Maximum number of connections that hold a page in memory at the same time. When many clients
-  /// reconnect at once, the others wait here instead of in the read pool, where they would delay
-  /// other requests.
+  /// Maximum number of connections that hold a page of events in memory at the same time. When many
+  /// clients reconnect at once, the remaining connections wait for a slot. Without this limit they
+  /// would fill the read pool's queue and delay other requests.
   private static final int CONCURRENT_MAX = 8;
 
   /// Reading continues while fewer bytes than this are queued for the client.
@@ -84,8 +84,9 @@ final class CatchUp {
                 more = page.more();
                 queuedMax = QUEUED_BYTES_MAX;
               } else if (queuedMax > 0 || position.compareTo(before) > 0) {
-                // The memory shared by all client queues is nearly exhausted, so this client may
-                // queue very little. Release the page and wait until the client's queue is empty.
+                // The page did not fit into the client's queue, because the memory that all clients
+                // share is nearly exhausted. Discard the rest of the page, and read it again once
+                // the client's queue is empty.
                 queuedMax = 0;
               } else {
                 closeSlow(connection);
@@ -125,7 +126,8 @@ final class CatchUp {
     return retryWhileBusy(
         connection,
         () -> {
-          // The position may lie in a transaction that is not committed yet.
+          // The position may refer to a command whose SQL transaction is still open, so wait for
+          // that transaction to commit.
           reads.awaitAnnounced();
           return reads.missed(
               login.account(), after.id(), after.part(), reads.appliedId(), PAGE_EVENTS);

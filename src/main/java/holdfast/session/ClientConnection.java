@@ -42,7 +42,8 @@ public final class ClientConnection {
   /// the last ERROR would be lost.
   public static final Duration DRAIN = Duration.ofSeconds(1);
 
-  /// Replaces `DRAIN` for a slow client, which must first read the data in its kernel buffers.
+  /// The drain timeout for a client that is disconnected for reading too slowly. It is longer than
+  /// `DRAIN`, because the client must first read the backlog in its kernel buffers.
   private static final Duration SLOW_DRAIN = Duration.ofSeconds(10);
 
   /// Time allowed for open requests to finish after the client has closed its sending side.
@@ -71,8 +72,8 @@ public final class ClientConnection {
 
   private volatile Optional<Login> login = Optional.empty();
 
-  /// Number of logouts. Written by the replica thread. A running catch-up compares it to detect
-  /// that its login has ended.
+  /// Number of logouts on this connection. A running catch-up stops when this number changes,
+  /// because its login has then ended. Written by the replica thread.
   private final AtomicInteger epoch = new AtomicInteger();
 
   /// Whether this connection is in the `FlushQueue`. Replica thread only.
@@ -88,7 +89,7 @@ public final class ClientConnection {
   /// The last missed event that was sent. Replica thread only.
   private EventCursor.Position position = new EventCursor.Position(0, 0);
 
-  /// Written by the replica thread.
+  /// The position after which the current login receives events. Written by the replica thread.
   private volatile EventCursor.Position eventsFrom = position;
 
   private final Set<String> pendingRevocations = ConcurrentHashMap.newKeySet();
@@ -196,14 +197,14 @@ public final class ClientConnection {
     channel.memory().markAuthenticated(newLogin.account());
   }
 
-  /// Marks the client as an authenticated operator, so that it is not evicted in favour of
-  /// unauthenticated clients.
+  /// Marks the client as an authenticated operator. When memory is short, unauthenticated clients
+  /// are then evicted before this one.
   public void markOperator() {
     channel.memory().markAuthenticated(0);
   }
 
-  /// Keeps the login valid after its user changed the password at `time`. It now expires together
-  /// with the token of the new generation. Replica thread only.
+  /// Keeps this connection logged in after its user changed the password at `time`. The login then
+  /// expires at the same time as the newly issued token. Replica thread only.
   public void renewLogin(long generation, long time) {
     login =
         login.map(old -> new Login(old.account(), old.username(), generation, old.session(), time));
@@ -216,8 +217,8 @@ public final class ClientConnection {
     epoch.incrementAndGet();
   }
 
-  /// Returns the number of logouts. A background task compares it to detect that its login has
-  /// ended.
+  /// Returns the number of logouts on this connection. If the number changes while a background
+  /// task runs, the login that the task serves has ended.
   public int epoch() {
     return epoch.get();
   }
@@ -239,8 +240,8 @@ public final class ClientConnection {
     return new Responder(this, encoder);
   }
 
-  /// Called when the connection has closed. If the client is not logged in, discards its requests
-  /// that have not started, because they could hold memory for a long time.
+  /// Called when the connection has closed. If the client was not logged in, discards its queued
+  /// requests, which could otherwise hold memory for a long time.
   public void onClosed() {
     if (login.isEmpty()) {
       executor.discard();
@@ -254,8 +255,8 @@ public final class ClientConnection {
     executor.run(task);
   }
 
-  /// Runs a task that may block on a background thread, after this connection's earlier tasks.
-  /// Meanwhile, the connection keeps reading and responds to PING.
+  /// Runs a task on a background thread, after this connection's earlier tasks. Use this for a task
+  /// that may block. Meanwhile, the connection keeps reading and responds to PING.
   public void runInBackground(Runnable task) {
     executor.runInBackground(task);
   }
@@ -289,7 +290,8 @@ public final class ClientConnection {
     return lastWrite;
   }
 
-  /// Registers a read. Until `endRead`, it takes up more of the request window than other requests.
+  /// Registers a read. Until `endRead` is called, the read counts as several requests towards the
+  /// connection's limit on open requests.
   public void beginRead() {
     window.beginRead();
   }
@@ -372,14 +374,15 @@ public final class ClientConnection {
     return eventsFrom;
   }
 
-  /// Holds back events until the write of `reply`, which is already applied, has its response.
-  /// Replica thread only.
+  /// Holds back this connection's events until the ack=all write that `reply` belongs to has been
+  /// responded to. The write is already applied, but its OK must precede its events. Replica thread
+  /// only.
   public void holdEvents(WriteReply reply) {
     writesAwaitingAcks.add(reply);
   }
 
-  /// Records that the write of `reply` has its response, and sends the held events unless another
-  /// write still holds them. Replica thread only.
+  /// Records that the write that `reply` belongs to has been responded to. Sends the held events,
+  /// unless another ack=all write is still waiting for its response. Replica thread only.
   public void releaseEvents(WriteReply reply) {
     if (writesAwaitingAcks.remove(reply) && writesAwaitingAcks.isEmpty()) {
       List<byte[]> frames = List.copyOf(heldEvents);
@@ -403,7 +406,8 @@ public final class ClientConnection {
     return protocol.watches(username);
   }
 
-  /// Queues an event, after the OK of the write that caused it. Replica thread only.
+  /// Queues an event. While an ack=all write is waiting for its OK, the event is held back so that
+  /// the OK arrives first. Replica thread only.
   public void push(SharedEvent event) {
     if (channel.isClosed()) {
       return;
@@ -445,8 +449,8 @@ public final class ClientConnection {
   /// Queues a frame. If the queue is full, sends SLOW_CONSUMER and disconnects the client. Never
   /// blocks.
   private void push(byte[] frame) {
-    // Flush even if the frame is empty: the protocol has seen the event, so `visibleId` must
-    // advance.
+    // An empty frame means that the protocol handled the event but has nothing to send. Schedule a
+    // flush anyway, because the flush advances `visibleId`.
     if (frame.length == 0 || channel.send(frame)) {
       flushQueue.queued(this);
     } else {
@@ -462,8 +466,8 @@ public final class ClientConnection {
     return isNew;
   }
 
-  /// Sends the queued frames, which may reveal the effects of all commands up to `id`. Replica
-  /// thread only.
+  /// Sends the queued frames, and records that the client may now have seen the effects of all
+  /// commands up to `id`. Replica thread only.
   void flush(long id) {
     awaitsFlush = false;
     visibleId = Math.max(visibleId, id);

@@ -30,9 +30,10 @@ final class EventIndex {
 
   private final int eventsMax;
 
-  /// Ring buffers with two slots per event. Event `n` uses the slots from `2 * (n % eventsMax)`.
-  /// Each slot holds one party of the event and, in `before`, the number of that party's previous
-  /// event.
+  /// `parties` and `before` are parallel ring buffers with two slots per event, starting at `2 * (n
+  /// % eventsMax)` for event `n`. A slot in `parties` holds an account or room that the event
+  /// concerns. The same slot in `before` holds the number of the previous event for that account or
+  /// room.
   private final Party[] parties;
 
   private final long[] before;
@@ -49,7 +50,8 @@ final class EventIndex {
     Arrays.fill(parties, null);
   }
 
-  /// Adds the next event with the parties it concerns, and drops event `number - eventsMax`.
+  /// Adds event `number` to the list of each party that it concerns. If the index is full, the
+  /// oldest event is dropped.
   void add(long number, List<Party> concerned) {
     int slot = slot(number);
     for (int i = slot; i < slot + CHAINS_PER_EVENT; i++) {

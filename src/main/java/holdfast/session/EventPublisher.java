@@ -24,7 +24,8 @@ import java.util.function.Supplier;
 
 /// Pushes events to the logged-in connections of this server, each event once and in log order. A
 /// connection that resumes first gets its missed events, from memory or from the database
-/// (`CatchUp`), and then goes live. Owned by the replica thread.
+/// (`CatchUp`). It then becomes *live*, which means that it gets new events as they happen. Owned
+/// by the replica thread.
 final class EventPublisher {
   /// Placeholder account id for an event that is the same for all receivers.
   private static final long ANY_RECEIVER = 0;
@@ -130,8 +131,8 @@ final class EventPublisher {
     return parties;
   }
 
-  /// Maps each of the account's rooms to the id of the command with which it joined, or to 0 if it
-  /// joined before the events in `missed`.
+  /// Maps each of the account's rooms to the id of the command that added the account to that room.
+  /// The id is 0 if that command is older than the events in `missed`.
   private static Map<Long, Long> joined(long account, List<Long> rooms, List<ChatEvent> missed) {
     Map<Long, Long> joined = new HashMap<>();
     rooms.forEach(room -> joined.put(room, 0L));
@@ -145,9 +146,9 @@ final class EventPublisher {
     return joined;
   }
 
-  /// Gives each edit event the message's current text, and drops the edits of messages that were
-  /// deleted later. `MessageSent` events need no change, because `RecentEvents.revise` updates
-  /// them.
+  /// Returns `missed` with the current message text in each edit event, and without the edits of
+  /// messages that were deleted later. `MessageSent` events need no change, because
+  /// `RecentEvents.revise` updates them.
   private static List<ChatEvent> withCurrentTexts(List<ChatEvent> missed) {
     Map<Long, ChatEvent.MessageEdited> newest = new HashMap<>();
     Set<Long> deleted = new HashSet<>();
@@ -172,8 +173,8 @@ final class EventPublisher {
     return newestFirst.reversed();
   }
 
-  /// Returns the ids of the messages that `account` has hidden for itself in `missed`. They are not
-  /// sent.
+  /// Returns the ids of the messages that `account` has deleted for itself only, according to the
+  /// events in `missed`. These messages must not be sent to it.
   private static Set<Long> hiddenBy(long account, List<ChatEvent> missed) {
     Set<Long> hidden = new TreeSet<>();
     for (ChatEvent event : missed) {
@@ -271,7 +272,8 @@ final class EventPublisher {
       long receiver = connection.accountOrZero();
       if (connection.isLive() && receiver != account) {
         if (shared.isEmpty()) {
-          // Encoded once: in a direct conversation there is only one other account.
+          // One encoding serves all receivers. Only the name of a direct conversation depends on
+          // the receiver, and there only one account is notified.
           shared = Optional.of(encoder.typing(account, conversation, receiver));
         }
         connection.offer(shared.get());
@@ -279,7 +281,8 @@ final class EventPublisher {
     }
   }
 
-  /// Notifies the account's clients on this server that it has seen mentions. Best effort.
+  /// Tells the account's clients on this server that the user has seen the mentions in
+  /// `conversation`. Best effort.
   void pushSeen(long account, ConversationId conversation) {
     offerTo(account, () -> new ServerEvent.Seen(encoder.conversationName(conversation, account)));
   }
@@ -387,7 +390,7 @@ final class EventPublisher {
     }
   }
 
-  /// Records that an account has entered as a guest, or has stopped being one by choosing a
+  /// Records whether an account is a guest. An account stops being a guest when its user chooses a
   /// password.
   void setGuest(long account, boolean isGuest) {
     if (isGuest) {

@@ -10,14 +10,15 @@ import java.util.Optional;
 
 /// A ring buffer of the newest events, numbered from 0. Not thread-safe.
 ///
-/// Plain messages are stored in columns: arrays of numbers, and one array of characters. As
-/// objects, they would live long enough to be copied by every young garbage collection, which adds
-/// about 2 ms to each pause. All other events are stored as objects. That includes notices,
-/// mentions, messages with files, and large, edited or deleted messages.
+/// Plain messages are stored in columns: arrays of numbers, and one array of characters. If they
+/// were objects, every young garbage collection would have to copy them, which adds about 2 ms to
+/// each pause. All other events are stored as objects, including notices, mentions, messages with
+/// files, and large, edited or deleted messages.
 final class EventRing {
   private static final long NO_REPLY = -1;
 
-  /// A message counts as large if it needs more than `1 / LARGE_DIVISOR` of `characters`.
+  /// A message is stored as an object if its text and request id would take more than `1 /
+  /// LARGE_DIVISOR` of the `characters` array.
   private static final int LARGE_DIVISOR = 8;
 
   private final int eventsMax;
@@ -37,9 +38,9 @@ final class EventRing {
   private final long[] times;
   private final long[] replies;
 
-  /// Offset of each message's characters. Offsets only grow; the index in `characters` is the
-  /// offset modulo the array's length. The text comes first, then the request id. Neither wraps
-  /// around the end of the array.
+  /// Where each message starts in `characters`. Offsets only grow, so the array index is the offset
+  /// modulo the array's length. A message is stored as its text followed by its request id, and
+  /// never wraps around the end of the array.
   private final long[] offsets;
 
   private final int[] textLengths;

@@ -17,17 +17,18 @@ import java.util.function.Predicate;
 
 /// Deletes the accounts of guests who have left. Owned by the replica thread.
 ///
-/// The primary decides, based on the presence that all servers report. A new primary restarts all
-/// timeouts, so a server failure deletes no guest. A last survivor deletes only guests who entered
-/// after it went solo, because earlier guests may be connected to a server that it cannot reach
-/// (survivor rule 9).
+/// The primary decides who has left, based on the presence that all servers report. A new primary
+/// restarts all timeouts, so that guests have time to reconnect after a server failure. A server
+/// that continues alone deletes only the guests who entered after it went solo, because earlier
+/// guests may be connected to a server that it cannot reach (survivor rule 9).
 final class GuestRegistry {
   /// A guest without a connection is deleted after this time. Until then, the guest can resume with
   /// their token, for example after a page reload or a server failure.
   static final long AWAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-  /// Replaces `AWAY_NANOS_MAX` while another login requests the guest's name. That is often the
-  /// same user reconnecting, because IRC clients cannot keep a token.
+  /// The shorter timeout that applies when another login requests the name of a disconnected guest.
+  /// That login is often the same user reconnecting: an IRC client cannot keep a token, so it has
+  /// to enter as a new guest.
   static final long AWAY_NANOS_MAX_IF_WANTED = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -35,7 +36,7 @@ final class GuestRegistry {
   /// A deletion that is not applied after this time is proposed again.
   static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// The preferences of this account are the cluster's settings.
+  /// The id of the pseudo-account whose preferences store the cluster's settings.
   private static final long CLUSTER = 0;
 
   private final ChatState state;
@@ -94,7 +95,10 @@ final class GuestRegistry {
     }
   }
 
-  /// @param alone whether this server is solo, as the last survivor
+  /// Records this server's role. Any change restarts all timeouts.
+  ///
+  /// @param now whether this server is primary
+  /// @param alone whether this server continues alone as the last survivor
   void setPrimary(boolean now, boolean alone) {
     if (isPrimary != now || isSolo != alone) {
       isPrimary = now;
@@ -111,7 +115,8 @@ final class GuestRegistry {
 
   /// @param propose proposes an internal command, and returns false if no primary can accept it now
   void onTime(long nowNanos, Predicate<byte[]> propose) {
-    // If the command is lost, the primary deletes the guest after the usual timeout.
+    // Delete these guests without waiting. If the proposal is lost, the primary still deletes the
+    // guest after the usual timeout.
     left.removeIf(guest -> !isGuest(guest) || propose.test(deletion(guest)));
     if (isPrimary && (!wanted.isEmpty() || nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS)) {
       checkedNanos = nowNanos;

@@ -13,7 +13,8 @@ public record Login(long account, String username, long generation, long session
   /// Placeholder for a connection that is not logged in.
   public static final Login NONE = new Login(0, "", 0);
 
-  /// Creates a login without a session, for requests that include the password.
+  /// Creates a login that has no session. It is used for requests that authenticate with the
+  /// password rather than a token.
   public Login(long account, String username, long generation) {
     this(account, username, generation, 0, 0);
   }

@@ -23,8 +23,8 @@ public final class NameCache {
   private final ConcurrentHashMap<String, Long> roomIds = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Long, String> roomNames = new ConcurrentHashMap<>();
 
-  /// Whether each account is deleted. Only `false` entries are ever evicted, so that a read that
-  /// began before the deletion cannot replace `true` with a stale value.
+  /// Whether each account is deleted. `true` entries are never evicted. Otherwise a database read
+  /// that began before the deletion could store a stale `false` afterwards.
   private final ConcurrentHashMap<Long, Boolean> deleted = new ConcurrentHashMap<>();
 
   /// The guests as of the last applied command, at most `ChatLimits.GUESTS_MAX`.

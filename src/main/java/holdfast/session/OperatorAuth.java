@@ -10,8 +10,8 @@ public final class OperatorAuth {
   private List<String> expected = List.of();
   private boolean authenticated;
 
-  /// Sets the expected proofs for a new nonce, one for each valid secret. They are valid for one
-  /// attempt.
+  /// Starts a challenge. `proofs` are the correct responses to the new nonce, one for each valid
+  /// secret. The client gets only one attempt.
   public void challenge(List<String> proofs) {
     expected = List.copyOf(proofs);
   }

@@ -22,29 +22,33 @@ public final class PendingWrite {
   public final WriteReply reply;
   public final long arrivedNanos;
 
-  /// Sequence number in the session's current numbering, starting at 1, or 0 if none is assigned.
+  /// This write's sequence number in its session, starting at 1, or 0 if it has none yet. The
+  /// number is reassigned when the session is renumbered, as after a change of primary.
   public long number;
 
-  /// Whether the write was sent to the primary under the current numbering, and not rejected since.
+  /// Whether the write has been sent to the primary with its current sequence number, and has not
+  /// been rejected since.
   public boolean inFlight;
 
-  /// Whether the cluster's command version appears too old for this write. Neither it nor any later
-  /// write of its session is sent until a read index has settled the question.
+  /// Whether the write is on hold because it seems to need a newer command version than the cluster
+  /// uses. This server may merely be lagging, so it catches up with the primary and checks again.
+  /// Until then, the session's later writes are not sent either.
   public boolean awaitsVersion;
 
   public long sentNanos;
 
-  /// Identifies the last time that this write was forwarded to another server, or 0 if it never
-  /// was.
+  /// The number that flow control assigned when this write was last forwarded to a remote primary,
+  /// or 0 if no forward is awaiting a response.
   public long forwardId;
 
-  /// How often the write was sent to a primary without being rejected: in total, and under the
-  /// current numbering.
+  /// The number of times the write was sent to a primary and not rejected. `sends` counts all
+  /// attempts, and `numberedSends` only those since the session was last renumbered.
   private int sends;
 
   private int numberedSends;
 
-  /// Set when the write is applied while ack=all still waits for other servers.
+  /// The write's outcome, once it is applied locally. A write with ack=all then stays pending until
+  /// the other voters have it.
   public Optional<Applied> applied = Optional.empty();
 
   /// For ack=all, the number of voters that have the write on disk, or 0 if that is not known yet.
@@ -92,9 +96,9 @@ public final class PendingWrite {
     numberedSends++;
   }
 
-  /// Records that the primary rejected one attempt under the current numbering and did not log it.
-  /// Earlier attempts still count: another primary, or this one before its disk filled up, may have
-  /// logged the write.
+  /// Records that the primary rejected one attempt to send this write, and did not log it. The
+  /// write may nevertheless be in a log because of an earlier attempt: another primary may have
+  /// logged it, or the same primary before its disk filled up.
   public void onRejected() {
     if (numberedSends > 0) {
       sends--;

@@ -16,14 +16,16 @@ public final class Presence {
 
   private final ConcurrentHashMap<Integer, Set<Long>> onlineByServer = new ConcurrentHashMap<>();
 
-  /// Maps each connected peer to the log time at which its link came up.
+  /// Maps each connected peer to the cluster time at which its link came up. The time is that of
+  /// the last applied command.
   private final ConcurrentHashMap<Integer, Long> linkedAt = new ConcurrentHashMap<>();
 
   void serverLinked(int server, long time) {
     linkedAt.put(server, time);
   }
 
-  /// Returns true if the link to `server` has been up since before the log time `time`.
+  /// Returns true if the link to `server` has been up since before `time`, which is a log entry's
+  /// timestamp.
   public boolean isLinkedSince(int server, long time) {
     return linkedAt.getOrDefault(server, Long.MAX_VALUE) < time;
   }
@@ -42,8 +44,9 @@ public final class Presence {
     return onlineByServer.getOrDefault(server, Set.of());
   }
 
-  /// Replaces the online accounts of `server`. If `online` is only the first part of its list, the
-  /// remaining accounts count as offline until later frames name them.
+  /// Replaces the online accounts of `server`. A long list arrives in several frames, and `online`
+  /// is then only the first part. The remaining accounts count as offline until their frames
+  /// arrive.
   Change replaceAll(int server, Collection<Long> online) {
     Set<Long> gone = new HashSet<>(onlineAt(server));
     online.forEach(gone::remove);

@@ -53,7 +53,8 @@ final class PresenceNotifier {
 
   private boolean lookingUp;
 
-  /// The state last announced for an account, and when to compare it with the current one.
+  /// A change of presence that has not been announced yet. At `dueNanos`, contacts are notified if
+  /// the account's state still differs from `wasOnline`.
   private record PendingChange(boolean wasOnline, long dueNanos) {}
 
   /// An event about an account, with the contacts to notify.
@@ -92,8 +93,8 @@ final class PresenceNotifier {
     }
   }
 
-  /// Starts a lookup of contacts for the accounts whose change is due. If `hasNoClients`, drops the
-  /// changes instead.
+  /// Starts a lookup of contacts for the accounts whose notifications are due. If this server has
+  /// no logged-in clients to notify, drops those notifications.
   void onTime(long nowNanos, boolean hasNoClients) {
     if ((pending.isEmpty() && changedProfiles.isEmpty()) || lookingUp) {
       return;

@@ -21,7 +21,8 @@ final class RecentEvents {
 
   private final EventRing events;
 
-  /// Updated lazily, when a client resumes, so that it costs nothing on the write path.
+  /// Finds the events of an account or room. It is updated only when a client resumes, so that it
+  /// costs nothing on the write path.
   private final EventIndex eventIndex = new EventIndex(EVENTS_MAX);
 
   private long nextIndexed;

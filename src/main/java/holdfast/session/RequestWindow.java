@@ -68,7 +68,8 @@ final class RequestWindow {
   void end(int count) {
     long releasedBytes;
     synchronized (this) {
-      // The size of each request is not tracked, so release the average.
+      // The size of each request is not tracked, so release the average amount of memory per unit
+      // of weight.
       releasedBytes = count >= open ? bytes : bytes / open * count;
       open -= count;
       bytes -= releasedBytes;

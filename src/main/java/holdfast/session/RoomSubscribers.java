@@ -11,9 +11,10 @@ import java.util.Set;
 
 /// The accounts on this server that receive each room's events. Owned by the replica thread.
 ///
-/// The database cannot provide this list, because it may be ahead of the events being pushed.
-/// Subscriptions are per account rather than per connection, because one account may have thousands
-/// of connections and a thousand rooms.
+/// The room members in the database cannot be used for this, because the database may already
+/// reflect joins and leaves that come after the event being pushed. Subscriptions are per account
+/// rather than per connection, because one account may have thousands of connections and a thousand
+/// rooms.
 final class RoomSubscribers {
   private final Map<Long, Set<OnlineAccount>> accounts = new HashMap<>();
   private final Map<OnlineAccount, Set<Long>> rooms = new HashMap<>();

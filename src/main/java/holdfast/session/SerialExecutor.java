@@ -25,7 +25,8 @@ final class SerialExecutor {
     this.onFailure = onFailure;
   }
 
-  /// Runs a task on the calling thread, or queues it behind those in the background.
+  /// Runs a task on the calling thread. If the background thread is still working, queues the task
+  /// for that thread, so that the order is preserved.
   void run(Runnable task) {
     synchronized (waiting) {
       if (hasThread) {

@@ -41,7 +41,8 @@ public final class SessionRegistry implements LocalClients {
   /// Maximum number of login sessions in one `Command.Sessions`.
   private static final int SESSIONS_PER_COMMAND = 1_024;
 
-  /// Maximum number of last-seen times that wait to be logged. Further ones are dropped.
+  /// Maximum number of last-seen times that wait to be written to the replicated log. Further ones
+  /// are dropped.
   private static final int SEEN_MAX = 65_536;
 
   /// Minimum interval between two proposals of last-seen times.
@@ -65,10 +66,12 @@ public final class SessionRegistry implements LocalClients {
   private final Set<Long> wentOffline = new LinkedHashSet<>();
   private final Set<Long> seen = new LinkedHashSet<>();
 
-  /// Login sessions, by id, that have begun or lost their connection and are waiting to be logged.
+  /// The login sessions whose start or last-seen time has yet to be written to the replicated log,
+  /// by id.
   private final Map<Long, Command.SeenSession> sessions = new LinkedHashMap<>();
 
-  /// Futures that complete when a session in `sessions` has been logged, by session id.
+  /// Futures that complete when a session in `sessions` has been applied from the replicated log,
+  /// by session id.
   private final Map<Long, CompletableFuture<Void>> awaitedSessions = new HashMap<>();
 
   private long seenLoggedNanos = System.nanoTime();
@@ -105,7 +108,8 @@ public final class SessionRegistry implements LocalClients {
     this.typingNotifier = new TypingNotifier(publisher, peers, linked);
   }
 
-  /// Makes the calling thread the replica thread, whose frames wait for the next `flush`.
+  /// Registers the calling thread as the replica thread. Frames that this thread queues for clients
+  /// are not sent until the next `flush`.
   public void bindToCurrentThread() {
     flushQueue.bindToCurrentThread();
   }
@@ -169,7 +173,8 @@ public final class SessionRegistry implements LocalClients {
   }
 
   private void sessionSeen(ClientConnection connection, Login login) {
-    // A guest has one session, which ends with the account.
+    // Guests' sessions are not recorded: a guest has only one, and it ends when the account is
+    // deleted.
     if (login.session() != 0 && sessions.size() < SEEN_MAX && !guests.isGuest(login.account())) {
       sessions.put(
           login.session(),
@@ -182,8 +187,9 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Sends missed events to a resuming connection and makes it live. Continues from the database,
-  /// on another thread, if memory does not reach back far enough or the connection's queue is full.
+  /// Sends a resuming connection its missed events from memory, and then starts pushing new events
+  /// to it. If the events in memory do not reach back far enough, or the connection's queue is
+  /// full, `CatchUp` continues from the database on another thread.
   void advance(ClientConnection connection) {
     if (connection.login().isEmpty() || connection.isLive()) {
       return;
@@ -265,7 +271,8 @@ public final class SessionRegistry implements LocalClients {
 
   private void onSessionLogged(Command.SeenSession session) {
     Command.SeenSession waiting = sessions.get(session.id());
-    // After a password change, keep waiting until the session is logged with its new generation.
+    // A password change gives the session a newer token generation. If the applied record still has
+    // the old one, the session must be proposed again.
     if (waiting == null || waiting.generation() <= session.generation()) {
       sessions.remove(session.id());
       Optional.ofNullable(awaitedSessions.remove(session.id()))
@@ -273,9 +280,9 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Returns a future that completes when the login's session is in the replicated state, and
-  /// proposes the session promptly if necessary. Even an old session may be missing, if the
-  /// account's newer sessions have evicted it.
+  /// Returns a future that completes when the login's session is in the replicated state. If the
+  /// session is missing, it is proposed without the usual delay. Even an old session can be
+  /// missing, because the account's newer sessions may have evicted it.
   public CompletableFuture<Void> whenLogged(ClientConnection connection, Login login) {
     boolean isLogged = state.loginSession(login.account(), login.session()).isPresent();
     if (!isLogged && !sessions.containsKey(login.session())) {
@@ -372,8 +379,8 @@ public final class SessionRegistry implements LocalClients {
     linked.remove(peer);
     Presence.Change gone = presence.serverGone(peer.value());
     notifyContacts(gone);
-    // The lost peer cannot log when its clients were last seen, so the server with the lowest id
-    // does.
+    // The lost peer cannot record when its clients were last seen. Of the remaining servers, the
+    // one with the lowest id does that for it.
     if (linked.stream().allMatch(other -> other.compareTo(self) > 0)) {
       Set<Long> all = Set.copyOf(state.guests());
       gone.wentOffline().stream()
@@ -463,7 +470,8 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Logs out connections whose token has expired, so that staying connected does not extend it.
+  /// Logs out connections whose token has expired, so that a client cannot extend its login by
+  /// staying connected.
   private void endExpiredLogins() {
     long now = time.getAsLong();
     long shortestMs = Math.min(tokenLifetimeMs, Account.SSO_TOKEN_LIFETIME_MS_MAX);

@@ -7,9 +7,9 @@ import holdfast.wire.peer.Peers;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
-/// Sends typing notifications to the other accounts of a conversation, on this server and through
-/// the other servers. They are never stored, and silently dropped when there are too many. Owned by
-/// the replica thread.
+/// Sends typing notifications to the other participants of a conversation, whichever server they
+/// are connected to. Notifications are never stored, and are silently dropped when there are too
+/// many. Owned by the replica thread.
 public final class TypingNotifier {
   /// Maximum number of TYPING frames sent to the other servers per second.
   private static final int FRAMES_PER_SECOND_MAX = 256;

@@ -21,7 +21,8 @@ public interface WriteReply {
   /// Called for ack=primary when the write is on the primary's disk. No further call follows.
   void accepted();
 
-  /// Returns true if the response contains the outcome, so that ack=primary is not enough.
+  /// Returns true if the response must contain the write's outcome. The write then has to be
+  /// applied first, even if the client asked for ack=primary.
   default boolean needsOutcome() {
     return false;
   }

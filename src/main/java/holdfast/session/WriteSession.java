@@ -19,8 +19,8 @@ public final class WriteSession {
   /// The sequence number of the next write, starting at 1.
   public long nextNumber = 1;
 
-  /// The sequence number from which writes were resent because the primary missed one, or 0 if none
-  /// were resent.
+  /// The first sequence number of the last resend that was triggered by a gap at the primary, or 0
+  /// if there was none. It prevents several resends for the same gap.
   public long resentFrom;
 
   /// The request_id of a write that failed with a retryable error. Later writes fail until the

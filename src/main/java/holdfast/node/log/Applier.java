@@ -49,11 +49,12 @@ public final class Applier {
   ///
   /// The server stops applying, rejects its clients' writes and fails its health check, but still
   /// votes and acknowledges entries. Once another member has applied the entry, the server no
-  /// longer counts as in sync, and sends its clients to other servers. As primary, it transfers its
-  /// role only to a voter that has applied the entry, so that the role cannot circulate among
-  /// servers that are all stuck.
+  /// longer counts as in sync, and sends its clients to other servers. If the server is primary, it
+  /// transfers the role only to a voter that has applied the entry, so that the role cannot
+  /// circulate among servers that are all stuck.
   ///
-  /// @param isNewer see `UnreadableCommandException.isNewer`
+  /// @param isNewer true if the entry has a newer command version than this server can read, false
+  ///   if it is corrupt
   public record UnreadableEntry(long index, String cause, boolean isNewer) {
     public String text() {
       return "log entry %d is %s".formatted(index, cause);
@@ -104,9 +105,9 @@ public final class Applier {
     return machine;
   }
 
-  /// Returns true if expiry of deduplication entries is frozen, and will still be frozen at the
-  /// next entry. Returns false while a membership entry is unapplied, because that entry may end
-  /// the freeze.
+  /// Returns true if the expiry of deduplication entries is frozen, and will still be frozen when
+  /// the next new entry is applied. Returns false while the log has an unapplied membership entry,
+  /// because that entry may end the freeze.
   public boolean isDedupFrozen(Replica replica) {
     return store.chat().dedupFreeze().outside() && replica.membership().index() <= appliedIndex;
   }
@@ -152,8 +153,8 @@ public final class Applier {
         && appliedIndex < Math.min(replica.commitIndex(), stopIndex);
   }
 
-  /// Applies the next batch of committed entries. The caller must save everything up to the commit
-  /// index before it commits the transaction.
+  /// Applies the next batch of committed entries. The caller must save the log up to the commit
+  /// index before it commits the SQL transaction.
   public List<AppliedEntry> apply(Replica replica) {
     long last = Math.min(replica.commitIndex(), stopIndex);
     int wanted = (int) Math.min(ENTRIES_MAX, last - appliedIndex);
@@ -165,8 +166,8 @@ public final class Applier {
     return applied;
   }
 
-  /// Applies the rest of the log, committed or not, and commits each batch. Used on a stopped
-  /// server whose cluster has lost its quorum.
+  /// Applies the rest of the log, including uncommitted entries, with one SQL transaction per
+  /// batch. Used on a stopped server whose cluster has lost its quorum.
   public void applyRemaining() {
     long last = store.lastIndex();
     while (appliedIndex < last && stopped.isEmpty()) {

@@ -3,9 +3,10 @@ package holdfast.node.log;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
-/// Tracks which log entries absent members have had enough time to fetch. Only time during which
-/// this server was running and knew a primary counts, because clocks also advance while the whole
-/// cluster is off or suspended. A restart resets the count. Owned by the replica thread.
+/// Gives absent members a grace period in which to fetch log entries before those entries are
+/// deleted. The period elapses only while this server is running and knows a primary, because a
+/// member cannot fetch anything while the whole cluster is off or suspended. Restarting this server
+/// restarts the period. Owned by the replica thread.
 final class CatchUpGracePeriod {
   /// How long an entry must have been available before it may be deleted.
   static final Duration MIN = Duration.ofDays(3);
@@ -13,8 +14,8 @@ final class CatchUpGracePeriod {
   /// Interval between two samples of the commit index.
   private static final long SAMPLE_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
 
-  /// The most that one gap between calls can count. Calls are normally less than a second apart, so
-  /// a longer gap means that the process was not running.
+  /// The most time that is counted between two `onTime` calls. Calls are normally less than a
+  /// second apart, so a longer gap means that the process was not running.
   private static final long GAP_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   /// A sample: the commit index after the cluster had run for `ranNanos`.

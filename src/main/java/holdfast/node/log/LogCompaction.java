@@ -64,18 +64,20 @@ public final class LogCompaction {
     gracePeriod.onTime(nowNanos, replica.primary().isPresent(), replica.commitIndex());
   }
 
-  /// Returns true if the log has grown by more than `log.keep` since a member lost its vote. Those
-  /// entries must be retained, because the member may return with a divergent log that has to be
-  /// compared with them (survivor rule 8).
+  /// Returns true if the log retained for a member that has lost its vote has reached its limit,
+  /// which is `log.keep` bytes. Entries written since the member lost its vote cannot be deleted,
+  /// because it may return with a divergent log that has to be compared with them (survivor rule
+  /// 8).
   ///
-  /// The result is not cached: while writes are rejected for this reason, no step runs that could
-  /// refresh it.
+  /// The result must not be cached. While writes are rejected because of this limit, the core runs
+  /// no step that could refresh a cached value.
   public boolean isFull() {
     return store.logBytesSinceFreeze() > keepBytes;
   }
 
-  /// Compacts the log if a check is due. Only whole files are deleted, so the log can stay slightly
-  /// longer than `log.keep`, and must then still be checked for old entries.
+  /// Compacts the log if a length check or an age check is due. The age check runs even if the log
+  /// is too long: only whole files are deleted, so the log may stay slightly longer than `log.keep`
+  /// indefinitely.
   public void run(Replica replica) {
     store.corruptUpTo().ifPresent(last -> dropCorrupt(replica, last));
     long now = nanoTime.getAsLong();
@@ -91,9 +93,10 @@ public final class LogCompaction {
     }
   }
 
-  /// Drops the applied entries up to `last`. The core discards them even before their file can be
-  /// deleted, because the file's last entries may not commit until the member that needs them has
-  /// received a snapshot.
+  /// Discards the corrupt start of the log, up to `last` or to the applied index if that is lower.
+  /// The core is told to drop these entries even if their file cannot be deleted yet, so that a
+  /// member that needs them gets a snapshot. Waiting for the deletion could deadlock, because the
+  /// file's last entries may not commit until that member has caught up.
   private void dropCorrupt(Replica replica, long last) {
     long upTo = Math.min(last, applied(replica));
     var _ = store.compact(upTo, 0);
@@ -145,9 +148,9 @@ public final class LogCompaction {
     return old;
   }
 
-  /// Returns true if the entry is older than `AGE_MS_MAX`. An entry without a timestamp takes that
-  /// of the next entry. A corrupt entry counts as old, because it is already applied and no member
-  /// can use it.
+  /// Returns true if the entry is older than `AGE_MS_MAX`. If the entry has no timestamp, the next
+  /// timestamp in the log is used. A corrupt entry counts as old: this server has already applied
+  /// it, and cannot send it to any member.
   private boolean isOld(long index, long last) {
     try {
       for (long next = index; next <= last; next++) {

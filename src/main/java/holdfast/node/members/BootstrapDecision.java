@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// Decides whether a server without data may bootstrap a cluster with the other servers in its
-/// config file. A majority without data is not enough, because the remaining servers may already
-/// have a cluster.
+/// config file. All of those servers must report that they have no data. A majority is not enough,
+/// because the remaining servers may already have a cluster.
 sealed interface BootstrapDecision {
   /// Bootstrap now: all servers report that they have no data, or an operator requested it.
   record Proceed() implements BootstrapDecision {}
@@ -20,10 +20,11 @@ sealed interface BootstrapDecision {
   /// `peer` belongs to a cluster, or did when it was last seen. An operator cannot override this.
   record ClusterExists(ServerId peer, ClusterPeer state) implements BootstrapDecision {}
 
-  /// `server` has no data, but there is older data next to its directory.
+  /// `server` has an empty data directory, but quarantined data or an unfinished restore lies next
+  /// to it.
   record OldDataPresent(ServerId server, String what) implements BootstrapDecision {}
 
-  /// These servers are not connected, so they may have a cluster.
+  /// These servers are not connected, so it is unknown whether they already belong to a cluster.
   record PeersMissing(List<ServerId> servers) implements BootstrapDecision {}
 
   /// A server that belongs to a cluster.

@@ -40,8 +40,8 @@ public final class ClusterBootstrap {
   /// at exactly the same time.
   static final long LOG_AFTER_NANOS = 3_000_000_000L;
 
-  /// Maximum log length of an unused single-server cluster, which has one entry per start and few
-  /// others.
+  /// A single-server cluster counts as unused only if its log has at most this many entries. An
+  /// unused cluster logs little more than one entry each time the server starts.
   private static final int UNUSED_ENTRIES_MAX = 1_000;
 
   private static final Logger log = LoggerFactory.getLogger(ClusterBootstrap.class);
@@ -87,10 +87,13 @@ public final class ClusterBootstrap {
     this.nanoTime = nanoTime;
   }
 
-  /// Returns true if server `self` should set its data aside and bootstrap a cluster with all
-  /// configured servers. That is the case if it was always the only member of its cluster, as after
-  /// a fresh package installation, and its log contains no command from a client or an operator. A
-  /// single such command protects the data permanently.
+  /// Returns true if the data of server `self` belongs to an unused single-server cluster, while
+  /// the config file now lists several servers. This is typical after a fresh package installation.
+  /// The server should then move the data aside and bootstrap a cluster with the configured
+  /// servers.
+  ///
+  /// A cluster is unused if `self` was always its only member, and its log contains no command from
+  /// a client or an operator.
   ///
   /// @param configured the servers in the config file
   public static boolean isUnused(ServerId self, Store store, Membership configured) {

@@ -13,11 +13,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The cluster time, which the primary writes into log entries. It advances from the last entry's
-/// time by the monotonic clock, and follows the median of the voters' wall clocks. If some clocks
-/// are unknown, several medians are possible; the one nearest to the cluster time is used, so that
-/// a single wrong clock has no effect. The time never goes backwards: if it is ahead of the median,
-/// it runs slower (DESIGN, "Determinism and time"). Owned by the replica thread.
+/// The cluster time, which the primary writes into log entries (DESIGN, "Determinism and time").
+/// Owned by the replica thread.
+///
+/// The time starts at the last entry's timestamp, advances with the monotonic clock, and is
+/// corrected towards the median of the voters' wall clocks. If some of those clocks are unknown,
+/// several medians are possible. The one nearest to the cluster time is then used, so that a single
+/// wrong clock has no effect. The time never goes backwards: if it is ahead of the median, it runs
+/// slower.
 public final class ClusterClock {
   /// A voter's clock reading is valid for this long.
   private static final long READING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -27,12 +30,14 @@ public final class ClusterClock {
 
   private static final int SLOWDOWN_FACTOR = 10;
 
-  /// The time may jump forward by this much or more only while expiry of deduplication entries is
-  /// frozen. The value is half of `ChatLimits.requestAgeMs`.
+  /// A forward jump of at least this size must wait until the expiry of deduplication entries is
+  /// frozen, because the jump could otherwise expire recent entries. The value is half of
+  /// `ChatLimits.requestAgeMs`.
   private static final long JUMP_MIN_MS = Duration.ofHours(12).toMillis();
 
-  /// The largest jump that a last survivor makes, because it has only its own clock to rely on. It
-  /// may have been switched off for days, but not for months.
+  /// The largest forward jump that a server makes while it continues alone. It has no other clock
+  /// to check its own against. A jump of days is plausible if it was switched off, but a jump of
+  /// months suggests a wrong clock.
   private static final long JUMP_ALONE_MAX_MS = Duration.ofDays(30).toMillis();
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -51,7 +56,8 @@ public final class ClusterClock {
   /// The time of the last entry that this server created or saw in its log.
   private long entryMs;
 
-  /// The median of the voters' clocks, or `timeMs` while fewer than a majority of them are known.
+  /// The median of the voters' clocks. While fewer than a majority of the clocks are known, this is
+  /// the cluster time.
   private volatile long medianMs;
 
   /// See `waitsToJump()`.
@@ -83,7 +89,8 @@ public final class ClusterClock {
     others.put(server, new Reading(wallMs, monotonicNanos.getAsLong()));
   }
 
-  /// Sets the time to that of the newest log entry, if another primary created it.
+  /// Sets the cluster time to the timestamp of the newest log entry. Does nothing if this server
+  /// created that entry or has seen it before.
   public void onNewestEntry(long newestMs) {
     if (newestMs != entryMs) {
       entryMs = newestMs;
@@ -113,8 +120,9 @@ public final class ClusterClock {
     }
   }
 
-  /// Returns true if the time needs to jump so far that recent deduplication entries would expire.
-  /// The log must first record that expiry is frozen, and nothing else is logged until then.
+  /// Returns true if a large forward jump of the cluster time is pending. The jump would expire
+  /// recent deduplication entries, so the primary must first log an entry that freezes their
+  /// expiry. It accepts no writes until then.
   public boolean waitsToJump() {
     return waitsToJump;
   }

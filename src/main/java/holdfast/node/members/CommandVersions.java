@@ -16,19 +16,19 @@ import java.util.function.Supplier;
 
 /// Tracks which command versions the members can read. A server stops applying the log at a command
 /// that it cannot read, so a new type of command may be logged only after every member has reported
-/// support for it. A `Command.Members` entry then raises the log's version, and older servers are
-/// rejected from then on. Owned by the replica thread.
+/// support for it. A `Command.Members` entry then raises the cluster's command version, and older
+/// servers are rejected from then on. Owned by the replica thread.
 public final class CommandVersions {
   private final ServerId self;
   private final int ownVersion;
   private final IntSupplier inUse;
   private final Supplier<Membership> membership;
 
-  /// The newest version that each server reported in its last handshake.
+  /// The newest command version that each server can read, according to its last handshake.
   private final Map<ServerId, Integer> reported = new HashMap<>();
 
-  /// @param ownVersion the newest version that this server can read
-  /// @param inUse the newest version that may be logged, as of the applied log
+  /// @param ownVersion the newest command version that this server can read
+  /// @param inUse the newest command version that the applied log allows
   /// @param membership the latest membership
   public CommandVersions(
       ServerId self, int ownVersion, IntSupplier inUse, Supplier<Membership> membership) {
@@ -46,9 +46,9 @@ public final class CommandVersions {
     return inUse.getAsInt();
   }
 
-  /// Returns the newest version that all of `members` can read, but at least the version in use. A
-  /// member without a key has never connected and is ignored: if it is too old, it is rejected when
-  /// it connects.
+  /// Returns the newest command version that all of `members` can read. The result is never lower
+  /// than the command version already in use. Members without a key are ignored, because they have
+  /// never connected. If one of them is too old, it is rejected when it connects.
   public int common(Membership members) {
     int common = ownVersion;
     for (Member member : members.members()) {
@@ -63,9 +63,9 @@ public final class CommandVersions {
     return server.equals(self) ? ownVersion : reported.getOrDefault(server, 1);
   }
 
-  /// Returns why `command` may not be logged according to the locally applied log, or empty if it
-  /// may. This server may lag behind the entry that allows the command, so a rejection is final
-  /// only after a read index.
+  /// Returns a rejection if `command` needs a newer command version than the locally applied log
+  /// allows. This server may not have applied the entry that raised the command version yet, so the
+  /// caller must confirm a read index before it treats the rejection as final.
   public Optional<RequestRejectedException> rejection(byte[] command) {
     int version = CommandCodec.versionOf(command);
     if (version <= inUse()) {
@@ -78,12 +78,13 @@ public final class CommandVersions {
         reasons.add(
             isKnown
                 ? "server %s runs an older version; upgrade it first".formatted(member.id())
-                : "server %s has not been seen with this version; start it, or remove it"
+                : "server %s has not been seen running this release; start it, or remove it"
                     .formatted(member.id()));
       }
     }
     if (reasons.isEmpty()) {
-      reasons.add("the primary has not yet seen every server with this version; check `status`");
+      reasons.add(
+          "the primary has not yet confirmed that every server is upgraded; check `status`");
     }
     return Optional.of(
         new RequestRejectedException(

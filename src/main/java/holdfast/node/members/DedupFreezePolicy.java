@@ -3,7 +3,8 @@ package holdfast.node.members;
 import holdfast.replication.log.Membership;
 import java.util.function.BooleanSupplier;
 
-/// Decides whether deduplication entries must be retained for a member that may resubmit its writes
+/// Decides whether the expiry of deduplication entries must be frozen. A member that has lost its
+/// vote may return and resubmit writes, and duplicates among them must still be recognized
 /// (survivor rule 8). Owned by the replica thread.
 public final class DedupFreezePolicy {
   private final BooleanSupplier frozen;
@@ -27,8 +28,9 @@ public final class DedupFreezePolicy {
   }
 
   /// Returns true if expiry must be frozen once `next` replaces `current`. That is the case while a
-  /// member has no vote, or has regained its vote but not yet replayed all its writes. A freeze
-  /// that ends at the limit resumes only with the next membership change.
+  /// member has no vote, or has regained its vote but not yet replayed all its writes. The freeze
+  /// also ends when the retained log or the deduplication table reaches its size limit. It then
+  /// stays off until the next membership change.
   boolean isNeeded(Membership current, Membership next) {
     boolean hasNonVoter = next.voters().size() < next.members().size();
     boolean isWanted =

@@ -45,8 +45,8 @@ public final class MembershipManager {
   /// Interval between two requests to the primary.
   static final long RETRY_INTERVAL_NANOS = 100_000_000L;
 
-  /// How long the warning about a server of another cluster lasts after that server's last
-  /// connection.
+  /// How long STATUS keeps warning about a server from another cluster after that server last
+  /// connected.
   static final long FOREIGN_WARNING_NANOS = 10_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(MembershipManager.class);
@@ -138,8 +138,9 @@ public final class MembershipManager {
     reached.remove(peer);
   }
 
-  /// Requests a membership change for each server that was reached at a new address. The primary
-  /// does this for the backups, and the backups do it for the primary.
+  /// Requests a membership change for each member that this server has reached at a new address.
+  /// The primary requests the changes for the backups, and the backups request the change for the
+  /// primary.
   private void followAddresses() {
     for (Member member : replica.membership().members()) {
       ServerId id = member.id();
@@ -279,13 +280,13 @@ public final class MembershipManager {
   }
 
   private Event proposalOf(Membership next) {
-    // A member that is being removed must be able to read this entry, because its vote may be
-    // needed to commit it.
+    // Choose a command version that both the old and the new members can read. A member that is
+    // being removed may be needed to commit this entry.
     int version = Math.min(versions.common(next), versions.common(replica.membership()));
     if (!next.equals(replica.membership())) {
       log.debug("proposing a membership change: {}", describe(next));
     } else if (version > versions.inUse()) {
-      log.info("all servers are upgraded: commands of version {} are now enabled", version);
+      log.info("all servers are upgraded: command version {} is now enabled", version);
     } else {
       boolean isLimit = !mustFreeze(next) && next.voters().size() < next.members().size();
       log.info(
@@ -325,9 +326,13 @@ public final class MembershipManager {
     return text.toString();
   }
 
-  /// Returns the next change that this primary makes on its own. Missing keys come first, because a
-  /// voter without a key does not count. The last case logs the current membership again, only to
-  /// change the deduplication freeze or the command version.
+  /// Returns the next membership change that this primary makes without being asked. In order of
+  /// priority, it:
+  ///
+  /// 1. Records missing member keys, because a voter does not count until its key is in the log.
+  /// 2. Makes the change that the core suggests, such as promoting a learner.
+  /// 3. Logs the current membership again, to update the deduplication freeze or the command
+  ///    version.
   private Optional<Event> ownChange() {
     if (replica.role() != Role.PRIMARY) {
       return Optional.empty();
@@ -344,7 +349,8 @@ public final class MembershipManager {
         .map(this::proposalOf);
   }
 
-  /// Returns `membership` with newly presented keys added, or empty if there are none.
+  /// Returns `membership` with the missing member keys filled in from handshakes, or empty if no
+  /// key can be filled in.
   private Optional<Membership> withMissingKeys(Membership membership) {
     Membership added = membership;
     for (Member member : membership.members()) {
@@ -382,8 +388,9 @@ public final class MembershipManager {
     return members;
   }
 
-  /// Closes the links of removed members, so that they reconnect and learn of their removal. Must
-  /// be called after the removal is published.
+  /// Closes the links to removed members, so that they reconnect and learn of their removal from
+  /// the rejection. Must be called after the new `ClusterView` is published, because reconnections
+  /// are checked against that view.
   public void dropRemovedMembers() {
     for (ServerId removed : replica.appliedMembership().retired()) {
       if (dropped.add(removed)) {
@@ -417,8 +424,9 @@ public final class MembershipManager {
     return !rejections.isEmpty();
   }
 
-  /// Stops this server if the cluster rejects it. Rejections never expire on a server without a
-  /// cluster, because it may have lost its disk and must not bootstrap a second cluster.
+  /// Stops this server if the cluster rejects it. Old rejections normally expire, but not on a
+  /// server that has no cluster yet. That server may be a member that has lost its disk, and it
+  /// must not bootstrap a second cluster.
   private void stopIfRejected(long now, boolean joining) {
     if (replica.membership().isBootstrapped()) {
       rejections.removeExpired(now);

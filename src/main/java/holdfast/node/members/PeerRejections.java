@@ -13,8 +13,9 @@ import java.util.TreeSet;
 /// peer may be wrong, because its membership may be outdated or belong to a lost timeline. Owned by
 /// the replica thread.
 final class PeerRejections {
-  /// A rejected server stops after this time at the latest, unless it has a primary, or is new and
-  /// another cluster accepts it.
+  /// How long a server keeps running if only a minority of its peers rejects it. The timeout does
+  /// not apply while the server knows a primary, or while it has no data yet and an existing
+  /// cluster accepts it.
   static final long STOP_TIMEOUT_NANOS = 10_000_000_000L;
 
   /// A rejection expires if it is not repeated for this long. Rejected links are retried every
@@ -62,13 +63,18 @@ final class PeerRejections {
     return all;
   }
 
-  /// Returns why this server must stop, or empty if it may keep running. The first rejection is not
-  /// enough, for three reasons. A new primary may need a removed server's disk to commit the
-  /// removal, until most other members know of it. A new server may be rejected by a cluster that
-  /// has since been replaced. And a server that has just restarted looks like a copy of itself.
+  /// Returns why this server must stop, or empty if it may keep running. It stops if a majority of
+  /// `others` rejects it, or if it is still rejected after `STOP_TIMEOUT_NANOS` and knows no
+  /// primary. A single rejection is not enough to stop at once, for three reasons:
   ///
-  /// A last survivor must not accept writes that no other server will ever have (survivor rule 13).
-  /// Members that are down neither reject nor accept it, so the reachable members decide.
+  /// - Until most members know that this server was removed, a new primary may need it to commit
+  ///   the removal.
+  /// - A new server may be rejected by a leftover member of a cluster that has since been replaced.
+  /// - A peer may mistake a server that has just restarted for a second copy of that server.
+  ///
+  /// A server that continues alone is its own primary, but it also stops after the timeout if one
+  /// member reports its removal and none accepts it. Otherwise it would accept writes that no other
+  /// server will ever have (survivor rule 13).
   ///
   /// @param others the members whose rejections count
   /// @param hasPrimary whether this server knows a primary, which may be itself

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /// Transfers the primary role to a server that `primary.preference` ranks above this one, once that
 /// server has been in sync for a while. Owned by the replica thread.
 final class PreferredPrimary {
-  /// How long a server must have been in sync.
+  /// How long a preferred server must have been in sync before the primary role is transferred to
+  /// it.
   static final long IN_SYNC_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
   /// Minimum interval between attempts, because each attempt briefly stops writes.

@@ -37,11 +37,13 @@ public final class PrimaryTransfers {
   /// Returns the transfer requests that are due.
   public List<Event> onTime(boolean diskFull, boolean applyStopped, long nowNanos) {
     if (applyStopped) {
-      // The core accepts only a successor that has applied the unreadable entry.
+      // No successor needs to be chosen here: the core only picks a voter that has applied the
+      // entry that this server cannot read.
       return toAnySuccessor().stream().toList();
     }
     List<Event> requests = new ArrayList<>();
-    // Request it every time, because an earlier transfer may have failed.
+    // Request the transfer on every call while the disk is full, because an earlier transfer may
+    // have failed.
     if (diskFull) {
       toAnySuccessor().ifPresent(requests::add);
     }

@@ -10,9 +10,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 
-/// Responds to duplicate requests from the local deduplication table, without logging them again. A
-/// request that is not in the table may still be in the log; that case is detected when it is
-/// applied. Owned by the replica thread.
+/// Uses the local deduplication table to respond to duplicate requests without logging them again.
+/// The table does not yet contain requests that are in the log but not applied. A duplicate of one
+/// of those is logged, and the state machine detects it when it is applied. Owned by the replica
+/// thread.
 public final class DuplicateRequests {
   private final Supplier<ChatMachine> machine;
 
@@ -25,9 +26,10 @@ public final class DuplicateRequests {
     return machine.get().findEarlier(key);
   }
 
-  /// Responds to a request that cannot be logged: with the original outcome if it is a duplicate,
-  /// or with FORGOTTEN if that can no longer be determined. Returns false if the request has not
-  /// been executed or is still pending.
+  /// Tries to respond to a request from the deduplication table alone, for callers that cannot
+  /// submit the request to the log. A duplicate gets its original outcome. A request whose entry
+  /// may have been evicted from the table gets FORGOTTEN. Returns false, without responding, if the
+  /// request has not been applied.
   public boolean respond(RequestKey key, WriteReply reply) {
     if (respondIfDuplicate(key, reply)) {
       return true;

@@ -9,9 +9,10 @@ final class ForwardFlowControl {
   /// Maximum bytes in flight.
   private static final long BYTES_MAX = 8L << 20;
 
-  /// How long heartbeat acks may queue behind forwarded writes. This must exceed the queueing delay
-  /// allowed in the opposite direction. Responses pass through that queue, so its delay would
-  /// otherwise be attributed to the forwarded writes.
+  /// How long heartbeat acks may queue behind forwarded writes on the link to the primary. This
+  /// must exceed the queueing delay allowed on the link from the primary. The delay is measured by
+  /// round trips, so it includes the time that responses queue on the way back, and that time alone
+  /// must not throttle forwarding.
   private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /// Minimum resend timeout. An open link preserves order and loses nothing, so there is no need to
@@ -54,8 +55,9 @@ final class ForwardFlowControl {
     window.onAcknowledged(number, nowNanos);
   }
 
-  /// Clears the window after a resend timeout without progress. Responses may never be recorded,
-  /// because the clients that sent the writes may have disconnected.
+  /// Clears the send window if nothing was sent or acknowledged for a whole resend timeout.
+  /// Otherwise the window could stay full forever: the response to a write is not recorded if its
+  /// client has disconnected.
   void onTime(long nowNanos) {
     if (!window.isEmpty() && nowNanos - lastActivityNanos >= resendNanos) {
       window.clear();
@@ -74,8 +76,9 @@ final class ForwardFlowControl {
     resendNanos = bounded(mean + DEVIATIONS * deviation);
   }
 
-  /// Doubles the timeout after writes were resent. Their responses cannot be matched to one send,
-  /// so the doubled timeout applies until the next measurement.
+  /// Doubles the resend timeout after writes were resent. The doubled timeout applies until a write
+  /// that was sent only once gives a new round-trip time. A resent write gives none, because its
+  /// response could belong to either attempt.
   void onResent() {
     resendNanos = bounded(2 * resendNanos);
   }

@@ -37,11 +37,12 @@ public final class PendingWrites {
   /// a failover only delays writes.
   public static final long HOLD_NANOS = 3_000_000_000L;
 
-  /// How long a write waits for the read index that confirms the cluster's command version.
+  /// How long a write waits for this server to catch up with the primary, if the write seems to
+  /// need a newer command version than the cluster uses.
   private static final long VERSION_CHECK_NANOS = 2_000_000_000L;
 
-  /// Maximum total size of pending commands. A session may hold no more than the remaining free
-  /// space, so the sessions that hold the most get BUSY first.
+  /// Maximum total size of pending commands. Each session may hold only as many bytes as are still
+  /// free under this limit, so the sessions that hold the most are the first to get BUSY.
   private static final long PENDING_BYTES_MAX = 24L << 20;
 
   private final Supplier<ChatMachine> machine;
@@ -61,8 +62,9 @@ public final class PendingWrites {
   /// Sessions with writes that wait for space in the send window to the primary.
   private final Set<WriteSession> held = new LinkedHashSet<>();
 
-  /// The checks of writes with `awaitsVersion` set, oldest first. A write may have failed or been
-  /// dropped in the meantime.
+  /// The command version checks in progress, oldest first: one for each write that has
+  /// `awaitsVersion` set. A check stays in this queue even if its write has already failed or been
+  /// dropped.
   private final Deque<VersionCheck> versionChecks = new ArrayDeque<>();
 
   private long nextSessionId;
@@ -75,9 +77,10 @@ public final class PendingWrites {
       Latencies.histogram(
           "holdfast_write_seconds", "Time from the arrival of a client's write to its response");
 
-  /// Identifies a pending write when its command is applied. The content is not part of the key,
-  /// because the state machine already returns the first outcome for a duplicate, and BAD_REQUEST
-  /// for different content.
+  /// The key by which an applied command is matched with the pending writes that wait for it. It
+  /// omits the request's content, so a write that reuses a request id also matches. The state
+  /// machine then decides between a duplicate, which gets the first outcome, and a conflict, which
+  /// gets BAD_REQUEST.
   private record RequestName(long account, Optional<String> username, String requestId) {
     static RequestName of(RequestKey key) {
       return new RequestName(key.account(), key.username(), key.requestId());
@@ -105,11 +108,13 @@ public final class PendingWrites {
     /// now.
     boolean send(WriteSession session, PendingWrite write);
 
-    /// Completes `done` as `ReadIndexWaiters.confirm` does.
+    /// Completes `done` once a read index is confirmed and applied locally; see
+    /// `ReadIndexWaiters.confirm`.
     void confirmReadIndex(CompletableFuture<Void> done, long deadlineNanos);
   }
 
-  /// @param versionRejection returns why a command's version may not be logged
+  /// @param versionRejection returns a rejection if a command needs a newer command version than
+  ///   the cluster uses
   /// @param firstSessionId must be positive, and far from the ids used by earlier processes of this
   ///   server. Otherwise a primary that is still running would mistake new writes for duplicates.
   public PendingWrites(
@@ -133,8 +138,9 @@ public final class PendingWrites {
     if (session.closed || rejectIfBlocked(session, write)) {
       return;
     }
-    // A retry with ack=all goes through the log again, because only a new entry can show when every
-    // voter has it.
+    // A duplicate is normally answered from the deduplication table. With ack=all it is logged
+    // again, because the table does not say whether every voter has the write, and the
+    // acknowledgements of a new entry do.
     boolean knownToLog = write.ack == AckLevel.ALL && duplicates.findEarlier(write.key).isPresent();
     if (!knownToLog && duplicates.respondIfDuplicate(write.key, write.reply)) {
       return;
@@ -161,9 +167,10 @@ public final class PendingWrites {
     }
   }
 
-  /// Holds a write whose command is too new for the locally applied log. This server may merely be
-  /// lagging. A final error would then let later writes overtake a write that another server would
-  /// accept.
+  /// Puts a write on hold because it needs a newer command version than the locally applied log
+  /// allows. This server may merely be lagging, so it catches up with the primary and checks again.
+  /// Rejecting the write at once could reorder the session: later writes would take effect first,
+  /// and another server might then accept a retry of this write.
   private void beginVersionCheck(WriteSession session, PendingWrite write) {
     VersionCheck check = new VersionCheck(session, write, new CompletableFuture<>());
     write.awaitsVersion = true;
@@ -171,7 +178,8 @@ public final class PendingWrites {
     channel.confirmReadIndex(check.readIndex(), nanoTime.getAsLong() + VERSION_CHECK_NANOS);
   }
 
-  /// Releases or fails the writes whose read index has been applied or has timed out.
+  /// Finishes the command version checks for which this server has caught up or timed out. Each
+  /// write is then either sent, or failed if its command version is still too new.
   private void endVersionChecks() {
     while (!versionChecks.isEmpty() && versionChecks.getFirst().readIndex().isDone()) {
       VersionCheck check = versionChecks.removeFirst();
@@ -327,9 +335,10 @@ public final class PendingWrites {
     }
   }
 
-  /// Handles the primary's rejection of write `number` because it is missing the session's earlier
-  /// write `expected`. Resends from `expected` once, even if several writes were rejected for the
-  /// same gap. If that write is no longer pending, restarts the numbering.
+  /// Handles the primary's report of a gap: it rejected write `number` because it has not received
+  /// the session's earlier write `expected`. Resends the writes from `expected` on, but only once
+  /// per gap. If write `expected` is no longer pending, the gap cannot be filled, so the session is
+  /// renumbered first.
   void onGap(long sessionId, long number, long expected) {
     WriteSession session = sessionsById.get(sessionId);
     if (session == null) {
@@ -383,8 +392,9 @@ public final class PendingWrites {
     find(sessionId, number).ifPresent(w -> acked(w.session(), w.write(), acked));
   }
 
-  /// Responds to a write with ack=primary that is on the primary's disk. In a read-only cluster,
-  /// the write instead waits to be applied and rejected.
+  /// Responds to a write with ack=primary that is on the primary's disk. Does nothing in a
+  /// read-only cluster: the write will be rejected when it is applied, and the client must get that
+  /// rejection.
   void accepted(WriteSession session, PendingWrite write) {
     if (session.pending.contains(write) && !machine.get().isReadOnly()) {
       finish(session, write);
@@ -501,8 +511,9 @@ public final class PendingWrites {
     }
   }
 
-  /// Fails a write. A pending write is older than any write that has already failed, so it becomes
-  /// the one that the client must retry first.
+  /// Fails a pending write. If the error is retryable, the session is blocked until the client
+  /// retries this write. This replaces any existing block, because a pending write is always older
+  /// than the write that caused that block.
   private void fail(WriteSession session, PendingWrite write, RequestRejectedException rejection) {
     List<PendingWrite> pending = List.copyOf(session.pending);
     finish(session, write);
@@ -513,9 +524,9 @@ public final class PendingWrites {
     write.reply.failed(rejection);
   }
 
-  /// Fails the writes that follow a failed write, because none may take effect before it. This
-  /// includes writes that were already sent: they would be resent to the next primary, which may
-  /// lack the earlier ones.
+  /// Fails the writes that follow a failed write, because none may take effect before it. Writes
+  /// that were already sent are failed too. Otherwise they would be resent to the next primary,
+  /// which may lack the failed write.
   private void failLaterWrites(WriteSession session, List<PendingWrite> behind) {
     for (PendingWrite later : behind) {
       if (!later.retryable) {
@@ -585,8 +596,9 @@ public final class PendingWrites {
         "write rejected: the link between this server and the primary is saturated; retry soon");
   }
 
-  /// Returns a NO_PRIMARY error. A write with a request_id may be a retry whose first attempt went
-  /// to another server, so its outcome is not certain.
+  /// Returns a NO_PRIMARY error. If the client chose the request_id, the message warns that the
+  /// write may still take effect, because the client may have sent an earlier attempt to another
+  /// server.
   private static RequestRejectedException noPrimary(PendingWrite write) {
     return new RequestRejectedException(
         ErrorCode.NO_PRIMARY,

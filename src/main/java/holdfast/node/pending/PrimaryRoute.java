@@ -13,8 +13,9 @@ import holdfast.replication.log.Timeline;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// Decides whether writes and read index requests can currently reach a primary, and which one. Its
-/// term and primary change only between steps of the core. Owned by the replica thread.
+/// Decides whether writes and read index requests can currently reach a primary, and which one. It
+/// keeps its own copy of the term and the primary, which is updated only between steps of the core.
+/// Owned by the replica thread.
 public final class PrimaryRoute {
   private final Replica replica;
   private final ClusterClock clock;
@@ -87,7 +88,7 @@ public final class PrimaryRoute {
     return diskFull.getAsBoolean();
   }
 
-  /// Returns a rejection if some member cannot read the command.
+  /// Returns a rejection if some member may be too old to read the command.
   Optional<RequestRejectedException> versionRejection(byte[] body) {
     return versions.rejection(body);
   }
@@ -109,9 +110,9 @@ public final class PrimaryRoute {
         && statusTable.isAnotherPast(applier.appliedIndex(), replica);
   }
 
-  /// Returns a rejection for local clients' writes if applying has stopped, because this server
-  /// would never learn their outcome. As primary it still accepts forwarded writes, which the
-  /// forwarding servers may be able to apply.
+  /// Returns a rejection for the writes of this server's clients if applying has stopped, because
+  /// this server would never learn their outcome. The rejection does not cover writes that backups
+  /// forward to this server, because a backup may still be able to apply them.
   Optional<RequestRejectedException> applyRejection() {
     return applier
         .stopped()
@@ -122,8 +123,10 @@ public final class PrimaryRoute {
                     .formatted(entry.index())));
   }
 
-  /// Returns the rejection for a full disk. A backup sends the client elsewhere, because it could
-  /// forward the write but never apply it. If there is no primary, another server would not help.
+  /// Returns the rejection for a write while this server's disk is full. A backup tells the client
+  /// to use another server, because it could forward the write but never apply it. The primary, or
+  /// a server that knows no primary, tells the client to retry later, because switching servers
+  /// would not help.
   RequestRejectedException diskFullRejection() {
     return isLocal() || primary.isEmpty()
         ? new RequestRejectedException(

@@ -49,7 +49,7 @@ final class Proposals {
   /// The ids of the `Command.SetReadOnly` proposals that the core has not responded to yet.
   private final Set<Long> readOnlyProposals = new HashSet<>();
 
-  /// No entry after this log index is a `Command.SetReadOnly`.
+  /// The last log index that may hold a `Command.SetReadOnly`.
   private long readOnlyIndex;
 
   /// A read index requested by a backup, or by this server if `from` is empty.
@@ -104,8 +104,9 @@ final class Proposals {
     return waiting.isEmpty();
   }
 
-  /// Handles a forwarded write. A write with a number below the expected one is already in the log.
-  /// It is ignored, because its sender must not receive a rejection for it.
+  /// Handles a write that a backup has forwarded. If its sequence number is below the expected one,
+  /// it is a resend of a write that was already accepted. A resend is ignored silently, because a
+  /// rejection would tell the backup that the write was not logged.
   void onForward(ServerId from, PeerFrame.Forward forward) {
     long expected = forwards.expected(from, forward.session());
     Optional<String> rejection = rejection(forward, expected);
@@ -152,7 +153,7 @@ final class Proposals {
     term = newTerm;
     if (!sameTerm) {
       forwards.newTerm();
-      // Any entry from an earlier primary could be a SetReadOnly.
+      // Any entry from an earlier primary could be a SetReadOnly, so assume that the last one is.
       readOnlyIndex = replica.last().index();
       ackAllWaiters.clear();
       // The core rejects the reads that it still holds. Drop the remote ones here: their servers
@@ -190,9 +191,9 @@ final class Proposals {
   }
 
   /// Returns true if a write with ack=primary may be acknowledged now rather than when it is
-  /// applied. It may not if the disk is full, because it has not been saved. Nor may it if an
-  /// unapplied `Command.SetReadOnly` precedes it, because that would reject the write after the
-  /// client got an OK (DESIGN, rule 12).
+  /// applied. Returns false if the disk is full, because the write has not been saved. Also returns
+  /// false if the cluster is read-only or an unapplied `Command.SetReadOnly` may precede the write,
+  /// because the write would then be rejected after the client got an OK (DESIGN, rule 12).
   private boolean mayAcceptBeforeCommit() {
     return !diskFull.getAsBoolean() && isWritableAfter.test(readOnlyIndex);
   }
@@ -257,7 +258,7 @@ final class Proposals {
     peers.send(to, frame);
   }
 
-  /// Parses a rejection code. An unknown code from a newer version is treated as NO_PRIMARY, so
+  /// Parses a rejection code. An unknown code from a newer release is treated as NO_PRIMARY, so
   /// that the write is resent.
   static ErrorCode rejectionCode(String name) {
     return switch (name) {
@@ -351,7 +352,8 @@ final class Proposals {
       waiting.add(new Waiting<>(position, origin));
     }
 
-    /// Drops all writes after a change of term or role. Their sources resend them.
+    /// Drops all waiting writes after a change of term or role. The servers that received them from
+    /// clients will resend them.
     void clear() {
       waiting.clear();
     }

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 /// while a confirmation is in flight share the next one. Owned by the replica thread, which also
 /// completes the futures.
 public final class ReadIndexWaiters {
-  /// Initial delay before a confirmation request is retried, because its frame may have been lost
-  /// with a link. The delay doubles each time, because the primary may just be far away.
+  /// Initial delay before a read index request is sent again. The request may have been lost when a
+  /// link broke. The delay doubles each time, because the link to the primary may just be slow.
   static final long RETRY_NANOS_MIN = 200_000_000L;
 
   private static final long RETRY_NANOS_MAX = 1_000_000_000L;
@@ -136,7 +136,7 @@ public final class ReadIndexWaiters {
     });
     requested.values().removeIf(List::isEmpty);
     if (!requested.isEmpty() && nowNanos - requestedNanos >= retryNanos) {
-      // Reuse the ids, so that the first response counts no matter how late it arrives.
+      // Resend with the same ids, so that a late response to an earlier attempt is still accepted.
       requested.keySet().forEach(channel::request);
       requestedNanos = nowNanos;
       retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);

@@ -24,8 +24,9 @@ import java.util.function.LongSupplier;
 /// primary, requests become events for the core; on a backup, they become frames. Owned by the
 /// replica thread.
 public final class RequestRouter {
-  /// Session ids start at a random number, so that two processes of the same server do not use the
-  /// same ids. This bound keeps them within the range of integers that JSON represents exactly.
+  /// Upper bound for the first session id. That id is random, so that a restarted server does not
+  /// reuse the ids of its previous process. The bound keeps ids within the range of integers that
+  /// JSON represents exactly.
   private static final long FIRST_SESSION_ID_MAX = 1L << 52;
 
   private final Replica replica;
@@ -97,7 +98,7 @@ public final class RequestRouter {
 
   // ---- towards the primary
 
-  /// Like `propose`, but does nothing if a member cannot read the command.
+  /// Like `propose`, but does nothing if a member is too old to read the command.
   public void proposeIfReadable(byte[] body) {
     if (route.versionRejection(body).isEmpty()) {
       propose(body);

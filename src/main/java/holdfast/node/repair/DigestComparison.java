@@ -28,15 +28,16 @@ import java.util.stream.Stream;
 final class DigestComparison {
   private final ServerId self;
 
-  /// The results of the servers that took part in the last round and have not received a snapshot
-  /// since, and of those that have reported corruption.
+  /// The scrub result of each server. Contains the servers that took part in the last scrub round,
+  /// unless they have received a snapshot since, and the servers that have reported themselves as
+  /// corrupt.
   private final SortedMap<ServerId, ScrubGroup> groups = new TreeMap<>();
 
-  /// The servers whose running digest differs from this one's.
+  /// The servers whose running digest differs from this server's.
   private final Set<ServerId> otherDigests = new TreeSet<>();
 
-  /// The servers whose index disagrees with their rows, until a round confirms the rows. On a
-  /// backup, this contains at most the backup itself.
+  /// The servers that have found a mismatch between an SQL index and its table. A server stays in
+  /// this set until a scrub round confirms its rows. A backup tracks only itself.
   private final Set<ServerId> indexMismatches = new TreeSet<>();
 
   /// The log index at which the last round began, or 0 if no round is known.
@@ -78,8 +79,9 @@ final class DigestComparison {
     return true;
   }
 
-  /// Records whether `server` considers its own database corrupt. Its report overrides earlier
-  /// results, so that a verdict never outlives the database that it applied to.
+  /// Records whether `server` considers its own database corrupt. This report overrides earlier
+  /// scrub results, so that a server no longer counts as corrupt once its database has been
+  /// replaced.
   void onCorruptionReported(ServerId server, boolean isCorrupt) {
     if (isCorrupt && membership.member(server).isPresent()) {
       groups.put(server, new ScrubGroup(server, ScrubGroup.CORRUPT, false));
@@ -88,7 +90,8 @@ final class DigestComparison {
     }
   }
 
-  /// Records whether `server` is waiting for the confirmation of rows that disagree with its index.
+  /// Records whether `server` has an SQL index that disagrees with its table, and is waiting for a
+  /// scrub round to confirm its rows.
   void onIndexMismatchReported(ServerId server, boolean hasMismatch) {
     if (hasMismatch && membership.member(server).isPresent()) {
       indexMismatches.add(server);
@@ -118,8 +121,10 @@ final class DigestComparison {
     indexMismatches.retainAll(Set.of(self));
   }
 
-  /// Returns the current results as a frame from the primary of `term`. See `ScrubResult` for
-  /// `number`.
+  /// Returns the current scrub results as the frame that the primary sends to the members.
+  ///
+  /// @param number the sequence number of the round's last request, or 0 if the round ran in an
+  ///   earlier term
   ScrubResult scrubResult(long term, long number) {
     return new ScrubResult(term, scrubIndex, List.copyOf(groups.values()), number);
   }
@@ -144,9 +149,9 @@ final class DigestComparison {
     return mostVotes() >= membership.quorum() ? outnumbered() : List.of();
   }
 
-  /// Returns the servers that should not be primary or make backups if another server can: those
-  /// that are corrupt, those whose rows have fewer votes than other rows, and those whose index
-  /// disagrees with their rows.
+  /// Returns the servers whose databases are suspect. A server is a suspect if it is corrupt, if
+  /// its checksums got fewer votes than another server's, or if one of its SQL indexes disagrees
+  /// with its rows. A suspect should not be primary or make backups if another server can.
   List<ServerId> suspects() {
     return Stream.of(
             groups.keySet().stream().filter(this::isCorrupt).toList(),
@@ -157,8 +162,8 @@ final class DigestComparison {
         .toList();
   }
 
-  /// Returns the best of `candidates` if this server is a suspect and that candidate is a better
-  /// snapshot source.
+  /// Returns the candidate whose database is most likely to be correct. Returns empty if this
+  /// server is not a suspect, or if no candidate is better than this server.
   Optional<ServerId> betterSource(List<ServerId> candidates) {
     return suspects().contains(self)
         ? candidates.stream()
@@ -187,8 +192,8 @@ final class DigestComparison {
             .count();
   }
 
-  /// Returns the primary's warning about differing databases. A corrupt server raises its own
-  /// warning.
+  /// Returns the primary's warning about databases that differ. Servers that know they are corrupt
+  /// are left out, because they raise their own warning.
   Optional<Condition> warning() {
     if (!outvoted().isEmpty()) {
       return Optional.of(new Condition.DatabaseDiffers(self, outvoted(), true));
@@ -228,15 +233,17 @@ final class DigestComparison {
     return compared().stream().filter(server -> votesFor(server) < most).toList();
   }
 
-  /// Ranks a snapshot source by its votes. An index that agrees with the rows breaks a tie.
+  /// Returns a score for how likely the server's database is to be correct. More votes give a
+  /// higher score. With equal votes, a server scores higher if its SQL indexes agree with its rows.
   private long rank(ServerId server) {
     return isCorrupt(server)
         ? -1
         : 2 * votesFor(server) + (indexMismatches.contains(server) ? 0 : 1);
   }
 
-  /// Returns the servers that are involved in a mismatch and not known to have this server's rows.
-  /// Excludes corrupt servers.
+  /// Returns the servers whose data may differ from this server's: their running digest differs, or
+  /// the last scrub round found differences and did not group them with this server. Excludes
+  /// servers that are known to be corrupt.
   private List<ServerId> differing() {
     Set<ServerId> servers = new TreeSet<>(isCorrupt(self) ? Set.of() : otherDigests);
     List<ServerId> compared = compared();

@@ -15,15 +15,15 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Triggers the rebuild of a corrupt index, which happens at the next start. If an index disagrees
-/// with the rows, the rows may be the corrupt part, so other servers must first confirm them. If
-/// the other servers have different rows, this server gets a snapshot instead. A single server only
-/// warns.
+/// Restarts this server to rebuild a corrupt SQL index. When an index disagrees with its table, the
+/// fault may be in the table's rows, so a scrub round must first confirm that the rows match those
+/// of the other servers. If they do not match, the whole database is replaced by a snapshot. A
+/// single-server cluster has nothing to compare with, and only raises a warning.
 public final class IndexRepair implements Workers.Work {
   private static final Duration POLL = Duration.ofMillis(500);
 
-  /// Bounds of the exponential back-off between comparison requests. A comparison fails during an
-  /// election, or while servers are down.
+  /// Bounds of the exponential back-off between two requests for a scrub round. Requests must be
+  /// retried, because a round fails during an election or while too many servers are down.
   private static final Duration RETRY_MIN = Duration.ofSeconds(2);
 
   private static final Duration RETRY_MAX = Duration.ofHours(1);
@@ -37,7 +37,7 @@ public final class IndexRepair implements Workers.Work {
   private final Duration delay;
   private final Runnable restartIfTolerated;
 
-  /// The first comparison requested after the corruption was detected.
+  /// The number of this server's first request for a scrub round after it detected the corruption.
   private OptionalLong request = OptionalLong.empty();
 
   private long requestDueNanos = System.nanoTime();
@@ -48,8 +48,8 @@ public final class IndexRepair implements Workers.Work {
   /// Whether the delay before the restart has begun.
   private boolean hasWaited;
 
-  /// @param delay the delay before the restart, so that the `check` that found the corruption can
-  ///   finish
+  /// @param delay how long to wait before the restart, so that the operator's `check` command that
+  ///   found the corruption can finish
   /// @param restartIfTolerated restarts this server if the cluster can accept writes without it
   public IndexRepair(
       ServerId self, SqliteStore store, Duration delay, Runnable restartIfTolerated) {
@@ -66,8 +66,8 @@ public final class IndexRepair implements Workers.Work {
     if (corruption.fault().isPresent() && !isConfirmed) {
       awaitConfirmation();
     }
-    // A database that is known to be corrupt is replaced by a snapshot, which also rebuilds its
-    // indexes.
+    // Skip the rebuild if the whole database is known to be corrupt. A snapshot will replace it,
+    // including its indexes.
     if ((isConfirmed || store.isSearchIndexLost()) && trust.corruption().isEmpty()) {
       if (!hasWaited) {
         hasWaited = true;

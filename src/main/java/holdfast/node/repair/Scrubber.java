@@ -41,21 +41,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Detects silent corruption. In each *round*, the primary compares checksums of all replicated
-/// rows across the members, slice by slice. Each member then evaluates the result
-/// (`DigestComparison`), and marks its own database as confirmed or corrupt (`DatabaseTrust`).
-/// Owned by the replica thread; the `scrub` thread computes the checksums.
+/// rows across the members, one *slice* (a range of rows of one table) at a time. Each member then
+/// evaluates the result (`DigestComparison`), and marks its own database as confirmed or corrupt
+/// (`DatabaseTrust`). Owned by the replica thread; the `scrub` thread computes the checksums.
 ///
-/// All members must hash the same state, even under constant writes. So the primary requests each
-/// slice as of its last log index, which no member can have passed. A member stops applying at that
-/// index for the rest of one pass, and begins a read transaction there.
+/// All members must hash the same state, even under constant writes. The primary therefore requests
+/// each slice as of its own last log index, which no member can have applied past. Each member
+/// pauses applying when it reaches that index, begins a read transaction, and resumes in the next
+/// pass.
 ///
-/// Only a complete round has a result. A primary that is correct in one slice may be corrupt in the
-/// next, and its snapshot would then spread the corruption to a majority.
+/// Nothing is repaired until a round has compared all slices. A primary that is correct in one
+/// slice may be corrupt in the next, and its snapshot would then spread the corruption to a
+/// majority.
 public final class Scrubber {
   /// How long the primary waits for the responses to one request.
   private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// A member that misses this many requests for one slice is excluded from the round.
+  /// A member is excluded from the round after it has failed to respond to this many requests for
+  /// the same slice.
   private static final int ATTEMPTS_MAX = 3;
 
   /// If a round excluded a member, the next round starts after the interval divided by this number.
@@ -73,13 +76,16 @@ public final class Scrubber {
   private final Reader reader;
   private final Map<ServerId, String> bootIds = new HashMap<>();
 
-  /// The request that waits for the applier to reach its index.
+  /// The primary's request for a checksum, while this server has not yet applied the log up to the
+  /// requested index.
   private Optional<SliceRequest> waiting = Optional.empty();
 
   /// The last request that this process has started to handle.
   private Optional<ScrubAsk> lastHandled = Optional.empty();
 
-  /// This server's `DatabaseTrust.pendingRequest` when the last round began.
+  /// The number of this server's own pending request for a scrub round
+  /// (`DatabaseTrust.pendingRequest`), as of the start of the last round. A successful round
+  /// confirms only requests that were made before it began.
   private long coveredRequest;
 
   /// The last term in which this server was primary. The following fields belong to that term.
@@ -88,17 +94,19 @@ public final class Scrubber {
   private Optional<Round> round = Optional.empty();
   private long dueNanos;
 
-  /// Whether an operator or a snapshot is waiting for the next round.
+  /// Whether the next round must start without delay, for example because an operator or a snapshot
+  /// is waiting for it.
   private boolean isWanted;
 
-  /// The sequence number of the last request.
+  /// The sequence number of the last checksum request that this server sent as primary.
   private long number;
 
-  /// The number of the last request of the last complete round, or 0 if there was none in this
-  /// term.
+  /// The sequence number of the final checksum request of the last complete round, or 0 if no round
+  /// has completed in this term.
   private long resultNumber;
 
-  /// The last comparison request that each member has reported.
+  /// The number of each member's latest request for a scrub round, or 0 if the member has none
+  /// pending.
   private final Map<ServerId, Long> requests = new HashMap<>();
 
   /// The result that was last sent to all connected members.
@@ -146,7 +154,8 @@ public final class Scrubber {
     this.reader = new Reader(database);
   }
 
-  /// Performs the work that is due. Must be called after every pass, outside a step of the store.
+  /// Performs the work that is due. Must be called after every pass of the event loop, and not
+  /// while entries are being applied.
   public void afterPass() {
     if (replica.role() == Role.PRIMARY) {
       runPrimary(System.nanoTime());
@@ -206,8 +215,9 @@ public final class Scrubber {
     }
   }
 
-  /// Evaluates a round's result. Marks the local database at most once, and only if this process
-  /// handled the round's last request, because any other result may refer to an earlier database.
+  /// Evaluates a round's result, and marks the local database as confirmed or corrupt. The database
+  /// is marked only once per round, and only if this process handled the round's final request.
+  /// Otherwise the result could describe a database that has since been replaced.
   private void onResult(ScrubResult result) {
     boolean tookPart =
         lastHandled
@@ -224,9 +234,9 @@ public final class Scrubber {
     }
   }
 
-  /// Applies an operator's choice of another server's database. Marks the local database as corrupt
-  /// if it differs from that one and no majority decides. Returns true if the local database is now
-  /// marked as corrupt.
+  /// Applies an operator's decision to keep the database of server `chosen`. If the local database
+  /// differs from it and no majority decides between the two, marks the local database as corrupt.
+  /// Returns true if the local database is now marked as corrupt, for this or any earlier reason.
   public boolean yieldTo(ServerId chosen) {
     if (digests.disputes(chosen)) {
       trust().markCorrupt("an operator chose the rows of server " + chosen);
@@ -238,7 +248,9 @@ public final class Scrubber {
     return reader.database.trust();
   }
 
-  /// Starts a round on the primary if `request` is a new comparison request from `server`.
+  /// Starts a round if `server` has newly asked for one. Called on the primary.
+  ///
+  /// @param request the number of the server's pending request for a round, or 0 if it has none
   void onRequest(ServerId server, long request) {
     Long before = requests.put(server, request);
     if (request != 0 && (before == null || before != request)) {
@@ -255,7 +267,7 @@ public final class Scrubber {
       requests.remove(peer);
       dueWithin(settings.delay());
     } else if (digests.isUndecided()) {
-      // Its vote may break the tie.
+      // The databases differ without a majority, and the reconnected peer's vote may break the tie.
       dueWithin(settings.delay());
     }
   }
@@ -341,8 +353,9 @@ public final class Scrubber {
 
   /// One comparison of all tables.
   private final class Round {
-    /// The group number of each server that has responded for every slice so far. Servers in the
-    /// same group were equal in all slices.
+    /// Groups the servers by their checksums. Two servers have the same group number if their
+    /// checksums were equal in every slice so far. A server that fails to respond for a slice is
+    /// removed.
     private final NavigableMap<ServerId, Integer> groups = new TreeMap<>();
 
     /// The responses to the last request.
@@ -363,7 +376,8 @@ public final class Scrubber {
     /// The number of requests sent for the current slice.
     private int attempts;
 
-    /// The end of the delay between slices, or the deadline for responses.
+    /// When the current wait ends. The round waits either for the delay between two slices, or for
+    /// the responses to a request.
     private long untilNanos;
 
     Round(long nowNanos) {
@@ -383,7 +397,8 @@ public final class Scrubber {
       if (attempts == ATTEMPTS_MAX && isLate) {
         groups.keySet().retainAll(replies.keySet());
       }
-      // These servers cannot reach the requested index.
+      // Exclude servers that need a snapshot, because they cannot apply the log up to the requested
+      // index.
       replica.membersNeedingSnapshot().forEach(groups::remove);
       groups.keySet().removeIf(server -> replica.lacksState(server) || isDown(server));
       if (!hasEnoughServers()) {
@@ -455,7 +470,8 @@ public final class Scrubber {
       }
     }
 
-    /// Advances to the slice after the one that most servers returned.
+    /// Advances to the next slice. Its first key is taken from a server with the most common
+    /// checksum, because a corrupt server may report a wrong key.
     private void nextSlice(List<ScrubReply> responses) {
       List<Optional<String>> all = responses.stream().map(ScrubReply::digest).toList();
       Optional<Long> next =
@@ -501,13 +517,14 @@ public final class Scrubber {
 
   // ---- every member
 
-  /// Hashes one slice at a time. The connection belongs to the worker while `isBusy`, and otherwise
-  /// to the replica thread.
+  /// Hashes one slice at a time on a worker thread. The worker owns the database connection while
+  /// `isBusy` is set, and the replica thread owns it at other times.
   private final class Reader implements Workers.Work {
     private final Database database;
     private final AtomicReference<SliceRequest> pending = new AtomicReference<>();
 
-    /// The argument of a `DatabaseTrust.confirm` that the worker has yet to call.
+    /// The request number that the worker has yet to pass to `DatabaseTrust.confirm`, or null if
+    /// there is none.
     private final AtomicReference<Long> confirmed = new AtomicReference<>();
 
     private Optional<TableDigests> connection = Optional.empty();
@@ -542,8 +559,8 @@ public final class Scrubber {
       }
     }
 
-    /// Asks the worker to record a confirmation. That may delete large files, so it must not run on
-    /// the replica thread.
+    /// Asks the worker to mark the local database as confirmed. Doing so may delete large files, so
+    /// it must not run on the replica thread.
     void confirm(long request) {
       confirmed.set(request);
       worker.ifPresent(Workers.Worker::wake);
@@ -585,8 +602,9 @@ public final class Scrubber {
       }
     }
 
-    /// Returns a reply only if the failure shows corruption. Any other failure says nothing about
-    /// the rows.
+    /// Handles a failed read. If the failure proves corruption, marks the database as corrupt and
+    /// returns a reply that says so. Otherwise returns empty, because the failure says nothing
+    /// about the rows.
     private Optional<ScrubReply> onFailure(ScrubAsk ask, RuntimeException cause) {
       log.warn("scrub: cannot read table {}: {}", ask.table(), cause.getMessage());
       if (cause instanceof DiskFailedException failed && failed.corruptFile().isPresent()) {

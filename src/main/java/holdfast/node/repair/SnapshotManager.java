@@ -35,16 +35,17 @@ public final class SnapshotManager {
   /// A transfer is aborted after this long without a response.
   private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /// A transfer to an unreachable receiver is aborted after this long if another member is waiting
-  /// for a snapshot, because a quorum may need that member. This is longer than the restart that
-  /// installs a snapshot.
+  /// The shorter timeout for a receiver that has become unreachable while another member is waiting
+  /// for a snapshot. The cluster may need the waiting member for a quorum. The timeout still leaves
+  /// a receiver enough time to restart and install its snapshot.
   private static final long UNREACHABLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// How long a receiver that is ahead of this server waits while this server applies nothing.
+  /// How long a resumed transfer waits for this server to catch up with the rows that the receiver
+  /// already has. The transfer starts over if this server applies no entry for this long.
   private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// How long a snapshot waits for the sender's rows to be scrubbed. After that, both run
-  /// concurrently.
+  /// How long a snapshot is delayed so that a scrub round can check this server's rows first. After
+  /// this time the snapshot starts anyway, and the round continues.
   private static final long SCRUB_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int PERCENT = 100;
@@ -58,8 +59,8 @@ public final class SnapshotManager {
   private final LongSupplier nanoTime;
   private final ClusterStatusTable statusTable;
 
-  /// Whether `survivor.takeover` is on. Snapshots then include the log, so that a server that moves
-  /// to a later timeline can find the writes that only it has.
+  /// Whether snapshots include the log, which they do if `survivor.takeover` is on. A server that
+  /// moves to a later timeline compares that log with its own, to find the writes that only it has.
   private final boolean includesLog;
 
   private final LogCompaction compaction;
@@ -78,7 +79,8 @@ public final class SnapshotManager {
   /// The worker of the previous transfer, which may still be stopping.
   private Optional<Workers.Worker> last = Optional.empty();
 
-  /// The member that has installed a snapshot and still needs the log after it.
+  /// The member that has just installed a snapshot and is now fetching the log entries that follow
+  /// it.
   private Optional<CatchingUp> catchingUp = Optional.empty();
 
   /// Present while the receiver has rows that this server has not applied yet.
@@ -94,8 +96,9 @@ public final class SnapshotManager {
 
   /// @param lastResponseNanos when the receiver last responded, or when the transfer began
   private record Sending(SnapshotTransfer transfer, Workers.Worker worker, long lastResponseNanos) {
-    /// Returns the index after which the receiver will need the log. Nothing has to be retained
-    /// until the snapshot's last part is read.
+    /// Returns the log index at which the snapshot ends. The entries after it must be retained for
+    /// the receiver. Returns `Long.MAX_VALUE` until the snapshot's last part has been read, because
+    /// the end is not fixed before then.
     long pin() {
       return transfer.position().map(LogPosition::index).orElse(Long.MAX_VALUE);
     }
@@ -165,7 +168,8 @@ public final class SnapshotManager {
     compaction.run(replica);
   }
 
-  /// Returns true if the log retained for a non-voting member has reached its limit.
+  /// Returns true if the log entries that are retained for a member that has lost its vote have
+  /// reached their size limit.
   public boolean logIsFull() {
     return compaction.isFull();
   }
@@ -182,8 +186,9 @@ public final class SnapshotManager {
     }
   }
 
-  /// Records the state of a server's database. A server requests a comparison only if its index
-  /// disagrees with its rows (`IndexRepair`).
+  /// Records the state of a server's database. A pending request for a scrub round is taken to mean
+  /// that one of the server's SQL indexes disagrees with its rows, because only `IndexRepair` makes
+  /// these requests.
   private void onDatabaseState(ServerId server, PeerFrame.Corruption state) {
     digests.onCorruptionReported(server, state.damaged());
     digests.onIndexMismatchReported(server, state.request() != 0);
@@ -236,21 +241,25 @@ public final class SnapshotManager {
         .map(successor -> new Event.TakeOverRequested(Optional.of(successor)));
   }
 
-  /// Returns a voter that should take over as primary because its rows are more likely to be
-  /// correct. Snapshots spread the primary's rows (DESIGN, rule 19).
+  /// Returns a voter that should take over as primary because its database is more likely to be
+  /// correct than this server's. Snapshots are copied from the primary, so a corrupt primary would
+  /// spread its corruption (DESIGN, rule 19).
   private Optional<ServerId> betterSource() {
     return digests.betterSource(
         replica.membership().voters().stream().filter(replica::isInSync).toList());
   }
 
-  /// Returns true if this server may send snapshots. A mere suspicion of corruption does not stop
-  /// them, because a quorum may need the receiver.
+  /// Returns true if this server may send snapshots. It may not if its database is known to be
+  /// corrupt, or if an in-sync voter has a better one. Snapshots are still sent if the database is
+  /// only suspected of being corrupt, because the cluster may have no quorum until the receiver has
+  /// caught up.
   private boolean maySend() {
     return store.hasState() && !databaseState().damaged() && betterSource().isEmpty();
   }
 
-  /// Returns the members that should get a snapshot. A corrupt database still serves its clients,
-  /// so it is replaced last, and only after the previous receiver has caught up.
+  /// Returns the members that should get a snapshot, the most urgent first. Members with a corrupt
+  /// database come last, because they can still serve their clients. They are left out until the
+  /// previous receiver has caught up.
   private List<ServerId> candidates() {
     List<ServerId> members = replica.membership().members().stream().map(Member::id).toList();
     List<ServerId> wanting = new ArrayList<>(replica.membersNeedingSnapshot());
@@ -261,8 +270,9 @@ public final class SnapshotManager {
     return wanting.stream().distinct().filter(peer -> maySend() && isReachable(peer)).toList();
   }
 
-  /// Returns true if `peer` can receive a snapshot. A server in another timeline acknowledges no
-  /// heartbeats and never counts as up, so an open link is enough.
+  /// Returns true if `peer` can receive a snapshot. Normally it must be up, which means that it
+  /// acknowledges heartbeats. A server on an earlier timeline never does that, so for it an open
+  /// link is enough.
   private boolean isReachable(ServerId peer) {
     return replica.isUp(peer) || (replica.isOnLowerTimeline(peer) && statusTable.isLinked(peer));
   }
@@ -288,8 +298,8 @@ public final class SnapshotManager {
         replica.isOnLowerTimeline(peer)
             ? EntryId.indexOf(store.chat().timelines().firstIds().getLast()) - 1
             : replaces ? 0 : replica.compactedPosition().index();
-    // A member that has already installed the snapshot recognizes a duplicate offer by this log
-    // position, and declines it.
+    // If the member has already installed a snapshot, its log matches this position. It then knows
+    // that the offer is a duplicate, and declines it.
     long logTerm = replica.termAt(logIndex).orElse(replica.compactedPosition().term());
     PeerFrame.SnapshotOffer offer =
         new PeerFrame.SnapshotOffer(replica.term(), logTerm, logIndex, replaces);
@@ -299,8 +309,9 @@ public final class SnapshotManager {
         Optional.of(new Sending(transfer, workers.start("snapshot-send", transfer), nowNanos));
   }
 
-  /// Returns true if the transfer has finished or failed. Only the match index proves success,
-  /// because a member briefly appears to need no snapshot after its link breaks.
+  /// Returns true if the transfer has finished or failed. It has succeeded once the receiver's
+  /// match index has reached the end of the snapshot. `membersNeedingSnapshot` cannot be used for
+  /// this test, because it briefly omits a member whose link has broken.
   private boolean isFinished(Sending current, long nowNanos) {
     SnapshotTransfer transfer = current.transfer();
     long timeoutNanos =
@@ -383,11 +394,13 @@ public final class SnapshotManager {
     return Optional.empty();
   }
 
-  /// Asks the worker to send the next part. The earlier parts may come from another primary that
-  /// had applied more than this server has. In that case this server waits until it has caught up.
-  /// It cannot wait indefinitely, because its next commit may need the very member that is waiting
-  /// for the snapshot. So the transfer restarts from the beginning if nothing is applied for a long
-  /// time, even though check quorum still passes.
+  /// Asks the worker to send the next part.
+  ///
+  /// The receiver's earlier parts may come from a previous primary that had applied more entries
+  /// than this server has. This server then waits until it has applied those entries too. That wait
+  /// could deadlock, because committing the entries may need the receiver's acknowledgement, and
+  /// check quorum would not detect this. So if this server applies nothing for
+  /// `STALL_TIMEOUT_NANOS`, the transfer starts over.
   private void requestNextPart(Sending current, String reached) {
     SnapshotCursor cursor = SnapshotCursor.parse(reached);
     long applied = applier.appliedIndex();
@@ -455,8 +468,9 @@ public final class SnapshotManager {
 
   // ---- the backup
 
-  /// Returns true if the offer is from a later timeline that diverged before the start of this
-  /// server's log. That means that `from` was absent for longer than the log is retained.
+  /// Returns true if the offer comes from a later timeline that diverged from this server's
+  /// timeline before the oldest entry still in this server's log. This happens if server `from` was
+  /// absent for longer than the log is retained.
   public boolean divergedBeforeLogStart(ServerId from, PeerFrame.SnapshotOffer offer) {
     return isTimelineSwitch(from, offer.term())
         && offer.logIndex() < replica.compactedPosition().index();

@@ -22,17 +22,20 @@ import org.slf4j.LoggerFactory;
 /// installation at the next start. Received parts are kept, so that the next primary can resume the
 /// transfer. Runs on a worker thread; the replica thread decides which offers to accept.
 final class SnapshotReceiver implements Workers.Work {
-  /// Maximum number of frames queued for the worker. Further frames are dropped, and the sender
-  /// repeats its offer. The sender bounds their total size.
+  /// Maximum number of frames queued for the worker. Further frames are dropped; the sender
+  /// recovers by repeating its offer. No limit in bytes is needed, because the sender limits the
+  /// bytes in flight.
   private static final int FRAMES_MAX = 512;
 
   /// Interval between checks of the free disk space.
   private static final long SPACE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A transfer counts as inactive after this many checks without a frame (10 s).
+  /// A transfer counts as inactive if no frame arrives during this many disk space checks, which
+  /// run once a second.
   private static final int SILENT_CHECKS_MAX = 10;
 
-  /// A partial snapshot is deleted after this many checks without a frame (one hour).
+  /// A partial snapshot is deleted if no frame arrives during this many disk space checks, which is
+  /// one hour.
   private static final int KEPT_CHECKS = 3_600;
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
@@ -145,9 +148,9 @@ final class SnapshotReceiver implements Workers.Work {
     return false;
   }
 
-  /// Handles a check without a frame. Marks the transfer as inactive after a short silence, and
-  /// deletes the partial snapshot after a long one, because this server evidently no longer needs
-  /// it.
+  /// Called about once a second while no frames arrive. After a short silence, marks the transfer
+  /// as inactive. After a long silence, deletes the partial snapshot, because this server evidently
+  /// no longer needs it.
   private void onSilence() throws IOException {
     silentChecks++;
     if (silentChecks == SILENT_CHECKS_MAX) {
@@ -161,8 +164,8 @@ final class SnapshotReceiver implements Workers.Work {
     preparing = false;
     sender = Optional.empty();
     rejection = Optional.of(String.valueOf(cause.getMessage()));
-    // An interrupt closes the files that the thread uses. Keep the received parts for the next
-    // start.
+    // If this thread was interrupted, the interrupt closed its files and caused the failure. The
+    // received parts are still valid, so keep them for the next start.
     if (Thread.currentThread().isInterrupted()) {
       return;
     }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// yet. Keeps as many parts in flight as the link can carry without delaying heartbeats. Runs on a
 /// worker thread; the replica thread reads its progress.
 final class SnapshotTransfer implements Workers.Work {
-  /// The offer is repeated after this long without a request.
+  /// The offer is sent again if nothing has been sent to the receiver for this long.
   private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// Maximum bytes in flight. The receiver has to buffer them.
@@ -60,7 +60,7 @@ final class SnapshotTransfer implements Workers.Work {
 
   private long lastNumber;
 
-  /// The number of the last part before the latest offer.
+  /// The sequence number of the last part that was sent before the latest offer.
   private long numberAtOffer;
 
   /// The position after which the next part starts, or empty until the receiver reports one.
@@ -103,9 +103,10 @@ final class SnapshotTransfer implements Workers.Work {
     return offer.term();
   }
 
-  /// Returns the position of the last command in the snapshot, or empty until the last part has
-  /// been read. The position does not advance if more is read later, because the receiver may
-  /// already be installing the earlier state and will then need the log from there on.
+  /// Returns the log position of the last command in the snapshot, or empty until the last part has
+  /// been read. Once set, the position never changes, even if newer rows are read for a resend. The
+  /// receiver may already be installing the snapshot as first sent, and will then need the log from
+  /// this position.
   Optional<LogPosition> position() {
     return position;
   }
@@ -152,9 +153,12 @@ final class SnapshotTransfer implements Workers.Work {
     }
   }
 
-  /// Acknowledges the parts up to `requested`, or restarts sending from there. The receiver repeats
-  /// a position only in response to an offer. Links preserve order, so a repeated position means
-  /// that the parts sent before that offer were lost.
+  /// Handles the receiver's report of how much of the snapshot it has. If the position is the end
+  /// of a part in flight, that part and all earlier ones are acknowledged. Otherwise sending may
+  /// restart from the position.
+  ///
+  /// The receiver reports the same position twice only in response to an offer. Links preserve
+  /// order, so this means that the parts sent before that offer were lost.
   private void onReached(Request requested, long now) {
     Optional<Sent> arrived =
         sent.stream().filter(part -> part.to().equals(requested.reached())).findFirst();

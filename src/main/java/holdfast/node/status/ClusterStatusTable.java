@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
 /// The table of servers that STATUS shows. The primary builds it from the backups' heartbeat acks,
 /// and a backup builds it from the primary's last report. Owned by the replica thread.
 public final class ClusterStatusTable {
-  /// A peer that this server has reached for this long should have opened its own link in return.
+  /// If this server's link to a peer has been open for this long and the peer has not connected
+  /// back, the peer is assumed to be unable to reach this server.
   private static final long INBOUND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final ServerId self;
@@ -57,8 +58,7 @@ public final class ClusterStatusTable {
 
   /// The values of this server's own row.
   ///
-  /// @param lagMs the time since it last had applied every entry known to be committed, or 0 if it
-  ///   is up to date
+  /// @param lagMs how long this server has been behind the commit index, or 0 if it is up to date
   record Own(
       long lastIndex,
       long commitIndex,
@@ -93,19 +93,19 @@ public final class ClusterStatusTable {
             .collect(Collectors.toMap(ServerStatus::serverId, s -> s, (a, b) -> b));
   }
 
-  /// Returns the commit index that the primary last reported. The core of a member that needs a
-  /// snapshot knows only an older one.
+  /// Returns the commit index that the primary last reported. On a member that is waiting for a
+  /// snapshot, this is higher than the commit index that the local core knows.
   long reportedCommitIndex(ServerId primary) {
     ServerStatus row = reported.get(primary.toString());
     return row == null ? 0 : row.commitIndex();
   }
 
-  /// Returns this server's software version.
+  /// Returns the release that this server runs.
   public String version() {
     return version;
   }
 
-  /// Returns true if `peer` last reported the same version as this server. Called on the primary.
+  /// Returns true if `peer` last reported the same release as this server. Called on the primary.
   public boolean runsOwnVersion(ServerId peer) {
     LastAck last = lastAcks.get(peer);
     return last != null && last.report().version().equals(version);
@@ -174,9 +174,10 @@ public final class ClusterStatusTable {
     return Optional.ofNullable(reported.get(server.toString())).map(ServerStatus::up).orElse(false);
   }
 
-  /// Returns the last index held by every other voter that is up and can catch up from this
-  /// server's log. A backup also needs this, because it may be the next primary. It uses the
-  /// primary's report, and returns 0 until it has one for the current term.
+  /// Returns the last log index that all other voters hold, ignoring voters that are down or need a
+  /// snapshot. Compaction retains the entries after it, even on a backup, because the backup may
+  /// become primary. A backup takes the value from the primary's report, and returns 0 until it has
+  /// a report for the current term.
   public long heldByVoters(Replica replica) {
     if (replica.role() == Role.PRIMARY) {
       return replica.minVoterMatchIndex();
@@ -193,7 +194,8 @@ public final class ClusterStatusTable {
         .filter(row -> !row.equals(primary.get()) && !row.serverId().equals(self.toString()))
         .filter(row ->
             row.voter() && row.up() && row.lastIndex() >= replica.compactedPosition().index())
-        // Entries after the applied index may differ from the primary's.
+        // Use the applied index rather than the last index, because a voter's later entries may
+        // differ from the primary's.
         .mapToLong(ServerStatus::appliedIndex)
         .min()
         .orElse(Long.MAX_VALUE);
@@ -284,8 +286,8 @@ public final class ClusterStatusTable {
     return conditions.noLink(peer).map(PeerLinks.NoLink::text);
   }
 
-  /// Returns a backup's row for another server, as last reported by the primary. The server is
-  /// shown as down if there is no primary now.
+  /// Returns the row that this server, as a backup, shows for another member. The values come from
+  /// the primary's last report. The member is shown as down if there is no primary now.
   private ServerStatus reportedRow(Member member, Replica replica) {
     ServerStatus last = reported.get(member.id().toString());
     if (last == null) {
@@ -361,8 +363,9 @@ public final class ClusterStatusTable {
         Optional.empty());
   }
 
-  /// Returns the `FileCoverage.heldIndex` of each member that is up. A member that runs version
-  /// 1.0.0 reports none, and is assumed to have all files. Called on the primary.
+  /// Maps each member that is up to the log index up to which it has all uploaded files. A member
+  /// that runs release 1.0.0 reports no index, and is assumed to have all files. Called on the
+  /// primary.
   SortedMap<ServerId, Long> filesIndexes(Replica replica, long own) {
     SortedMap<ServerId, Long> indexes = new TreeMap<>(Map.of(self, own));
     lastAcks.forEach((server, last) -> {
@@ -373,8 +376,7 @@ public final class ClusterStatusTable {
     return indexes;
   }
 
-  /// Returns how many of the tolerated failures could lose a file, according to the primary's last
-  /// report.
+  /// Returns `ClusterView.failuresAwaitingFiles` according to the primary's last report.
   int reportedAwaitingFiles() {
     return report.failuresAwaitingFiles();
   }

@@ -3,9 +3,10 @@ package holdfast.node.status;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// This server's estimate of the cluster time. It is the time that the primary last reported, or
-/// that of the last applied command if that is later, plus the time elapsed since. So it advances
-/// even without writes. Written by the replica thread; readable from any thread.
+/// This server's estimate of the cluster time. It starts from the time that the primary last
+/// reported, or from the timestamp of the last applied command if that is later. The time elapsed
+/// since then is added, so the estimate advances even without writes. Written by the replica
+/// thread; readable from any thread.
 final class ClusterTime {
   private final LongSupplier nanoTime;
   private volatile Reading last;
@@ -31,8 +32,8 @@ final class ClusterTime {
     }
   }
 
-  /// Adopts the primary's time. This may step back slightly, because the cluster time runs slower
-  /// while it is ahead of the clocks.
+  /// Adopts the time that the primary reported. The estimate may step back slightly, because the
+  /// primary slows the cluster time down while it is ahead of the servers' wall clocks.
   void onReported(long ms) {
     last = new Reading(ms, nanoTime.getAsLong());
   }

@@ -22,10 +22,12 @@ import java.util.stream.Stream;
 /// @param retired the servers that a committed change has removed permanently
 /// @param clusterId empty until this server has applied the bootstrap entry
 /// @param failuresTolerated how many more voters can fail without stopping writes
-/// @param failuresAwaitingFiles how many of those failures could lose a file
+/// @param failuresAwaitingFiles the part of `failuresTolerated` that the log would survive but an
+///   uploaded file might not, because too few members have all files
 /// @param solo whether this server continues alone, with the only copy of acknowledged writes
 /// @param why the reason for having no primary
-/// @param fault why this server cannot serve clients, whether or not another server can
+/// @param fault why this server cannot serve clients; set even if no other server can serve them
+///   either
 /// @param avoided whether clients should use another server
 /// @param warnings the conditions that need an operator's attention
 /// @param web the web client URL of each server, including servers that are down

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /// Publishes the cluster state as immutable values. Written by the replica thread; readable from
 /// any thread.
 public final class ClusterViews {
-  /// A missing primary is logged after this time. It is longer than an election, and by then
-  /// clients' writes have failed with NO_PRIMARY.
+  /// A warning is logged once there has been no primary for this long. A normal election ends
+  /// sooner, and by this time clients' writes have started to fail with NO_PRIMARY.
   private static final long NO_PRIMARY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final ClusterStatusTable statusTable;
@@ -53,7 +53,7 @@ public final class ClusterViews {
   /// When this server lost its primary, or empty while it has one.
   private Optional<Long> lostNanos = Optional.empty();
 
-  /// The last term in which this server knew a primary, and the number of such terms.
+  /// The last term in which this server knew a primary. `primaryChanges` counts these terms.
   private long primaryTerm;
 
   private final AtomicInteger primaryChanges = new AtomicInteger();
@@ -103,8 +103,8 @@ public final class ClusterViews {
     return current;
   }
 
-  /// Returns the view for HELLO and STATUS. This is `current`, or a stalled view if the replica
-  /// thread is overdue.
+  /// Returns the view for HELLO and STATUS. This is normally `current`. If the replica thread is
+  /// blocked, the view shows all servers as down and no primary.
   public ClusterView forClients() {
     return heartbeat.isOverdue() ? current.stalled(heartbeat.ageNanos()) : current;
   }
@@ -167,15 +167,15 @@ public final class ClusterViews {
         pushProgress);
   }
 
-  /// Returns the range of command versions from the one that the cluster uses to the newest that
-  /// this server can read.
+  /// Returns a range of command versions. Its minimum is the command version that the cluster uses,
+  /// and its maximum is the newest one that this server can read.
   public Versions commandVersions() {
     return commandVersions;
   }
 
-  /// Returns true if the log records that every member can read commands of `version`. Once true,
-  /// the result stays true. A feature that has a fallback for older members checks this first;
-  /// `CommandVersions` rejects any other command that is too new.
+  /// Returns true if the log records that every member can read this command version. Once true,
+  /// the result stays true. Only a feature that has a fallback for older members needs to call
+  /// this, because `CommandVersions` rejects commands that are too new anyway.
   public boolean mayLog(int version) {
     return commandVersions.min() >= version;
   }
@@ -268,8 +268,9 @@ public final class ClusterViews {
     return all;
   }
 
-  /// Returns how many of the `tolerated` failures could lose a file. If any could, the primary adds
-  /// the reason to `warnings`.
+  /// Returns how many of the `tolerated` failures the uploaded files might not survive, because too
+  /// few members have all files. If that number is positive, the primary adds a warning that names
+  /// the members that lack files.
   private int awaitingFiles(Replica replica, int tolerated, List<Condition> warnings) {
     files.onTime(replica.commitIndex(), nanoTime.getAsLong());
     if (replica.role() != Role.PRIMARY) {
@@ -287,8 +288,8 @@ public final class ClusterViews {
   }
 
   /// Returns the web client URLs of all members, including those that are down. A URL that a server
-  /// reports overrides the configured one. URLs of former members are kept, so that web clients
-  /// loaded from them can continue here.
+  /// reports overrides the configured one. The URLs of former members are kept, so that a web
+  /// client that was loaded from one of them can still connect to this server.
   private Map<ServerId, String> web(
       Map<ServerId, String> before, Membership members, List<ServerStatus> rows) {
     Map<ServerId, String> known = new HashMap<>(before);
@@ -314,7 +315,8 @@ public final class ClusterViews {
     } else if (lostNanos.isEmpty()) {
       lostNanos = Optional.of(now);
     } else if (now - lostNanos.get() >= NO_PRIMARY_NANOS) {
-      // Add the reason only for the log. STATUS has a separate field for it.
+      // Treat the missing primary as a warning only for logging. STATUS shows it in a separate
+      // field.
       why.ifPresent(warnings::add);
     }
     warningLog.update(warnings, current.isPrimary(), now);
@@ -337,8 +339,8 @@ public final class ClusterViews {
     return primaryChanges.get();
   }
 
-  /// Returns the time since this server last had a primary and had applied every entry known to be
-  /// committed.
+  /// Returns how long this server has been behind, or 0 if it is up to date. It is up to date if it
+  /// knows a primary and has applied every entry known to be committed.
   private long lagMs(Replica replica, Applier applier) {
     long now = nanoTime.getAsLong();
     boolean caughtUp =

@@ -131,7 +131,8 @@ public sealed interface Condition {
 
   /// The server knows that its database is corrupt.
   ///
-  /// @param isLast whether it is primary and no in-sync voter has a better database
+  /// @param isLast whether no repair is possible, because the server is primary and no in-sync
+  ///   voter has a better database
   record DatabaseCorrupt(ServerId server, String reason, boolean isLast) implements Condition {
     @Override
     public String text() {
@@ -148,9 +149,9 @@ public sealed interface Condition {
 
   /// The primary `server` has found that databases differ.
   ///
-  /// @param differing the servers outside the majority if `isDecided`, otherwise those not known to
-  ///   have the primary's rows
-  /// @param isDecided whether a majority of the voters agrees
+  /// @param differing the servers that differ from the majority. If there is no majority, these are
+  ///   the servers that may differ from the primary.
+  /// @param isDecided whether a majority of the voters has equal databases
   record DatabaseDiffers(ServerId server, List<ServerId> differing, boolean isDecided)
       implements SeenByPrimary {
     @Override
@@ -184,7 +185,7 @@ public sealed interface Condition {
   record BackupLacksFiles(ServerId server, Path backup, int files) implements Unattributed {
     @Override
     public String text() {
-      return "the backup %s lacks %d files, which server %s does not have yet: they are added when they arrive, and the backup is retried until one is complete"
+      return "the backup %s lacks %d files, which server %s does not have yet: they are added when they arrive, and backups are retried until one has all files"
           .formatted(backup, files, server);
     }
   }
@@ -223,7 +224,7 @@ public sealed interface Condition {
   record ReadOnly(ServerId server) implements SeenByPrimary {
     @Override
     public String text() {
-      return "all writes are stopped for the last backup: run `restore` to create a new cluster from it, or `backup --resume` to let this cluster accept writes again";
+      return "all writes are stopped for the last backup: run `restore` to create a new cluster from that backup, or `backup --resume` to let this cluster accept writes again";
     }
   }
 
@@ -284,7 +285,7 @@ public sealed interface Condition {
   record FilesQuarantined(ServerId server, int files) implements Condition {
     @Override
     public String text() {
-      return "server %s has quarantined %d file%s that its database contradicts (see its log): run `check`"
+      return "server %s has quarantined %d file%s because of a mismatch with its database (see its log): run `check`"
           .formatted(server, files, plural(files));
     }
   }
@@ -292,7 +293,7 @@ public sealed interface Condition {
   record NoSpaceForFiles(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "server %s stores no more files: it reserves 1 GiB plus twice its database size of free disk space for the log"
+      return "server %s stores no more files because its disk is nearly full: 1 GiB plus twice the size of its database must stay free for the log"
           .formatted(server);
     }
   }
@@ -374,7 +375,8 @@ public sealed interface Condition {
     }
   }
 
-  /// Fewer failures are tolerated, because the members `incomplete` may lack files.
+  /// The cluster tolerates fewer failures than usual, because the members listed in `incomplete`
+  /// may lack uploaded files.
   record FilesAwaited(ServerId server, List<ServerId> incomplete) implements SeenByPrimary {
     @Override
     public String text() {
@@ -471,7 +473,8 @@ public sealed interface Condition {
     }
   }
 
-  /// Two voters are left.
+  /// Only two voters are left, because the members listed in `absent` are down and have lost their
+  /// votes.
   record WithoutVote(
       ServerId server, List<ServerId> absent, List<ServerId> voters, Duration takeover)
       implements SeenByPrimary {
@@ -496,7 +499,8 @@ public sealed interface Condition {
     }
   }
 
-  /// Only an operator may let the server continue alone, because it may lack acknowledged writes.
+  /// The server cannot continue alone automatically, because it may lack acknowledged writes. An
+  /// operator must decide.
   record TakeoverNeedsOperator(ServerId server) implements Condition {
     @Override
     public String text() {
@@ -525,8 +529,8 @@ public sealed interface Condition {
 
   /// The server knows no primary.
   ///
-  /// @param reason one of the conditions below
-  /// @param advice the options that `survivor.takeover` offers
+  /// @param reason the condition that explains why, such as `NoQuorum`
+  /// @param advice how the server can continue alone, if `survivor.takeover` allows that
   record NoPrimary(Condition reason, Optional<Condition> advice) implements Condition {
     @Override
     public ServerId server() {
@@ -542,7 +546,8 @@ public sealed interface Condition {
   /// The server reaches too few voters for an election.
   ///
   /// @param silent the voters that do not respond
-  /// @param rejecting the voters that respond but are not connected, with the reasons
+  /// @param rejecting the voters that are running but have no usable link to the server, each with
+  ///   the reason
   record NoQuorum(
       ServerId server,
       int reachable,
@@ -578,7 +583,8 @@ public sealed interface Condition {
     }
   }
 
-  /// The server reaches the voters `peers`, but they do not reach it at its `address`.
+  /// The server can connect to the voters listed in `peers`, but they cannot connect to the server
+  /// at `address`.
   record OneWayLinks(ServerId server, Member address, List<ServerId> peers) implements Condition {
     @Override
     public String text() {
@@ -617,8 +623,9 @@ public sealed interface Condition {
   /// The server has no data and cannot bootstrap a cluster yet.
   ///
   /// @param missing the configured servers that are not connected
-  /// @param rejecting the missing servers that are running, with the reasons. Bootstrapping without
-  ///   them would not help.
+  /// @param rejecting the servers in `missing` that are running, each with the reason why it is not
+  ///   connected. If there are any, the message gives those reasons and does not suggest a forced
+  ///   bootstrap.
   record AwaitingBootstrap(
       ServerId server, List<ServerId> missing, SortedMap<ServerId, String> rejecting)
       implements Condition {
@@ -684,7 +691,7 @@ public sealed interface Condition {
     }
   }
 
-  /// The server rejects this one, although the rest of the cluster accepts it.
+  /// The peer `server` rejects the local server, although other members accept it.
   record RejectedByPeer(ServerId server, PeerLinks.Rejection rejection) implements Condition {
     @Override
     public String text() {

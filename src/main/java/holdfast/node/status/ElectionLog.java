@@ -44,8 +44,8 @@ public final class ElectionLog {
   /// Whether the process of `primary` is known to have exited.
   private boolean hasExited;
 
-  /// The server to which `primary` is transferring its role. If this server is the primary, its own
-  /// id stands for any successor.
+  /// The server to which `primary` is transferring its role, if a transfer is in progress. If this
+  /// server is the primary, the value is its own id and only signals that there is a transfer.
   private Optional<ServerId> successor = Optional.empty();
 
   /// The voters that granted their vote to this server, in `votesTerm`.
@@ -53,7 +53,8 @@ public final class ElectionLog {
 
   private long votesTerm;
 
-  /// When this server stepped down because too few voters responded. Cleared when one responds.
+  /// When this server stepped down because too few voters responded. Cleared when the next
+  /// heartbeat ack arrives.
   private Optional<Long> steppedDownNanos = Optional.empty();
 
   /// When each voter last acknowledged a heartbeat from this server.

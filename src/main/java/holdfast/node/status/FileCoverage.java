@@ -3,23 +3,25 @@ package holdfast.node.status;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
-/// Computes how many server failures the uploaded files can survive. That is one fewer than the
-/// number of *complete* members, which have every file that is *due*.
+/// Computes how many server failures the uploaded files can survive. The result is the number of
+/// *complete* members minus one. A member is complete if it has every file that is *due*.
 ///
-/// A new file is stored on a majority of the voters, so it survives any failure that the log
-/// survives. That no longer holds once the membership changes or a copy becomes corrupt. So a file
-/// is due on every member once the membership has changed since it was sent, or after
-/// `GRACE_NANOS`.
+/// A new file is not due yet: it was stored on a majority of the voters, so it survives any failure
+/// that the log survives. That guarantee ends when the membership changes or a copy becomes
+/// corrupt. A file therefore becomes due at the next membership change, or after a grace period,
+/// whichever comes first.
 ///
 /// The `files` thread reports this server's files. Everything else is owned by the replica thread.
 public final class FileCoverage {
-  /// A file becomes due after one to two of these periods. Members normally fetch it much sooner.
+  /// Interval at which the commit index is sampled. A file becomes due between one and two
+  /// intervals after it was committed. Members normally fetch it much sooner.
   static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private volatile boolean hasFiles;
   private volatile long heldIndex;
 
-  /// The commit index at the previous sample and at the latest sample.
+  /// The commit index at the previous sample; files up to this index are due. `sampledIndex` is the
+  /// commit index at the latest sample.
   private long dueIndex;
 
   private long sampledIndex;
@@ -31,8 +33,8 @@ public final class FileCoverage {
     sampledNanos = nowNanos;
   }
 
-  /// Records that this server has seen a file, or a message with one. No file is due before that.
-  /// May be called from any thread.
+  /// Records that this server has seen an uploaded file, or a message that has one. Until this is
+  /// called, every member counts as having all files. May be called from any thread.
   public void onFileSeen() {
     hasFiles = true;
   }
@@ -56,14 +58,16 @@ public final class FileCoverage {
     }
   }
 
-  /// Returns true if a member that has the files up to `held` is complete.
+  /// Returns true if a member has every file that it should have by now.
   ///
+  /// @param held the log index up to which the member has all files
   /// @param membershipIndex the log index of the latest membership
   boolean isComplete(long held, long membershipIndex) {
     return !hasFiles || held >= Math.max(dueIndex, membershipIndex);
   }
 
-  /// Returns how many of the `tolerated` failures could lose a file.
+  /// Returns how many of the `tolerated` failures the uploaded files might not survive, because too
+  /// few members have all files.
   ///
   /// @param held the `heldIndex` of each member that is up
   int withheld(int tolerated, Collection<Long> held, long membershipIndex) {

@@ -31,7 +31,8 @@ public final class HealthMonitor {
   private final ServerId self;
   private final double ticksPerSecond;
 
-  /// The next entry that each backup must hold to count as keeping up.
+  /// For each backup, a past commit index that it has yet to reach. The backup lags if it does not
+  /// reach that index within `LAG_NANOS_MIN`.
   private final Map<ServerId, Goal> goals = new HashMap<>();
 
   /// @param sinceNanos when the entry `index` was seen to be committed

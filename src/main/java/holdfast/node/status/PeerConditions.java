@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Tracks the problems of the other servers: why they are not connected, and which warnings they
 /// report. Each server sends its warnings to all others, so that an operator can ask any server.
-/// That works even with a full disk, when the server acknowledges nothing. Owned by the replica
-/// thread.
+/// Warnings have their own frame, so they still arrive from a server that sends no heartbeat acks
+/// because its disk is full. Owned by the replica thread.
 public final class PeerConditions {
   /// Interval at which a server resends its warnings.
   static final long RESEND_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -36,8 +36,9 @@ public final class PeerConditions {
   /// The source host of each peer that has an inbound link to this server.
   private final Map<ServerId, String> inbound = new TreeMap<>();
 
-  /// The peers that have sent something since the outbound link to them was lost. Only this proves
-  /// that a peer is running, because a machine that loses power does not close its connections.
+  /// The peers that have sent something since this server's outbound link to them was lost. An open
+  /// inbound link alone does not prove that a peer is running, because a machine that loses power
+  /// does not close its connections.
   private final Set<ServerId> running = new HashSet<>();
 
   private final Map<ServerId, Received> received = new TreeMap<>();
@@ -55,7 +56,8 @@ public final class PeerConditions {
     noLinks.put(peer, why);
   }
 
-  /// Records that this server has rejected `peer`, which will stop after a while.
+  /// Records why this server has rejected `peer`. The peer may stop because of the rejection, and
+  /// STATUS then shows this reason.
   public void onRejection(ServerId peer, String message) {
     rejections.put(peer, message);
   }
@@ -126,8 +128,8 @@ public final class PeerConditions {
     return received.values().stream().flatMap(one -> one.warnings().stream()).toList();
   }
 
-  /// Sends this server's warnings to the other members: immediately when the first appears or the
-  /// last is resolved, and periodically while there are any.
+  /// Sends this server's warnings to the other members. They are sent immediately when the list
+  /// becomes empty or non-empty, and periodically while it is non-empty.
   public void broadcast(
       List<String> own, long term, List<Member> members, Peers peers, long nowNanos) {
     boolean isNew = !own.equals(sent) && (own.isEmpty() || sent.isEmpty());

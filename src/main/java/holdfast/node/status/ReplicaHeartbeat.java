@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 /// Records when the replica thread last started a pass. It runs several passes per second even when
 /// idle, so other threads can detect that it is blocked. Thread-safe.
 public final class ReplicaHeartbeat {
-  /// A pass that takes longer is overdue: this server's view of the cluster may be outdated, and
-  /// the other servers consider it down.
+  /// The replica thread counts as blocked if one pass takes longer than this. By then, this
+  /// server's view of the cluster may be outdated, and the other servers consider it down.
   static final long PASS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
   private final LongSupplier nanoTime;

@@ -19,9 +19,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Measures write latency, and logs slow writes with a breakdown by stage. The primary measures the
-/// entries of one step together. A backup sees only how long its clients wait. Owned by the replica
-/// thread.
+/// Measures write latency, and logs slow writes. The primary logs a breakdown by stage, and times
+/// all entries that were appended in one step of the core together. A backup logs only how long its
+/// clients waited. Owned by the replica thread.
 public final class SlowWriteLog {
   static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -181,7 +181,8 @@ public final class SlowWriteLog {
       }
     }
     if (oldestNanos.isEmpty()) {
-      // No write is pending, so the proposed one was rejected.
+      // No write is pending, so any write that `onProposed` recorded was rejected. Forget its
+      // arrival time.
       arrivedNanos = OptionalLong.empty();
     }
     Optional<ServerId> primary = replica.primary();

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs each warning twice: when its condition begins, and with its duration when it is resolved.
-/// Owned by the replica thread.
+/// Logs each warning twice: once when its condition begins, and again, with its duration, when the
+/// condition is resolved. Owned by the replica thread.
 final class WarningLog {
   /// A condition counts as resolved after it has been absent for this long, so that a flapping
   /// condition does not flood the log.
@@ -32,9 +32,11 @@ final class WarningLog {
     }
   }
 
+  /// Logs the warnings that are new or resolved.
+  ///
   /// @param present the current warnings
-  /// @param primary whether this server is primary. A backup cannot know whether a condition that
-  ///   it saw as primary is resolved.
+  /// @param primary whether this server is primary. If not, conditions that only a primary can
+  ///   observe are dropped without being logged as resolved.
   void update(List<Condition> present, boolean primary, long nowNanos) {
     for (Condition condition : present) {
       Key key = new Key(condition.getClass(), condition.server());

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /// servers report it.
 ///
 /// Warnings travel between servers, and to clients, as text. The form `[server N: ]body[ (also on
-/// …)]` is therefore a wire format, which older versions also write and parse. The body is opaque.
+/// …)]` is therefore a wire format, which older releases also write and parse. The body is opaque.
 public final class WarningText {
   /// Matches a line: the reporting server, the body, and the other servers that report it.
   private static final Pattern LINE =
@@ -56,7 +56,7 @@ public final class WarningText {
 
   private static Matcher parts(String line) {
     Matcher parts = LINE.matcher(line);
-    Check.that(parts.matches(), "the pattern must match any text");
+    Check.that(parts.matches(), "cannot parse a warning line, although LINE should match any text");
     return parts;
   }
 }

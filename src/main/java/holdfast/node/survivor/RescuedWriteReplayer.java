@@ -47,11 +47,11 @@ public final class RescuedWriteReplayer {
   /// The write being replayed.
   private Optional<RescuedCommand> current = Optional.empty();
 
-  /// The result of the last write, which the next step stores. Its rejection is empty if the write
-  /// succeeded.
+  /// The result of the last replayed write, until `write` stores it. Its rejection is empty if the
+  /// write succeeded.
   private Optional<Finished> finished = Optional.empty();
 
-  /// Deletions requested by operators, which the next step stores.
+  /// Operators' requests to delete unreplayable writes, until `write` executes them.
   private final List<Deletion> deletions = new ArrayList<>();
 
   private long notBeforeNanos;
@@ -104,8 +104,9 @@ public final class RescuedWriteReplayer {
     });
   }
 
-  /// Submits the write as not retryable. Otherwise a failure would block all later writes until
-  /// this one is retried, and it may never succeed. This class preserves the order itself.
+  /// Submits a rescued write, marked as not retryable. If a retryable write fails, `PendingWrites`
+  /// blocks the session until that write is retried, which this class does not always do. The
+  /// blocking is not needed to preserve order, because only one write is replayed at a time.
   private void submit(RescuedCommand row, Command.Write command) {
     boolean repeatable = false;
     pendingWrites.submit(
@@ -158,8 +159,8 @@ public final class RescuedWriteReplayer {
       if (!isCurrent()) {
         return;
       }
-      // UNKNOWN_TYPE means that a member cannot read the command yet. The write was acknowledged,
-      // so keep retrying until that member is upgraded.
+      // UNKNOWN_TYPE means that a member is too old to read the command. A client has already been
+      // told that this write succeeded, so keep retrying until that member is upgraded.
       if (rejection.code().retry() || rejection.code() == ErrorCode.UNKNOWN_TYPE) {
         current = Optional.empty();
         notBeforeNanos = nanoTime.getAsLong() + RETRY_NANOS;

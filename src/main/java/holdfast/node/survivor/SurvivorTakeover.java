@@ -84,8 +84,10 @@ public final class SurvivorTakeover {
     return membership.map(next -> createTimeline(next, isForced));
   }
 
-  /// Creates a timeline that outranks that of `primary`, which was absent for longer than the log
-  /// is retained (survivor rule 8). Only a voter may do this, because a learner may be far behind.
+  /// Returns an event that starts a new timeline above the timeline of server `primary`. This is
+  /// needed when `primary` returns after being absent for longer than the log is retained: this
+  /// server cannot join that timeline, so `primary` must join the new one (survivor rule 8).
+  /// Returns empty unless this server is a voter, because a learner may be far behind.
   public Optional<Event> outrank(ServerId primary) {
     Optional<Membership> membership =
         takeover.isEmpty() || rejected.getAsBoolean() || !replica.membership().counts(self)
@@ -144,8 +146,8 @@ public final class SurvivorTakeover {
     return replica.isSolo() && replica.committedInOwnTerm();
   }
 
-  /// Returns a message that names the current primary, if there is one. This server must not
-  /// continue alone in that case.
+  /// Returns a message that names the current primary, or empty if there is none. This server must
+  /// not continue alone while a primary exists.
   private Optional<String> existingPrimary() {
     return replica
         .higherTimelinePrimary()
@@ -215,8 +217,8 @@ public final class SurvivorTakeover {
     return withoutVote().stream().filter(id -> !replica.isUp(id)).toList();
   }
 
-  /// Returns advice for an operator who has only this server left. It is appended to the reason for
-  /// having no primary.
+  /// Returns advice on how this server can continue alone if the other servers stay down. STATUS
+  /// appends it to the explanation of why there is no primary.
   public Optional<Condition> advice() {
     if (takeover.isEmpty() || replica.higherTimelinePrimary().isPresent()) {
       return Optional.empty();

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// All guests share one budget, and all uninvited users share another, because one person can
 /// create thousands of accounts. Each account also has a small budget of its own. An account that
-/// exceeds it may use only half of the shared budget, so heavy users are rejected first. When a
-/// shared budget is exhausted, no new account of that kind is admitted.
+/// has used up its own budget may keep writing only while at least half of the shared budget is
+/// left, so heavy users are rejected first. When a shared budget is exhausted, no new account of
+/// that kind is admitted.
 public final class DiskBudget {
   /// Maximum number of per-account budgets. A full table is cleared; the shared budgets remain.
   private static final int ACCOUNTS_MAX = 65_536;
@@ -62,7 +63,8 @@ public final class DiskBudget {
     static final long GUEST_HOUR = 64_000;
     static final long GUEST_DAY = 256_000;
 
-    /// Half of this is more than one account can send at full speed in five minutes.
+    /// The hourly budget that all uninvited accounts share. One account alone can use half of it,
+    /// which is more than it can send at full speed in five minutes.
     static final long ACCOUNTS_HOUR = 4_000_000_000L;
 
     static final long ACCOUNTS_DAY = 16_000_000_000L;
@@ -119,8 +121,9 @@ public final class DiskBudget {
       accounts.put(account.id(), own);
     }
     own.bucket().add(bytes, now);
-    // A new uninvited account is charged its whole burst up front. Unlike the number of guests, the
-    // number of such accounts has no other limit.
+    // When an uninvited account is created, charge the shared budget with that account's whole
+    // hourly budget. Nothing else limits the number of uninvited accounts. Guests are not charged
+    // this way, because their number has its own limit.
     shared.bucket().add(isNew && !account.isGuest() ? shared.ownHour() : bytes, now);
   }
 
@@ -156,9 +159,9 @@ public final class DiskBudget {
     rejectIfWaiting(shared, shared.bucket().waitMs(nowNanos()));
   }
 
-  /// Returns the cluster time, but never a time before the last counted entry. When the cluster
-  /// time jumps forward, an entry may carry the new time before this server's clock does. The whole
-  /// jump would then count as used budget.
+  /// Returns the cluster time, or the time of the last counted entry if that is later. After the
+  /// cluster time jumps forward, an entry may carry the new time before this server's estimate
+  /// does. The token buckets would mistake that difference for used budget.
   private long nowNanos() {
     return TimeUnit.MILLISECONDS.toNanos(Math.max(time.getAsLong(), countedMs));
   }

@@ -46,8 +46,8 @@ public final class RateLimits {
 
   private static final int CHANGES_BURST = 500;
 
-  /// Maximum number of addresses per table. A full table is cleared; the total limit for guests
-  /// remains.
+  /// Maximum number of addresses per table. A full table is cleared. That resets the per-address
+  /// limits, but the limit on all new guests together still applies.
   private static final int ADDRESSES_MAX = 4_096;
 
   private final ConcurrentHashMap<String, TokenBucket> existsOfAddress = new ConcurrentHashMap<>();
@@ -57,8 +57,8 @@ public final class RateLimits {
   private final ConcurrentHashMap<String, TokenBucket> guests = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, TokenBucket> posts = new ConcurrentHashMap<>();
 
-  /// Buckets by administrator. Only operators appoint administrators, so clients cannot fill this
-  /// table.
+  /// The token bucket of each administrator. This table needs no size limit, because only operators
+  /// can appoint administrators.
   private final ConcurrentHashMap<Long, TokenBucket> changes = new ConcurrentHashMap<>();
 
   private final TokenBucket allGuests =

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A bounded pool of platform threads for file I/O and long computations, which must not run on a
-/// virtual thread (DESIGN, Threads). Tasks are scheduled round-robin by owner. A full queue rejects
-/// the newest task of the owner with the most tasks. Idle threads exit, so a pool does not need to
-/// be closed. Thread-safe.
+/// virtual thread (DESIGN, Threads). Each task has an owner, such as an account, and the owners
+/// take turns. If the queue is full, the owner with the most queued tasks loses its newest one.
+/// Idle threads exit, so a pool does not need to be closed. Thread-safe.
 public final class WorkerPool {
   /// Time after which an idle thread exits.
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
@@ -89,7 +89,7 @@ public final class WorkerPool {
   }
 
   /// Returns the failure of `task` if it is an `E`, and throws any other.
-  @SuppressWarnings({"unchecked", "UnusedVariable"}) // `task` declares the only other checked type
+  @SuppressWarnings({"unchecked", "UnusedVariable"}) // `task` is only there to infer `E`
   private static <E extends Exception> E checked(Task<?, E> task, Throwable failure)
       throws RequestRejectedException {
     return switch (failure) {
@@ -120,7 +120,8 @@ public final class WorkerPool {
 
   private void work() {
     while (runNext()) {
-      // The task is local to `runNext`, so an idle thread does not keep its last task alive.
+      // The loop body is a separate method, so that an idle thread holds no reference to its last
+      // task.
     }
   }
 
