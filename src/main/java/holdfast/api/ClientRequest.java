@@ -50,7 +50,8 @@ public sealed interface ClientRequest {
   /// The maximum number of file bytes in one frame. Their base64 encoding must fit into one line.
   int PIECE_BYTES_MAX = 128 << 10;
 
-  /// The lower bound of `Hello.silenceMaxMs`. A slow link can stall for several seconds.
+  /// The smallest idle timeout that a client may request in HELLO. A shorter one would disconnect
+  /// clients on slow links, which can stall for several seconds.
   long SILENCE_MS_MIN = 10_000;
 
   long SILENCE_MS_MAX = 86_400_000;
@@ -92,9 +93,9 @@ public sealed interface ClientRequest {
   /// A request that belongs to single sign-on.
   sealed interface SingleSignOn extends ClientRequest {}
 
-  /// An operator's request. All except ADMIN are rejected with FORBIDDEN until the client has
-  /// proved that it knows the operator key. Administrators may also send those that are
-  /// [UserAdmin.Delegated].
+  /// An operator's request. Until the client has proved with ADMIN that it knows the operator key,
+  /// these requests are rejected with FORBIDDEN. As an exception, administrators may send the
+  /// [UserAdmin.Delegated] requests without the key.
   sealed interface Operator extends Open permits Admin, ServerAdmin, UserAdmin, ImportAdmin {}
 
   /// Introduces the client to the server.
@@ -129,7 +130,7 @@ public sealed interface ClientRequest {
 
   /// Creates an account.
   ///
-  /// @param general whether the new account joins `#general`, as accounts of human users do
+  /// @param general whether the new account joins `#general`; clients set this for human users
   record Register(
       RequestHeader header,
       String username,
@@ -143,7 +144,7 @@ public sealed interface ClientRequest {
       inviteCode = inviteCode.map(Rules::inviteCode);
     }
 
-    /// Creates a request for an account that joins no room.
+    /// Creates a request with `general` set to false, so the account does not join `#general`.
     public Register(
         RequestHeader header, String username, String password, Optional<String> inviteCode) {
       this(header, username, password, inviteCode, false);
@@ -165,8 +166,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Signs in with a username and a password, with a token, or with a ticket. A `guest` gives only
-  /// a username.
+  /// Signs in with a username and a password, with a token, or with a ticket. To sign in as a
+  /// guest, the client sets `guest` and gives only a username.
   record Login(
       RequestHeader header,
       Optional<String> username,
@@ -266,8 +267,9 @@ public sealed interface ClientRequest {
   /// Generates a password for clients that cannot use single sign-on.
   record AppPassword(RequestHeader header) implements SingleSignOn {}
 
-  /// Signs out. `end` revokes the token of this login session, and `all` revokes all tokens of the
-  /// account. With neither, the request affects only this connection and is not logged.
+  /// Signs out. If `end` is set, revokes the token of this login session. If `all` is set, revokes
+  /// all tokens of the account. If neither is set, only this connection is signed out, and nothing
+  /// is written to the replicated log.
   record Logout(
       RequestHeader header,
       @JsonProperty(defaultValue = "false") boolean all,
@@ -295,8 +297,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Deletes the caller's account. An account with single sign-on needs a recent sign-in instead of
-  /// `password`.
+  /// Deletes the caller's account. An account that uses single sign-on has no `password` to confirm
+  /// this with, so its user must have signed in recently.
   record DeleteAccount(RequestHeader header, @Secret Optional<String> password)
       implements AccountWrite {
     public DeleteAccount {
@@ -358,7 +360,7 @@ public sealed interface ClientRequest {
   ///
   /// @param to `@account` or `#room`
   /// @param notice whether bots must not reply to the message
-  /// @param broadcast whether the reply also appears in the room's timeline
+  /// @param broadcast whether a reply also appears in the room itself, not only in its thread
   record Send(
       RequestHeader header,
       String to,
@@ -417,9 +419,9 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Uploads the piece of a file that starts at the offset `at`, in base64. Without `data`, it only
-  /// asks for the progress of the upload. This is not a write: other users see nothing until a SEND
-  /// attaches the file.
+  /// Uploads one piece of a file. `data` is the piece in base64, and `at` is its offset in the
+  /// file. A request without `data` only asks for the progress of the upload. An upload is not a
+  /// [Write], because other users see nothing until a SEND attaches the file.
   record Upload(
       RequestHeader header,
       String file,
@@ -665,8 +667,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Creates or updates an invite code for a room. If `uses` is 0, revokes the code, which may then
-  /// be given by its id.
+  /// Creates or updates an invite code for a room. If `uses` is 0, revokes the code; in that case
+  /// `inviteCode` may also be the code's id.
   record SetInviteCode(
       RequestHeader header,
       @Secret String inviteCode,
@@ -763,7 +765,8 @@ public sealed interface ClientRequest {
   /// Asks for the cluster's public VAPID key, and for the push subscription of this login session.
   record Push(RequestHeader header) implements Read {}
 
-  /// Asks for a one-time ticket that signs in another device. `password` is as in [DeleteAccount].
+  /// Asks for a one-time ticket that signs in another device. The user confirms with `password` or,
+  /// with single sign-on, must have signed in recently.
   record Ticket(RequestHeader header, @Secret Optional<String> password) implements Read {
     public Ticket {
       password.ifPresent(given -> Rules.oldPassword("password", given));
@@ -777,8 +780,9 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Lists the caller's conversations. With `timeline`, each entry describes the conversation's
-  /// timeline, and lists the unread messages in it.
+  /// Lists the caller's conversations. If `timeline` is set, each entry also lists its unread
+  /// messages. The newest and the unread messages of a room then exclude replies that appear only
+  /// in their thread.
   record Conversations(
       RequestHeader header,
       Optional<String> after,
@@ -790,14 +794,15 @@ public sealed interface ClientRequest {
       Rules.page(limit);
     }
 
-    /// Creates a request whose entries also cover the replies in threads.
+    /// Creates a request with `timeline` set to false, so replies in threads count like other
+    /// messages.
     public Conversations(RequestHeader header, Optional<String> after, int limit) {
       this(header, after, limit, false);
     }
   }
 
-  /// Asks for a page of messages. At most one of `before` and `after` may be given. With
-  /// `timeline`, a room's page omits replies unless they are broadcasts.
+  /// Asks for a page of messages. At most one of `before` and `after` may be given. If `timeline`
+  /// is set, a room's page omits replies, except for those that were sent with `broadcast`.
   record History(
       RequestHeader header,
       String conversation,
@@ -856,7 +861,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Lists the accounts that the caller's message `seq` mentions but that cannot read it.
+  /// Lists the accounts that are mentioned in the caller's message `seq` but cannot read that
+  /// message, for example because they are not in the room.
   record Unreached(RequestHeader header, String conversation, long seq) implements MessageRead {
     public Unreached {
       conversation = Rules.conversation("conversation", conversation);
@@ -956,8 +962,9 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Authenticates an operator by challenge and response. Without `proof`, it asks for a nonce;
-  /// `proof` is computed from that nonce and the operator key.
+  /// Authenticates an operator by challenge and response. The client first sends this request
+  /// without `proof`, and receives a nonce. It then sends it again with a `proof` that is computed
+  /// from the nonce and the operator key.
   record Admin(RequestHeader header, Optional<String> proof) implements Operator {
     public Admin {
       Rules.proof(proof);

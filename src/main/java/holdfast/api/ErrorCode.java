@@ -35,7 +35,8 @@ public enum ErrorCode {
   TLS_REQUIRED(false),
   RATE_LIMITED(true),
   BUSY(true),
-  /// This attempt was certainly not applied. An earlier attempt that got TIMEOUT may have been.
+  /// No primary is available. This attempt was certainly not applied, but an earlier attempt that
+  /// got TIMEOUT may have been.
   NO_PRIMARY(true),
   BEHIND(true),
   /// The outcome is unknown: only the same request_id makes a retry safe.

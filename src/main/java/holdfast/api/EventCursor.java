@@ -36,7 +36,8 @@ public final class EventCursor {
     return position(cursor).compareTo(position(other)) > 0;
   }
 
-  /// Returns whether the write with this `index` caused the event at `cursor`.
+  /// Returns whether the event at `cursor` was caused by the write whose response carried the token
+  /// `index`.
   public static boolean isCausedBy(String cursor, String index) {
     Optional<Long> command = read(cursor).map(token -> token.numbers().getFirst());
     return command.isPresent() && command.equals(IndexToken.id(index));

@@ -56,8 +56,9 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     return List.copyOf(items);
   }
 
-  /// Lists the items of `source`, and the locked items of all sources, starting after the item
-  /// `after`.
+  /// Lists the accounts and conversations that were imported from the export `source`. Also lists
+  /// all conversations whose import is unfinished, from any export. The page starts after the item
+  /// id `after`.
   record ImportStatus(RequestHeader header, long source, @JsonInclude(NON_DEFAULT) long after)
       implements ImportAdmin {
     public ImportStatus {
@@ -74,8 +75,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Creates an account that cannot sign in until it is claimed, or maps the item to an `existing`
-  /// one.
+  /// Creates the account of an imported user, who cannot sign in until they have used a claim link.
+  /// If `existing` is set, maps the user to the account that already has this name instead.
   ///
   /// @param face the avatar of a new account, as in SET_PROFILE
   record ImportAccount(
@@ -105,7 +106,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Creates a locked room without members.
+  /// Creates an empty room to import into. The room is locked against other writes until
+  /// END_IMPORT.
   record ImportRoom(
       RequestHeader header,
       long source,
@@ -125,7 +127,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Locks the direct conversation of two accounts, which must have no messages.
+  /// Starts importing into the direct conversation of two accounts, which must have no messages
+  /// yet. The conversation is locked against other writes until END_IMPORT.
   record ImportDirect(RequestHeader header, long source, long item, String first, String second)
       implements ImportAdmin {
     public ImportDirect {
@@ -153,7 +156,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Appends messages to locked conversations. Messages that already exist are skipped.
+  /// Appends messages to conversations that are being imported. Messages that already exist are
+  /// skipped.
   record ImportMessages(RequestHeader header, List<ImportedMessage> messages)
       implements ImportAdmin {
     public ImportMessages {
@@ -163,8 +167,9 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
 
   /// A message from another chat system.
   ///
-  /// @param time when it was originally sent, in ms since the epoch (like `edited`)
+  /// @param time when it was originally sent, in ms since the epoch
   /// @param replyTo the seq of an earlier message
+  /// @param edited when it was last edited, in ms since the epoch, or 0 if it was not
   /// @param broadcast whether this reply was also sent to the room
   record ImportedMessage(
       long item,
@@ -198,13 +203,14 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       }
     }
 
-    /// Returns the tally of this one message. The checksum covers everything but the ids and
-    /// contents of files.
+    /// Returns the counts and the checksum of this message, which an import uses to verify what was
+    /// stored. The checksum covers the names of attached files, but not their ids or contents.
     public OkPayload.Tally tally() {
       StringBuilder all = new StringBuilder();
       all.append(seq).append(' ').append(sender).append(' ').append(time).append(' ');
       all.append(replyTo.orElse(0L)).append(' ').append(edited).append(deleted).append(notice);
-      // Version 1.1.0 computes the same checksum for every message that it can store.
+      // Release 1.1.0 has no broadcasts. Appending nothing for other messages keeps their checksums
+      // the same as in that release.
       all.append(broadcast ? " broadcast" : "");
       reactions.forEach(one -> all.append(' ').append(one.emoji()).append(' ').append(one.by()));
       files.forEach(file -> all.append('/').append(file.name()));
@@ -227,8 +233,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Adds members to a locked room, and marks all its messages as read for them. An account is
-  /// skipped if adding it would exceed a limit.
+  /// Adds members to a room that is being imported, and marks all its messages as read for them. An
+  /// account is skipped if adding it would exceed a limit.
   record ImportMembers(
       RequestHeader header,
       long item,
@@ -244,7 +250,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Counts an item's stored messages with seqs above `after`, up to at most `last`.
+  /// Asks for the counts and the checksum of the stored messages in the imported conversation
+  /// `item`. The range starts after the seq `after`, and ends at the seq `last` at the latest.
   record ImportTally(
       RequestHeader header, long item, @JsonInclude(NON_DEFAULT) long after, long last)
       implements ImportAdmin {
@@ -255,8 +262,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Unlocks a conversation, and pins the messages with the given seqs. With `abandon`, closes the
-  /// room if it has no members.
+  /// Ends the import of a conversation: unlocks it, and pins the messages whose seqs are in `pins`.
+  /// If `abandon` is set and the conversation is a room without members, closes the room.
   record EndImport(
       RequestHeader header,
       long item,

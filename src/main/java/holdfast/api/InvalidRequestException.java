@@ -10,7 +10,8 @@ public final class InvalidRequestException extends IllegalArgumentException {
     super(message);
   }
 
-  /// Omits the stack trace. Invalid requests are common, and must not cost more than valid ones.
+  /// Omits the stack trace, which is expensive to fill in. Invalid requests are common, and must
+  /// not cost more than valid ones.
   @Override
   public synchronized Throwable fillInStackTrace() {
     return this;

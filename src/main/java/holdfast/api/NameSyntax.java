@@ -26,8 +26,8 @@ public final class NameSyntax {
 
   private NameSyntax() {}
 
-  /// Returns whether `@name` mentions all members of a room. It does so even if an older account
-  /// has that name.
+  /// Returns whether `@name` mentions all members of a room. This meaning takes precedence even if
+  /// an account took the name before it was reserved.
   public static boolean mentionsAll(String name) {
     return MENTIONS_OF_ALL.contains(name);
   }

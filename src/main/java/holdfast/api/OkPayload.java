@@ -62,9 +62,9 @@ public sealed interface OkPayload {
   /// @param warning a warning for operators, if there is one
   /// @param avoided whether this server redirects its clients to other servers; `warning` has the
   ///   reason
-  /// @param failuresAwaitingFiles how many additional failures would not stop writes, but could
-  ///   lose a file
-  /// @param fault why this server cannot serve clients, whether or not another server can
+  /// @param failuresAwaitingFiles how many failures beyond `failuresTolerated` the cluster could
+  ///   survive if all files had enough copies
+  /// @param fault why this server cannot serve clients; other servers may still be able to
   record Status(
       List<ServerStatus> servers,
       @JsonInclude(ALWAYS) Optional<String> primary,
@@ -94,8 +94,9 @@ public sealed interface OkPayload {
           fault.or(() -> Optional.of(other)));
     }
 
-    /// Returns how many more voters may stop temporarily, for example to restart. Files do not
-    /// limit this number, because a restarted server still has them.
+    /// Returns how many more voters may stop temporarily, for example to restart. This can exceed
+    /// `failuresTolerated`: a temporary stop cannot lose a file, because the server still has its
+    /// copies when it returns.
     public int stopsTolerated() {
       return failuresTolerated + failuresAwaitingFiles;
     }
@@ -107,7 +108,8 @@ public sealed interface OkPayload {
     }
   }
 
-  /// The terms in which the responding server knew a primary, oldest first.
+  /// The response to ELECTIONS: the terms whose primary the responding server has learned of,
+  /// oldest first.
   ///
   /// @param now that server's clock in ms since the epoch; all times in `elections` are from the
   ///   same clock
@@ -158,8 +160,8 @@ public sealed interface OkPayload {
   record Sent(String conversation, long seq, long time, String index, OptionalInt acked)
       implements OkPayload {}
 
-  /// The response to LOGIN. `announcements` has those made since `lastSeen`, oldest first, and is
-  /// absent if there are none.
+  /// The response to LOGIN. `announcements` lists the announcements made since `lastSeen`, oldest
+  /// first, and is absent if there are none.
   record LoggedIn(
       String username,
       String token,
@@ -180,8 +182,8 @@ public sealed interface OkPayload {
 
   record Existence(boolean exists) implements OkPayload {}
 
-  /// The room and the issuer of an invite code. An operator's code has no `by`, and may have no
-  /// `room`.
+  /// The response to INVITATION: the room of an invite code, and the account that created the code.
+  /// If an operator created it, `by` is absent, and `room` may be absent too.
   record Invitation(Optional<String> room, Optional<String> by, Optional<String> title)
       implements OkPayload {}
 
@@ -195,7 +197,7 @@ public sealed interface OkPayload {
   /// The provider's URL at which the browser signs in.
   record SsoUrl(String url) implements OkPayload {}
 
-  /// A token for LOGIN.
+  /// The response to SSO_TOKEN. The client signs in by sending `token` in a LOGIN.
   record SsoToken(String username, String token) implements OkPayload {}
 
   record AppPassword(String password) implements OkPayload {}
@@ -239,7 +241,8 @@ public sealed interface OkPayload {
   /// A login session, which outlives connections and is valid on every server.
   ///
   /// @param client the name of the client program; may be empty
-  /// @param begin when the user signed in, in ms since the epoch (like `lastSeen`)
+  /// @param begin when the user signed in, in ms since the epoch
+  /// @param lastSeen when the session was last used, in ms since the epoch
   /// @param current whether the request came from this session
   record SessionInfo(
       long session,
@@ -274,9 +277,8 @@ public sealed interface OkPayload {
 
   record Accounts(List<AccountState> accounts, boolean more) implements OkPayload {}
 
-  /// An account as operators see it.
+  /// An account as operators see it. Times are in ms since the epoch.
   ///
-  /// @param created in ms since the epoch (like `lastSeen`)
   /// @param oneTimePassword whether the user still has to replace a password that an operator set
   record AccountState(
       String username,
@@ -301,9 +303,10 @@ public sealed interface OkPayload {
   /// @param last the newest message; absent for a room without messages
   /// @param peerReadSeq how far the other account of a direct conversation has read
   /// @param isPrivate whether joining the room requires an invitation
-  /// @param unreadSeqs the timeline's newest unread messages, if the request has `timeline`
-  /// @param unsearchedSeq present if the search for unread messages reached its limit; there may be
-  ///   more up to this seq
+  /// @param unreadSeqs the newest unread messages, excluding replies that appear only in their
+  ///   thread; present only if the request set `timeline`
+  /// @param unsearchedSeq present if the server stopped looking for unread messages early; there
+  ///   may be more unread messages at or below this seq
   record Conversation(
       String conversation,
       long lastSeq,
@@ -333,8 +336,9 @@ public sealed interface OkPayload {
     }
   }
 
-  /// A page of messages. A page of a timeline can be empty although `more` follow; `next` is then
-  /// the seq at which to continue.
+  /// A page of messages. If the request set `timeline`, the server skips only a limited number of
+  /// replies per page, so a page can be empty even though `more` is true. `next` is then the seq at
+  /// which to continue.
   record History(List<HistoryMessage> messages, boolean more, Optional<Long> next)
       implements OkPayload {
     /// Creates a page without `next`: the client continues from the seqs of its messages.
@@ -343,7 +347,7 @@ public sealed interface OkPayload {
     }
   }
 
-  /// The accounts that a message mentions but that cannot read it.
+  /// The response to UNREACHED: the accounts that are mentioned in a message but cannot read it.
   record Unreached(List<UnreachedAccount> accounts) implements OkPayload {}
 
   /// An account that cannot read a message. `reason` is not_member, disabled or deleted.
@@ -363,10 +367,10 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean canBroadcast)
       implements OkPayload {}
 
-  /// A summary of the replies to a message.
+  /// A summary of a thread.
   ///
-  /// @param replies their number, including deleted ones
-  /// @param repliers their senders, most recent first
+  /// @param replies the number of replies, including deleted ones
+  /// @param repliers the users who replied, most recent first
   /// @param lastSeq the seq of the newest reply
   record ThreadInfo(long replies, List<String> repliers, long lastSeq) {}
 
@@ -378,16 +382,19 @@ public sealed interface OkPayload {
       List<Mention> messages, @JsonInclude(ALWAYS) Optional<String> next, boolean more, long unread)
       implements OkPayload {}
 
-  /// A message that notified the caller. It is `unread` until a MARK_SEEN includes it. An
-  /// `untracked` message mentions all members of a large room, and is never `unread`.
+  /// A message that notified the caller.
+  ///
+  /// @param unread true until the caller marks the message with MARK_SEEN
+  /// @param untracked whether the message mentions all members of a room that is too large to track
+  ///   who has seen it; if so, `unread` is always false
   record Mention(
       String conversation,
       @JsonUnwrapped HistoryMessage message,
       @JsonInclude(NON_DEFAULT) boolean unread,
       @JsonInclude(NON_DEFAULT) boolean untracked) {}
 
-  /// A stored message in its current state. See [ServerEvent.Message] for the components that both
-  /// records have.
+  /// A stored message in its current state. See [ServerEvent.Message] for the components that are
+  /// not described here.
   ///
   /// @param reactions the accounts that reacted with each emoji, oldest first
   /// @param senderDeleted whether the sender's account has been deleted
@@ -486,8 +493,8 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean unfinished)
       implements OkPayload {}
 
-  /// A file attached to a message. `file` and `preview` are ids for LINKS. If `removed` is set,
-  /// both have been deleted.
+  /// A file attached to a message. `file` and `preview` are the ids to pass to LINKS for a download
+  /// path. If `removed` is set, the file and its preview have been deleted.
   record FileInfo(
       String file,
       String name,
@@ -502,8 +509,9 @@ public sealed interface OkPayload {
       return files.isEmpty() ? List.of() : files.stream().map(FileInfo::of).toList();
     }
 
-    /// Returns the text of a message, or empty if it only lists the names of its files. Clients
-    /// send such a list when the user has typed no text.
+    /// Returns the text that the user typed with the files, or empty if there is none. When the
+    /// user types no text, clients send the list of file names as the text, so that list also
+    /// counts as none.
     public static Optional<String> caption(String text, List<FileInfo> files) {
       return Optional.of(text)
           .filter(
@@ -512,7 +520,8 @@ public sealed interface OkPayload {
 
     /// Formats the file for text-only clients, as in `photo.webp (410 KB) https://…/file.webp`.
     ///
-    /// @param link a server's URL followed by the path from LINKS, or empty if there is no web port
+    /// @param link the download URL, which is a server's URL followed by the path from LINKS; empty
+    ///   if no server has a web port
     public String line(Optional<String> link) {
       if (removed) {
         return name + " (removed by an administrator)";
@@ -575,8 +584,9 @@ public sealed interface OkPayload {
   ///
   /// @param fileBytes the space that remains under `files.limit`
   /// @param diskBytes the free space on this server's disk, minus its reserve
-  /// @param sources the sources of all imports that have items; present only on the first page
-  /// @param registration as in HELLO, but guaranteed to reflect every earlier change
+  /// @param sources the ids of all exports from which anything has been imported; present only on
+  ///   the first page
+  /// @param registration the registration mode; unlike the value in HELLO, it is never stale
   /// @param upgraded whether the cluster accepts an account's `face` and a message's `broadcast`
   record ImportItems(
       List<ImportItem> items,
@@ -631,7 +641,8 @@ public sealed interface OkPayload {
   /// The download path of a file. It is valid on the web port of every server.
   record Link(String file, String path) {}
 
-  /// A piece of a file for a backup, in base64. `data` is empty if the server has no intact copy.
+  /// A piece of a file, sent to a client that is making a backup. `data` is in base64, and is empty
+  /// if the server has no intact copy of the file.
   record BackupPiece(String data) implements OkPayload {}
 
   /// A message together with the name of its conversation.
@@ -733,9 +744,8 @@ public sealed interface OkPayload {
       Optional<ExportedAccount> account, List<FoundMessage> messages, Optional<String> next)
       implements OkPayload {}
 
-  /// An account without its messages.
+  /// The data of an exported account, apart from its messages. Times are in ms since the epoch.
   ///
-  /// @param created in ms since the epoch (like `lastSeen`)
   /// @param blocked the usernames that the account has blocked
   record ExportedAccount(
       String username,
@@ -751,7 +761,7 @@ public sealed interface OkPayload {
   /// The result of checking a server's tables.
   ///
   /// @param logIndex the check covers the rows written up to this index
-  /// @param digestIndex a multiple of 1,000, or 0
+  /// @param digestIndex the log index at which `digest` was taken: a multiple of 1,000, or 0
   /// @param digest the running digest at `digestIndex`, in hexadecimal; absent if the server no
   ///   longer has it
   /// @param faults a description of each problem; empty if the check passed

@@ -14,8 +14,9 @@ import java.util.Optional;
 /// the order of JSON fields, on explicit defaults, or on the case of names. It excludes `@Secret`
 /// components.
 ///
-/// Digests are stored, and compared across versions. A component that is added later must therefore
-/// have `@Since`, which includes it only if it is set. This also applies to nested records.
+/// Digests are stored, so every release must compute the same digest for the same request. A new
+/// component must therefore be annotated with `@Since`, which leaves it out of the digest while it
+/// has its default value. This also applies to nested records.
 public final class PayloadDigest {
   private static final byte[] ABSENT = {};
 

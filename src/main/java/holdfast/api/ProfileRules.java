@@ -34,9 +34,10 @@ final class ProfileRules {
 
   private ProfileRules() {}
 
-  /// Validates a real name, collapses its spaces, and removes invisible characters, which could
-  /// reverse the surrounding text. `@` is rejected because it marks the username, which clients
-  /// show next to the real name.
+  /// Validates a real name, and returns it with its spaces collapsed and its invisible characters
+  /// removed. Invisible characters could reverse the direction of the surrounding text. A name with
+  /// `@` is rejected, because it could be mistaken for the `@username` that clients show next to
+  /// it.
   static String name(String text) {
     TextRules.checkLine("name", text, 0, NAME_CHARACTERS_MAX);
     if (Normalizer.normalize(text, Normalizer.Form.NFKC).contains("@")) {
@@ -66,7 +67,7 @@ final class ProfileRules {
     if (usernames.isEmpty()
         || usernames.size() > (withAvatars ? AVATARS_MAX : ClientRequest.PROFILES_MAX)) {
       throw new InvalidRequestException(
-          "`usernames` must have 1 to %d names, with `faces` at most %d"
+          "`usernames` must have 1 to %d names, or at most %d if `faces` is set"
               .formatted(ClientRequest.PROFILES_MAX, AVATARS_MAX));
     }
     return usernames.stream().map(name -> Rules.account("usernames", name)).toList();

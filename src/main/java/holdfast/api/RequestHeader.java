@@ -43,19 +43,21 @@ public record RequestHeader(
     return of(requestId, Optional.empty());
   }
 
-  /// Returns the header of a write that may be retried after any length of time.
+  /// Returns the header of a write that may be retried. If `since` is given, a retry is safe no
+  /// matter how late it is sent.
   public static RequestHeader of(String requestId, Optional<String> since) {
     return new RequestHeader(
         Optional.of(requestId), since, PLAIN.minIndex(), PLAIN.ack(), PLAIN.read());
   }
 
-  /// The disks that must store a write before it is acknowledged.
+  /// Which servers must have stored a write on disk before it is acknowledged.
   public enum AckLevel {
     MAJORITY,
-    /// Those of all voters that responded to a heartbeat within the election timeout.
+    /// All voters that responded to a heartbeat within the election timeout must have stored the
+    /// write.
     ALL,
-    /// Only the primary's. The write is acknowledged before it is committed, and is lost if that
-    /// disk fails.
+    /// Only the primary must have stored the write. It is acknowledged before it is committed, and
+    /// is lost if the primary's disk fails.
     PRIMARY;
 
     private final String text = name().toLowerCase(Locale.ROOT);

@@ -46,7 +46,7 @@ public final class RequestTypes {
     return BY_NAME.keySet();
   }
 
-  /// Returns the request class with that name, or empty if this version has none.
+  /// Returns the request class with that name, or empty if this release does not know the name.
   public static Optional<Class<? extends ClientRequest>> find(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
   }

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds rooms by their titles, which are not unique. The candidates are passed as a map from room
-/// name to title, with an empty title for a room that has none. The results are sorted room names.
+/// Finds rooms by their titles, which are not unique. The parameter `titles` maps the name of each
+/// candidate room to its title, or to an empty string if it has none. Each search returns room
+/// names, sorted.
 public final class RoomTitles {
   private RoomTitles() {}
 

@@ -3,8 +3,9 @@ package holdfast.api;
 import holdfast.api.ClusterToken.Base36;
 import java.util.Optional;
 
-/// An opaque pagination token for searches and similar lists. It encodes the id of the oldest item
-/// that was examined or, for pins, the `seq` of the last pin.
+/// An opaque pagination token for searches and similar lists. It encodes where the previous page
+/// ended: the id of the oldest item that was examined or, in a list of pinned messages, the `seq`
+/// of the last one.
 public final class SearchToken {
   private static final String PREFIX = "s1.";
 

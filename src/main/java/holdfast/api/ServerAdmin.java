@@ -24,7 +24,8 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
 
   /// Asks for a part of a database snapshot.
   ///
-  /// @param after the `to` of the previous part; absent for the first part
+  /// @param after where the previous part ended, as given in its field `to`; absent for the first
+  ///   part
   record BackupDatabase(RequestHeader header, Optional<String> after) implements ServerAdmin {}
 
   /// Asks for the piece of a file that begins at the offset `at`.
@@ -44,7 +45,8 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Adds a server as a learner. Its key is recorded when it first connects.
+  /// Adds a server as a learner. The cluster records the server's key when the server first
+  /// connects.
   record AddServer(RequestHeader header, MemberChange.Add change) implements MemberRequest {}
 
   /// Removes a server. With `loseFiles`, it is removed even if it may have the last copy of a file.
@@ -74,17 +76,18 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// entries to corruption.
   record AcceptLoss(RequestHeader header) implements ServerAdmin {}
 
-  /// Makes the primary order the public certificate now. The response is sent when the order has
-  /// succeeded or failed.
+  /// Makes the primary request its public TLS certificate from the ACME certificate authority now.
+  /// The response is sent when that order has succeeded or failed.
   record OrderCertificate(RequestHeader header) implements ServerAdmin {}
 
   /// Makes the receiving server continue alone with the data that it has, even though that may be
   /// incomplete.
   record Survive(RequestHeader header) implements ServerAdmin {}
 
-  /// Lists the commands that this server could not replay in the current timeline, starting after
-  /// the position `after`. If `forget` is given, the commands up to that position are deleted
-  /// first.
+  /// Lists the commands from a lost timeline that this server could not replay in the current one.
+  ///
+  /// @param after the list position after which the page starts
+  /// @param forget if given, the commands up to this list position are deleted first
   record Unreplayable(RequestHeader header, Optional<Long> after, Optional<Long> forget)
       implements ServerAdmin {
     public Unreplayable {
@@ -97,10 +100,11 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// correct one.
   record AcceptDatabase(RequestHeader header, ServerId serverId) implements ServerAdmin {}
 
-  /// Asks for the digest of the slice of `table` that begins at the key `from`.
+  /// Asks for the digest of a slice, which is a range of rows in `table`. The slice begins at the
+  /// key `from`.
   ///
   /// @param from a 64-bit decimal integer; absent for the table's first key
-  /// @param skip if present, the response also has the slice's rows, except for the first `skip`
+  /// @param skip if present, the response also includes the slice's rows, after skipping this many
   /// @param logIndex the server waits until it has applied its log up to this index
   record ReadSlice(
       RequestHeader header,

@@ -15,14 +15,14 @@ public sealed interface ServerEvent {
   /// A new message. A client that catches up receives the message in its current state, so it may
   /// already be `edited` or `deleted`.
   ///
-  /// @param text empty if the message is deleted, and then `null` on the wire
+  /// @param text for a deleted message, an empty string, which is sent as `null`
   /// @param requestId present only for the sender's own connections
   /// @param guest whether the sender is a guest, whose name another user may take later
   /// @param notice whether bots must not reply to the message
-  /// @param all whether it mentions all members of the room
+  /// @param all whether the message mentions all members of the room
   /// @param root for a reply, the seq of its thread's root
-  /// @param notifies the members that it notifies, by a mention or because it is a reply
-  /// @param broadcast whether the reply also appears in the room's timeline
+  /// @param notifies the members that the message notifies, by a mention or because it is a reply
+  /// @param broadcast whether a reply also appears in the room itself, not only in its thread
   record Message(
       String conversation,
       long seq,
@@ -128,15 +128,15 @@ public sealed interface ServerEvent {
   record Read(String conversation, String username, long seq, String cursor)
       implements ServerEvent {}
 
-  /// A room or its membership has changed. The components `role`, `topic`, `title` and `posting`
-  /// hold the new value if `change` has the same name.
+  /// A room or its membership has changed. If `change` is role, topic, title or posting, the
+  /// component of that name holds the new value.
   ///
   /// @param change the lower-case name of a `ChatEvent.RoomChange`, such as joined or kicked
   /// @param seq the message that was pinned or unpinned
   /// @param banned whether the kicked member was also banned
-  /// @param gone whether the member left because its account was deleted; a guest's name is then
-  ///   free again
-  /// @param guest whether `by` is a guest
+  /// @param gone whether the member left because its account was deleted; if it was a guest, its
+  ///   name is now available again
+  /// @param guest whether the account `by` is a guest
   /// @param reason the reason given for leaving or for a kick
   record Room(
       String room,

@@ -5,18 +5,18 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.util.Optional;
 
-/// One member's entry in the response to STATUS. For other servers than the responding one, it has
-/// the last values received.
+/// One member's entry in the response to STATUS. The entry of another server holds the values that
+/// the responding server last received about it.
 ///
 /// @param role PRIMARY, BACKUP or CANDIDATE
-/// @param up whether it responded to a heartbeat within the election timeout; always true for the
-///   responding server
+/// @param up whether the member responded to a heartbeat within the election timeout; always true
+///   for the responding server
 /// @param lagMs the time since it was last up to date, by the primary's clock, or 0 if it is up to
 ///   date
 /// @param clients the number of connections to its client port
-/// @param vitals absent if the server has never reported any
+/// @param vitals its statistics; absent if it has never reported any
 /// @param why why it is not up and what to do, phrased to follow the server's name in a sentence
-/// @param distance absent if the round-trip time is short or unknown
+/// @param distance its latency to the primary; absent if the round-trip time is short or unknown
 public record ServerStatus(
     String serverId,
     String host,
@@ -41,7 +41,7 @@ public record ServerStatus(
   /// @param electionTimeoutMs the minimum election timeout, which adapts to the round-trip time
   public record Distance(long roundTripMs, long electionTimeoutMs) {}
 
-  /// The prefix of `why` for a server whose process is running.
+  /// How `why` begins for a server that is not up even though its process is running.
   public static final String RUNS = "runs";
 
   /// The `why` of a server whose process is not running.

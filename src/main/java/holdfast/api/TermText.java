@@ -6,8 +6,8 @@ import holdfast.replication.log.Timeline;
 public final class TermText {
   private TermText() {}
 
-  /// Returns the term's number, prefixed with its timeline (as in `1.3:7`) unless that is the first
-  /// timeline.
+  /// Returns the term's number prefixed with its timeline, as in `1.3:7` for term 7 of timeline
+  /// 1.3. In the first timeline, returns only the number.
   public static String of(long term) {
     return Timeline.termText(term);
   }

@@ -108,8 +108,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Sends an announcement to all users. Those who sign in later see it for `seconds`, or for a
-  /// week if that is 0.
+  /// Sends an announcement to all users. Users who sign in within the next `seconds` seconds also
+  /// see it. If `seconds` is 0, that period is one week.
   record Announce(RequestHeader header, String text, @JsonInclude(NON_DEFAULT) long seconds)
       implements Change, Delegated {
     public Announce {

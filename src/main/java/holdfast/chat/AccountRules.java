@@ -20,8 +20,8 @@ final class AccountRules {
   /// used one is dropped from the list, but its token stays valid.
   private static final int SESSIONS_MAX = 64;
 
-  /// The maximum number of ended sessions per account. They cannot be evicted, because their tokens
-  /// would become valid again.
+  /// The maximum number of ended sessions per account. Ended sessions are never evicted, because
+  /// only their rows record that their tokens have been revoked.
   private static final int ENDED_SESSIONS_MAX = 1_024;
 
   /// The maximum number of push subscriptions per account. Beyond that, the least recently used
@@ -101,10 +101,10 @@ final class AccountRules {
         .toList();
   }
 
-  /// Ends the session `id`. If another session or an operator requests this, also ends the sessions
-  /// that were signed in with its tickets.
+  /// Ends the login session `id`. Unless the session is ending itself, this also ends its
+  /// descendants: the sessions that signed in with a ticket that it requested, transitively.
   ///
-  /// @param own the requesting session, which is spared unless it is `id`; 0 for an operator
+  /// @param own the requesting session, or 0 for an operator; it is never ended as a descendant
   Outcome endSession(ChatChange change, long account, long id, long own) {
     if (state.loginSession(account, id).isEmpty()) {
       return change.reject(
@@ -126,7 +126,8 @@ final class AccountRules {
     return valid.isEmpty() ? change.doneWithoutEffect() : change.done();
   }
 
-  /// Adds to `ids` the sessions that were signed in with their tickets, transitively. Skips `own`
+  /// Adds the descendants of the sessions in `ids` to `ids`. A session's descendants are the
+  /// sessions that signed in with a ticket that it requested, transitively. Skips the session `own`
   /// and its descendants.
   private void addDescendants(Set<Long> ids, long account, long own) {
     List<LoginSession> all = state.loginSessions(account);
@@ -141,9 +142,9 @@ final class AccountRules {
     }
   }
 
-  /// Signs in with a ticket. The row of the new session marks the ticket as used. That row is
-  /// evicted before the ticket expires only if the account uses `SESSIONS_MAX` other sessions in
-  /// the meantime.
+  /// Signs in with a one-time ticket. The ticket names the session that it starts, so it counts as
+  /// used while a row for that session exists. That row normally outlives the ticket: it is evicted
+  /// earlier only if the account uses `SESSIONS_MAX` other sessions in the meantime.
   Outcome useTicket(ChatChange change, long account, Command.UseTicket use) {
     boolean isValid =
         state.account(account).orElseThrow().generation() == use.generation()
@@ -328,8 +329,9 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Changes the password. The new token generation is the command's id, so that the server can
-  /// issue a token as soon as it knows the outcome.
+  /// Changes the password, and revokes all tokens. The account's new token generation is the
+  /// command's id. The outcome contains that id, so the server can issue a new token as soon as it
+  /// has the outcome.
   Outcome setPassword(ChatChange change, long account, Command.SetPassword set) {
     if (!matchesPassword(account, set.verified())) {
       return passwordChanged(change);
@@ -434,7 +436,8 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Sets the real name or the avatar. Removing either does not count against the rate limit.
+  /// Sets the real name, the avatar, or both. Changes are limited per day, but removing a name or
+  /// an avatar does not count toward that limit.
   Outcome setProfile(ChatChange change, long account, Command.SetProfile set) {
     if (state.account(account).orElseThrow().isGuest()) {
       return change.reject(

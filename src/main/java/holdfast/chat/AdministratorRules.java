@@ -91,13 +91,14 @@ final class AdministratorRules {
   }
 
   private Optional<Outcome> checkReset(ChatChange change, long account) {
-    // A password would let the administrator bypass the provider, and its second factor.
+    // A reset would give the account a password, with which the administrator could bypass the
+    // single sign-on provider and its second factor.
     if (state.account(account).filter(Account::isSso).isPresent()) {
       return forbidden(
           change, "that account uses single sign-on; its password is reset at the provider");
     }
-    // A password would give access to imported direct messages, and the account has no user yet who
-    // could notice.
+    // An unclaimed account was imported, and its user has never signed in. After a reset, the
+    // administrator could read its direct messages, and no one would notice.
     if (state.account(account).filter(Account::isUnclaimed).isPresent()) {
       return forbidden(change, "that account has not been claimed; ask an operator for its link");
     }
@@ -110,7 +111,8 @@ final class AdministratorRules {
                     .formatted(RESETS_MAX)));
   }
 
-  /// Keeps administrators from gaining access to private rooms that they are not in.
+  /// Returns a rejection if the room is private and the administrator `actor` is not a member.
+  /// Administrators must not be able to give themselves access to private rooms.
   private Optional<Outcome> checkRoom(ChatChange change, long actor, long room) {
     return state
         .room(room)
@@ -123,9 +125,12 @@ final class AdministratorRules {
     return Optional.of(change.reject(RejectionCode.FORBIDDEN, why));
   }
 
-  /// Adds a successful administrative write to the audit log, and ignores other writes. The audit
-  /// log starts at command version 2. From version 3 on, it omits writes without effect, and new
-  /// actions no longer evict recent ones.
+  /// Adds a successful administrative write to the audit log, and ignores other writes. The
+  /// behaviour depends on the command version:
+  /// - Command version 1 has no audit log.
+  /// - Command version 2 records every administrative write, and keeps only the newest entries.
+  /// - Command version 3 omits writes that changed nothing, and keeps each entry for at least
+  ///   `AdminAction.RETENTION_MS`.
   void record(ChatChange change, Command.Write write) {
     if (!isAdministrative(write) || state.commandVersion() < Command.VERSION_1_1) {
       return;
@@ -192,8 +197,8 @@ final class AdministratorRules {
     };
   }
 
-  /// Returns the number of removed files. Before command version 3, unknown files were counted,
-  /// too.
+  /// Returns the number of files that the command removed. Before command version 3, returns the
+  /// number of ids in the command, including those of files that do not exist.
   private int filesRemoved(ChatChange change, Command.RemoveFiles remove) {
     if (state.commandVersion() < Command.VERSION_1_2) {
       return remove.files().size();
@@ -204,8 +209,8 @@ final class AdministratorRules {
         .sum();
   }
 
-  /// Truncates the text at a code point. Grapheme boundaries would depend on the server's Unicode
-  /// version.
+  /// Shortens the text for the audit log. It cuts at a code point, not at a grapheme boundary,
+  /// because servers with different Unicode versions could disagree on grapheme boundaries.
   private static String excerpt(String text) {
     return text.codePointCount(0, text.length()) <= DETAIL_CHARACTERS_MAX
         ? text

@@ -31,7 +31,8 @@ final class ChatChange {
     return events;
   }
 
-  /// Emits the event that `factory` creates from the next part number.
+  /// Creates an event with `factory`, and emits it. `factory` receives the event's part number,
+  /// which is its position among the events of this command.
   <E extends ChatEvent> E emit(IntFunction<E> factory) {
     E event = factory.apply(events.size());
     events.add(event);

@@ -13,13 +13,15 @@ public sealed interface ChatEvent {
 
   int part();
 
-  /// A new message. Sent to both parties, or to the accounts that are members of the room at this
-  /// point in the log. A client that catches up receives the message in its current state. See
-  /// [Message] for the components that both records have.
+  /// A new message. The event is sent to both accounts of a direct conversation, or to the accounts
+  /// that are members of the room at this point in the log. A client that catches up later receives
+  /// the message with all edits and deletions applied. See [Message] for the components that are
+  /// not described here.
   ///
-  /// @param replyTo the seq of the message that it replies to
-  /// @param root for a reply, the seq of its thread's root
-  /// @param notified the members that it notifies individually, in ascending order
+  /// @param replyTo the seq of the message that this one replies to
+  /// @param root for a reply, the seq of the first message of its thread
+  /// @param notified the account ids of the members who are notified individually, in ascending
+  ///   order
   record MessageSent(
       long id,
       int part,
@@ -38,8 +40,8 @@ public sealed interface ChatEvent {
       List<Long> notified,
       boolean broadcast)
       implements ChatEvent {
-    /// Creates the event of a plain message that notifies no one. If it is a reply, its parent is
-    /// the thread's root.
+    /// Creates the event of a plain message that notifies no one. If `replyTo` is given, that
+    /// message is also taken as the root of the thread.
     public MessageSent(
         long id,
         int part,
@@ -90,7 +92,7 @@ public sealed interface ChatEvent {
           message.broadcast());
     }
 
-    /// Returns a copy for the message after it was edited at `time`.
+    /// Returns a copy of this event that shows the message as edited to `newText` at `time`.
     public MessageSent withText(String newText, long time) {
       return new MessageSent(
           id,
@@ -111,7 +113,7 @@ public sealed interface ChatEvent {
           broadcast);
     }
 
-    /// Returns a copy for the message after the files with these ids were removed.
+    /// Returns a copy of this event in which the files with these ids are marked as removed.
     public MessageSent withFilesRemoved(List<String> ids) {
       return new MessageSent(
           id,
@@ -132,7 +134,7 @@ public sealed interface ChatEvent {
           broadcast);
     }
 
-    /// Returns a copy for the message after it was deleted.
+    /// Returns a copy of this event that shows the message as deleted, without text or files.
     public MessageSent asTombstone() {
       return new MessageSent(
           id,
@@ -166,21 +168,26 @@ public sealed interface ChatEvent {
       String text,
       long edited)
       implements ChatEvent {
-    /// Returns a copy for the message after it was edited again at `time`.
+    /// Returns a copy of this event with the text and the time of a later edit.
     public MessageEdited withText(String newText, long time) {
       return new MessageEdited(id, part, conversation, seq, message, newText, time);
     }
   }
 
-  /// The `files` (ids) of the message with the id `message` were removed. Sent to both parties, or
-  /// to the room's members.
+  /// Files were removed from a message. `files` and `message` are ids. The event is sent to both
+  /// accounts of a direct conversation, or to the room's members.
   record FilesRemoved(
       long id, int part, ConversationId conversation, long seq, long message, List<String> files)
       implements ChatEvent {}
 
-  /// `account` deleted messages for everyone. Sent to both parties, or to the room's members. With
-  /// `hidden`, the messages are only hidden from `account`, and no one else receives the event.
-  /// `seqs` and `messages` (ids) are in ascending order. `reason` is empty if none was given.
+  /// Messages were deleted or hidden by `account`. A deletion is sent to both accounts of a direct
+  /// conversation, or to the room's members.
+  ///
+  /// @param seqs the seqs of the messages, in ascending order
+  /// @param messages the ids of the messages, in ascending order
+  /// @param hidden whether the messages were only hidden from `account`, in which case no other
+  ///   account receives the event
+  /// @param reason empty if none was given
   record MessagesDeleted(
       long id,
       int part,
@@ -209,7 +216,8 @@ public sealed interface ChatEvent {
       boolean removed)
       implements ChatEvent {}
 
-  /// `account` has read up to `seq`. Sent to both parties; in a room, only to the reader.
+  /// `account` has read the conversation up to the message `seq`. In a direct conversation, the
+  /// event is sent to both accounts. In a room, it is sent only to `account`.
   record ReadMoved(long id, int part, ConversationId conversation, long account, long seq)
       implements ChatEvent {}
 
@@ -226,8 +234,9 @@ public sealed interface ChatEvent {
       long time)
       implements ChatEvent {}
 
-  /// The tokens of `account` with an earlier generation have been revoked. Clients do not receive
-  /// this event; instead, their connections are signed out.
+  /// The tokens of `account` whose generation is lower than `generation` have been revoked. The
+  /// event is not sent to clients: servers react to it by signing out the connections that use
+  /// those tokens.
   record TokensRevoked(long id, int part, long account, long generation, boolean deleted)
       implements ChatEvent {}
 

@@ -50,7 +50,7 @@ public final class ChatMachine {
 
   /// Applies the next command of the log.
   public ApplyResult apply(long id, Command command) {
-    Check.that(id > 0, "command id %d", id);
+    Check.that(id > 0, "command id %d is not positive", id);
     if (EntryId.timelineOf(id) != timeline) {
       state.addTimeline(id);
       timeline = EntryId.timelineOf(id);
@@ -78,7 +78,8 @@ public final class ChatMachine {
       }
       case Command.Purge(long time, ConversationId conversation, List<Long> messages) -> {
         long since = state.dedupFreeze().retentionStart(advanceTime(time), requestAgeMs);
-        // A member that is outside may return with writes that refer to these messages.
+        // Skip the purge while a member that lost its vote may still return with writes from
+        // another timeline, because those writes may refer to these messages.
         if (!state.dedupFreeze().outside()) {
           rules.purge(id, conversation, messages, since);
         }
@@ -88,9 +89,9 @@ public final class ChatMachine {
     };
   }
 
-  /// Looks up an earlier request with this key, as of the last command's time, so that a server can
-  /// respond to a duplicate without proposing it. An empty result does not prove that the request
-  /// is new: it may be in the log but not applied yet.
+  /// Looks up an earlier request with this key, so that a server can respond to a duplicate without
+  /// proposing it. Expiry is judged by the time of the last applied command. An empty result does
+  /// not prove that the request is new: it may be in the log but not applied yet.
   public Optional<EarlierRequest> findEarlier(RequestKey key) {
     return requests
         .find(DedupEntry.keyOf(key), key.payload(), state.time())
@@ -102,25 +103,28 @@ public final class ChatMachine {
     return state.loginSession(account, session).isPresent();
   }
 
-  /// Checks a request that is not in the deduplication table. Returns a rejection message if an
-  /// earlier attempt could have been applied and then evicted. Returns empty if that is impossible,
-  /// or if the key has no `since`.
+  /// Checks whether a request that is missing from the deduplication table might still be a
+  /// duplicate. It might be if the table has dropped any request that was applied after the command
+  /// `key.since()`. Returns a rejection message in that case. Returns empty otherwise, or if the
+  /// key has no `since`.
   public Optional<String> checkForgotten(RequestKey key) {
     return key.since()
         .filter(since -> !requests.hasAllAfter(comparableId(since), state.time()))
         .map(_ -> TOO_OLD);
   }
 
-  /// Returns `id`, or 0 if it belongs to another timeline and so cannot be compared with the ids of
-  /// this history.
+  /// Returns `id`, or 0 if that command is on a lost timeline or on one that this state has not
+  /// reached. Those ids cannot be compared with the ids of applied commands, so the safe assumption
+  /// is that they precede all of them.
   private long comparableId(long id) {
     Timelines timelines = state.timelines();
     return timelines.isLost(id) || timelines.isAhead(id) ? 0 : id;
   }
 
-  /// Returns whether the deduplication table is nearly full while a member without a vote may still
-  /// return with writes of its own. Entries will then be evicted despite the freeze, and that
-  /// member's writes are rejected if they could be duplicates.
+  /// Returns whether the deduplication table is nearly full while its expiry is suspended for a
+  /// member that lost its vote (see [DedupFreeze]). A full table evicts entries anyway. If the
+  /// member then returns with writes of its own, those that could be duplicates of evicted entries
+  /// are rejected.
   public boolean isDedupTableFull() {
     return requests.isFullWhileFrozen();
   }
@@ -130,7 +134,8 @@ public final class ChatMachine {
     return rules.isReadOnly();
   }
 
-  /// Returns the newest command version that may be logged, because every member can read it.
+  /// Returns the cluster's command version: the newest one that every member can read. Commands of
+  /// a later version must not be logged.
   public int commandVersion() {
     return state.commandVersion();
   }
@@ -180,8 +185,8 @@ public final class ChatMachine {
         checkForgotten(write.request())
             .<Outcome>map(why -> new Outcome.Rejected(id, RejectionCode.FORGOTTEN, why))
             .orElseGet(() -> rules.write(change, write));
-    // A stored message needs no request row, because its own row has the request id and the payload
-    // digest.
+    // Record the request for deduplication, unless it stored a message. A message's row already
+    // holds the request id and the payload digest.
     if (!(outcome instanceof Outcome.Sent)) {
       state.addRequest(request, outcome);
     }

@@ -12,8 +12,11 @@ import java.util.Optional;
 
 /// The rules of the chat, which are checked when a command is applied. The server that accepted the
 /// request has already checked them, but other commands may have been applied since. A rejected
-/// command changes nothing. If there are several reasons to reject it, PROTOCOL defines their
-/// precedence, except that a non-member of a room learns only that it is not a member.
+/// command changes nothing.
+///
+/// If several errors apply to a command, docs/PROTOCOL.md defines which one is returned. As an
+/// exception, an account that is not in a room learns nothing about it except that it is not a
+/// member.
 final class ChatRules {
   /// The maximum number of messages that one account can save.
   static final int SAVED_MAX = 200;
@@ -66,7 +69,8 @@ final class ChatRules {
     if (isReadOnly && !isAllowedWhileReadOnly(write)) {
       return change.reject(RejectionCode.FORBIDDEN, READ_ONLY);
     }
-    // The request key of an imported message holds its sender, whose account may be disabled.
+    // An import has no acting account. The request key of an imported message does hold its sender,
+    // but the message must be stored even if that account is disabled.
     long actor = write instanceof Command.ImportWrite ? 0 : write.request().account();
     // Registrations and operators' writes have no acting account.
     if (actor != 0) {
@@ -145,8 +149,10 @@ final class ChatRules {
     };
   }
 
-  /// Returns whether the write is allowed in read-only mode. Writes that servers generate are
-  /// allowed: no client gets a response to them, and a restored cluster generates them again.
+  /// Returns whether the write is allowed in read-only mode. Allowed are the command that switches
+  /// the mode, and the writes that servers generate themselves. It does no harm if a backup misses
+  /// the latter: no client was told that they succeeded, and a restored cluster generates them
+  /// again.
   private static boolean isAllowedWhileReadOnly(Command.Write write) {
     return switch (write) {
       case Command.SetReadOnly _, Command.EndPush _ -> true;
@@ -177,8 +183,9 @@ final class ChatRules {
     return change.done();
   }
 
-  /// Rejects a deletion with a reason if the other party has blocked the actor, because that party
-  /// would see the reason.
+  /// Rejects a deletion in a direct conversation if it gives a reason and the other account has
+  /// blocked `actor`. The reason is shown to the other account, so it would be a way around the
+  /// block.
   private Optional<Outcome> checkReason(ChatChange change, long actor, Command.Delete delete) {
     return delete.reason().isPresent()
             && !delete.forMe()
@@ -280,8 +287,8 @@ final class ChatRules {
         .orElseGet(() -> mentions.muteThread(change, actor, mute));
   }
 
-  /// Saves or unsaves a message. At the limit, it evicts saved messages that the account can no
-  /// longer read, because the account has no way to unsave those.
+  /// Saves or unsaves a message. If the account has already saved `SAVED_MAX` messages, those that
+  /// it can no longer read are unsaved to make room, because the user has no way to remove them.
   private Outcome save(ChatChange change, long account, Command.Save save) {
     Optional<Outcome> rejection = checkAccess(change, account, save.conversation());
     if (rejection.isPresent()) {
@@ -381,8 +388,8 @@ final class ChatRules {
         : Optional.of(AccountRules.noSuchUser(change));
   }
 
-  /// Rejects a command for a direct conversation of two other accounts. Clients cannot cause this,
-  /// because servers derive the conversation from the signed-in account.
+  /// Rejects a command for a direct conversation that the acting account is not part of. Clients
+  /// cannot cause this, because servers derive the conversation from the signed-in account.
   private static Outcome notAParticipant(ChatChange change) {
     return change.reject(
         RejectionCode.BAD_REQUEST, "you are not a participant of that conversation");

@@ -33,11 +33,11 @@ import java.util.function.Consumer;
 /// every earlier write, whether or not it is on disk. The server's implementation uses SQLite, and
 /// the simulation's is in memory.
 ///
-/// Read marks, mentions, room events, message changes and requests are append-only, which lets
-/// clients catch up from them. Message rows are appended, too, but EDIT and DELETE update them and
-/// append a message change.
+/// Read marks, mentions, room events, message changes and requests are append-only, so a client
+/// that was offline can catch up by reading their newest rows. Message rows can change: EDIT and
+/// DELETE update the message's row, and also append a message change.
 public interface ChatState {
-  /// Returns the time of the last applied command that has one, initially 0.
+  /// Returns the time of the last applied command that carries a timestamp, initially 0.
   long time();
 
   void setTime(long time);
@@ -50,7 +50,7 @@ public interface ChatState {
   /// Records that the command `id`, which is being applied, is the first of its timeline.
   void addTimeline(long id);
 
-  /// Returns whether and since when the expiry of deduplication entries is suspended.
+  /// Returns whether the expiry of deduplication entries is suspended, and since when.
   DedupFreeze dedupFreeze();
 
   void setDedupFreeze(DedupFreeze freeze);
@@ -78,8 +78,8 @@ public interface ChatState {
   /// Returns the ids of the guest accounts, in ascending order.
   List<Long> guests();
 
-  /// Releases the name of a deleted guest by renaming the account. Also removes other accounts'
-  /// blocks against it.
+  /// Renames a deleted guest account, so that another user can take its name. Also unblocks the
+  /// guest for every account that had blocked it.
   void freeName(long account, String newName);
 
   void setGeneration(long account, long generation);
@@ -96,10 +96,11 @@ public interface ChatState {
 
   void removeLoginSession(long account, long id);
 
-  /// Replaces the account's password with an identity.
+  /// Switches the account from its password to single sign-on with `identity`.
   void setIdentity(long account, Identity identity);
 
-  /// Sets a password that the user has chosen. Every change of the password removes the identity.
+  /// Sets a password that the user has chosen. Like any change of the password, this unlinks the
+  /// account from single sign-on.
   void setPassword(long account, String passwordHash);
 
   /// Sets a one-time password at `time`.
@@ -108,7 +109,8 @@ public interface ChatState {
   /// Disables the account as of `time`, or enables it if `time` is 0.
   void setDisabled(long account, long time);
 
-  /// Records that an operator or an invitation has admitted the user.
+  /// Clears the account's `uninvited` flag, because an operator or an invitation has admitted its
+  /// user.
   void setInvited(long account);
 
   boolean isAdministrator(long account);
@@ -120,8 +122,8 @@ public interface ChatState {
   /// Appends an action to the audit log.
   void addAdminAction(AdminAction action);
 
-  /// Deletes the newest action that is not among the `AdminAction.NEWEST_KEPT` most recent.
-  /// Permanent actions are neither counted nor deleted.
+  /// Deletes one action from the audit log: the one that has just dropped out of the
+  /// `AdminAction.NEWEST_KEPT` most recent. Permanent actions are neither counted nor deleted.
   void evictAdminAction();
 
   /// Deletes up to `max` of the oldest actions from before `time`. Keeps all permanent actions, and
@@ -132,8 +134,9 @@ public interface ChatState {
   /// password may have expired.
   List<Long> accountsWithOneTimePassword();
 
-  /// Returns the administrator who last created the account or reset its password, or 0 for an
-  /// operator. Returns empty if the audit log has no such action.
+  /// Returns the account id of the administrator who most recently set the account's one-time
+  /// password, by creating the account or by a reset. Returns 0 if an operator did, and empty if
+  /// the audit log has no record of it.
   Optional<Long> passwordIssuer(long account);
 
   /// Returns how many times administrators have reset the account's password.
@@ -141,7 +144,7 @@ public interface ChatState {
 
   /// Adds an announcement.
   ///
-  /// @param until when it expires, or 0 if it has no expiry time of its own
+  /// @param until when it expires, or 0 if it is shown for the maximum time
   void addAnnouncement(ChatEvent.Announced announcement, long until);
 
   /// Marks the account as deleted at `time` and removes its password, profile, preferences, blocks,
@@ -164,8 +167,9 @@ public interface ChatState {
 
   void setSaved(long account, long message, boolean isSaved);
 
-  /// Sets a flag of `account` on a message. If that exceeds the flag's limit, the oldest other
-  /// message loses the flag. Flags remain when their message is deleted or becomes unreadable.
+  /// Sets the private flag of `account` on a message. If the account then has this flag on more
+  /// than `MessageFlag.messagesMax` messages, it is removed from the oldest of the other messages.
+  /// Flags remain when their message is deleted or becomes unreadable.
   void addFlag(long account, MessageFlag flag, long message);
 
   /// Removes a flag, if it is set.
@@ -237,11 +241,11 @@ public interface ChatState {
 
   void removeBan(long room, long account);
 
-  /// Returns the invite code, even if it is no longer valid. The codes of closed rooms and deleted
-  /// accounts have been removed.
+  /// Returns the invite code with this digest, even if it is no longer valid. A code no longer
+  /// exists once its room is closed or its creator's account is deleted.
   Optional<InviteCode> inviteCode(Digest code);
 
-  /// Returns the invite code whose digest has this first half.
+  /// Returns the invite code whose id, the first half of its digest, is `high`.
   Optional<InviteCode> inviteCodeWithId(long high);
 
   /// Returns the number of invite codes for a room. Room 0 selects the codes without a room.
@@ -262,8 +266,8 @@ public interface ChatState {
   /// Removes the invite codes that have expired by `time`.
   void removeInviteCodesUntil(long time);
 
-  /// Returns the webhook, whether or not it is active. The webhooks of closed rooms have been
-  /// removed.
+  /// Returns the webhook whose secret has this digest, whether or not it is active. A webhook no
+  /// longer exists once its room is closed.
   Optional<Webhook> webhook(Digest secret);
 
   /// Returns the webhooks of a room, ordered by digest.
@@ -289,9 +293,9 @@ public interface ChatState {
 
   int ownerCount(long room);
 
-  /// Returns the member that becomes owner when the last owner leaves: the longest-standing
-  /// moderator or, if there is none, the longest-standing member. Excludes `leaving`, and chooses a
-  /// guest only if all candidates are guests.
+  /// Returns the member to promote when the room's last owner, `leaving`, leaves or steps down.
+  /// That is the longest-standing moderator or, if there is none, the longest-standing member. A
+  /// guest is chosen only if all candidates are guests.
   Optional<RoomMember> successor(long room, long leaving);
 
   /// Returns whether `account` was kicked from the room after the command `id`.
@@ -308,8 +312,8 @@ public interface ChatState {
   void addMessage(Message message);
 
   /// Returns the seq of the root of the thread that contains the message `seq`, or `seq` itself if
-  /// that message is not a reply. Each server derives the result locally, so it may appear in
-  /// events, but never in rows or outcomes.
+  /// that message is not a reply. The result is derived locally by each server and is not part of
+  /// the replicated state. It may therefore be used in events, but never in rows or outcomes.
   long threadRoot(ConversationId conversation, long seq);
 
   /// Returns the message `seq` of a conversation, unless it has been purged.
@@ -317,7 +321,7 @@ public interface ChatState {
 
   Optional<ImportItem> importItem(long id);
 
-  /// Adds or replaces an item.
+  /// Adds or replaces the record of an imported account or conversation.
   void putImportItem(ImportItem item);
 
   void removeImportItem(long id);
@@ -367,8 +371,8 @@ public interface ChatState {
 
   void removeReaction(Reaction reaction);
 
-  /// Returns the read position of `account`, initially 0. It is the highest seq that the account
-  /// has marked as read, has sent, or found in the room when it joined.
+  /// Returns the seq up to which `account` has read the conversation, initially 0. The position
+  /// advances when the account marks messages as read, sends a message, or joins the room.
   long readSeq(long account, ConversationId conversation);
 
   /// Records that the command `id` has moved the read position of `account` to `seq`.
@@ -377,15 +381,15 @@ public interface ChatState {
   /// Records a change to a room, so that offline clients can catch up.
   void addRoomEvent(ChatEvent.RoomChanged event);
 
-  /// Records a request and its outcome for deduplication. A request that stored a message needs no
-  /// such record.
+  /// Records a request and its outcome for deduplication. Not needed for a request that stored a
+  /// message, because the message's row serves as its record.
   void addRequest(DedupEntry request, Outcome outcome);
 
   /// Returns the outcome that [#addRequest] recorded for the command `id`.
   Optional<Outcome> requestOutcome(long id);
 
-  /// Passes the newest `limit` requests with a time of at least `since` to `into`, oldest first,
-  /// including those that stored a message. Returns the id of the request before them, or 0 if
-  /// there is none.
+  /// Passes the recorded requests whose time is `since` or later to `into`, oldest first. If there
+  /// are more than `limit`, passes only the newest `limit`. Requests that stored a message are
+  /// included. Returns the id of the newest request that was left out, or 0 if there is none.
   long newestRequests(long since, int limit, Consumer<DedupEntry> into);
 }

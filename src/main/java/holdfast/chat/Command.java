@@ -21,8 +21,8 @@ import holdfast.util.Since;
 import java.util.List;
 import java.util.Optional;
 
-/// A command in the log. It refers to accounts, rooms and messages by id, never by name or seq,
-/// which the server that accepted the request has resolved. The rules are checked again when the
+/// A command in the log. It refers to accounts, rooms and messages by id: the server that accepted
+/// the request has already resolved all names and seqs. The rules are checked again when the
 /// command is applied.
 ///
 /// The names of the records and their components are stored in the log, and must not change. `time`
@@ -47,12 +47,13 @@ public sealed interface Command {
   record Found(long time, String clusterId, byte[] tokenKey, int commandVersion)
       implements Command {}
 
-  /// A membership change. The list of members is read by the replication core.
+  /// A membership change. The log entry also holds the list of members, which only the replication
+  /// core reads.
   ///
-  /// @param outside whether a member may still have writes from another timeline to resubmit, so
-  ///   that deduplication entries and log entries must be kept for it (see `DedupFreeze`)
-  /// @param commandVersion the newest version that every member can read, and that may be logged
-  ///   from now on; it never decreases, and raising it migrates the schema
+  /// @param outside whether a member may still have writes from another timeline to resubmit; if
+  ///   so, deduplication entries and log entries must be kept for it (see `DedupFreeze`)
+  /// @param commandVersion the newest command version that every member can read, and that may
+  ///   therefore be logged from now on; it never decreases, and raising it migrates the schema
   record Members(long time, boolean outside, int commandVersion) implements Command {}
 
   /// Updates the last-seen time of accounts whose last connection has closed. Servers generate this
@@ -71,13 +72,13 @@ public sealed interface Command {
     }
   }
 
-  /// An element of [Sessions]. See [LoginSession].
+  /// One login session in a [Sessions] command. See [LoginSession] for its components.
   ///
   /// @param generation the account's token generation at the time of the login
   record SeenSession(long account, long generation, long id, String client, long begin) {}
 
-  /// Deletes messages of a conversation that no account has been able to read for a day
-  /// (`MessageRules.purge`). Proposed by the primary.
+  /// Permanently deletes messages from a conversation that has been inaccessible to all accounts
+  /// for a day (see `MessageRules.purge`). The primary proposes this command.
   record Purge(long time, @JsonUnwrapped ConversationId conversation, List<Long> messages)
       implements Command {
     public Purge {
@@ -99,8 +100,8 @@ public sealed interface Command {
   /// @param passwordHash the complete Argon2id string with salt and parameters, computed by the
   ///   server that accepted the request
   /// @param inviteCode the digest of an invite code; commands never contain the code itself
-  /// @param guest the guest account with this name, which becomes a regular account and keeps its
-  ///   data, or 0 if there is none
+  /// @param guest if a guest is signing up, the id of the guest account, which becomes a regular
+  ///   account and keeps its data; otherwise 0
   /// @param general whether the account joins `#general`; the cluster's first account creates that
   ///   room
   record Register(
@@ -126,9 +127,9 @@ public sealed interface Command {
     }
   }
 
-  /// Creates an account at a user's first single sign-on. The setting `oidc.allow` has admitted the
-  /// user, so the cluster's `Registration` does not apply. `name` and `folded` are as in
-  /// [SetProfile], and may be empty.
+  /// Creates an account when a user first signs in through single sign-on. The cluster's
+  /// `Registration` mode does not apply, because the setting `oidc.allow` decides who may sign in
+  /// this way. `name` and `folded` are as in [SetProfile], and may be empty.
   @Since(VERSION_1_1)
   record SsoRegister(long time, RequestKey request, Identity identity, String name, String folded)
       implements SsoWrite {
@@ -144,8 +145,8 @@ public sealed interface Command {
   record SsoLink(long time, RequestKey request, Identity identity, Digest verified)
       implements SsoWrite {}
 
-  /// A write that assigns an account to an identity. It is rejected if the identity already has
-  /// one.
+  /// A write that links a single sign-on identity to an account. It is rejected if the identity
+  /// already belongs to an account.
   sealed interface SsoWrite extends Write {
     Identity identity();
   }
@@ -153,16 +154,16 @@ public sealed interface Command {
   /// Revokes all tokens of the account by increasing its generation.
   record LogoutAll(long time, RequestKey request) implements Write {}
 
-  /// Ends a login session of the account, and revokes its token. If the request comes from another
-  /// session, the sessions that were signed in with tickets of `session` end, too, except for the
-  /// requesting one.
+  /// Ends a login session of the account, and revokes its token. If another session requests this,
+  /// the sessions that signed in with a ticket from `session` end as well. The requesting session
+  /// is never ended in this indirect way.
   ///
   /// @param own the requesting session, or 0 if it is unknown
   record EndSession(long time, RequestKey request, long session, @JsonInclude(NON_DEFAULT) long own)
       implements Write {}
 
-  /// Redeems a ticket by starting the login session `session`. It is rejected if that session
-  /// already exists.
+  /// Redeems a one-time sign-in ticket by starting the login session `session`. If that session
+  /// already exists, the ticket has been used, and the command is rejected.
   ///
   /// @param asker the session that requested the ticket
   /// @param until when the ticket expires
@@ -196,7 +197,8 @@ public sealed interface Command {
       long time, RequestKey request, @JsonProperty("whom") long account, boolean disabled)
       implements OperatorWrite {}
 
-  /// Ends a login session of `account`, and the sessions that were signed in with its tickets.
+  /// Ends a login session of `account`, and the sessions that signed in with a ticket from that
+  /// session.
   record EndAccountSession(
       long time, RequestKey request, @JsonProperty("whom") long account, long session)
       implements OperatorWrite {}
@@ -217,7 +219,8 @@ public sealed interface Command {
   /// Turns read-only mode on or off. While it is on, the writes of clients and operators are
   /// rejected, so a backup made during that time is complete.
   record SetReadOnly(long time, RequestKey request, boolean readOnly) implements OperatorWrite {
-    /// The preference of account 0 that exists while the cluster is read-only.
+    /// The name of the preference that exists while the cluster is read-only. It belongs to account
+    /// 0, which represents the cluster.
     public static final String PREFERENCE = "read-only";
   }
 
@@ -236,20 +239,22 @@ public sealed interface Command {
 
   /// Sends an announcement to all users.
   ///
-  /// @param seconds how long it is also shown to users who sign in later, or 0 for the maximum time
+  /// @param seconds for how long users who sign in later also see it, or 0 for the maximum time
   record Announce(
       long time, RequestKey request, String text, @JsonInclude(NON_DEFAULT) long seconds)
       implements OperatorWrite {}
 
-  /// Deletes the account. `verified` is as in [SetPassword]. When a guest leaves, either the guest
-  /// or the primary issues this command, which also releases the guest's name.
+  /// Deletes the account. `verified` is as in [SetPassword]. The command is also issued when a
+  /// guest leaves, by the guest's client or by the primary. It then releases the guest's name.
   record DeleteAccount(long time, RequestKey request, Digest verified) implements Write {
-    /// The request id of [#ofGuestWhoLeft]. A guest leaves only once, so one id is enough. Clients
-    /// must not use it, or the deletion would be rejected as a duplicate with different content.
+    /// The request id that [#ofGuestWhoLeft] uses. A guest leaves only once, so a fixed id is
+    /// enough. Clients must not use this id: if a guest had, the server's deletion would later be
+    /// rejected for reusing it with different content.
     public static final String LEFT = "~left";
 
-    /// Returns the command that a server logs when a guest has left. It has no effect if the guest
-    /// has chosen a password in the meantime. Its time is 0, because the primary sets it.
+    /// Returns the command that a server logs to delete a guest who has left. The command has no
+    /// effect if the guest has chosen a password in the meantime. Its time is left at 0 for the
+    /// primary to set.
     public static DeleteAccount ofGuestWhoLeft(long guest) {
       Digest noPassword = Digest.of(Digest.bytesOf(""));
       return new DeleteAccount(
@@ -267,8 +272,9 @@ public sealed interface Command {
       implements Write {}
 
   /// Sets the account's real name, its avatar (`face`), or both. An absent value is left unchanged,
-  /// and an empty string removes the value. The command carries `folded` (see `Profile`), because
-  /// folding depends on a server's Unicode version.
+  /// and an empty string removes the value. `folded` is the name in the form that searches compare.
+  /// It is computed in advance, because servers with different Unicode versions could fold the name
+  /// differently.
   record SetProfile(
       long time, RequestKey request, Optional<String> name, String folded, Optional<String> face)
       implements Write {}
@@ -289,8 +295,8 @@ public sealed interface Command {
 
   /// Sends a message.
   ///
-  /// @param replyTo the id of the message that it replies to, in the same conversation
-  /// @param notice whether bots must not reply to it
+  /// @param replyTo the id of the message that this one replies to, in the same conversation
+  /// @param notice whether bots must not reply to the message
   /// @param files attachments, which a majority of the voters had on disk before the command was
   ///   proposed
   /// @param audience the accounts to notify; if absent, the text is parsed for mentions as in
@@ -307,7 +313,7 @@ public sealed interface Command {
       @Since(VERSION_1_1) Optional<Audience> audience,
       @Since(VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast)
       implements Write {
-    /// Creates a message that is not a broadcast.
+    /// Creates the command with `broadcast` set to false.
     public Send(
         long time,
         RequestKey request,
@@ -330,8 +336,8 @@ public sealed interface Command {
       String text)
       implements Write {}
 
-  /// Replaces `messages` (ids) with tombstones for everyone. With `forMe`, only hides them from the
-  /// account. `reason` is shown to the other participants.
+  /// Deletes the messages with the ids `messages` for everyone, leaving tombstones. If `forMe` is
+  /// set, only hides them from the requesting account. `reason` is shown to the other participants.
   record Delete(
       long time,
       RequestKey request,
@@ -440,9 +446,9 @@ public sealed interface Command {
   /// A write that concerns an invite code.
   sealed interface InviteWrite extends Write {}
 
-  /// Creates or updates an invite code that lets up to `uses` accounts join `room` within `days`.
-  /// If `uses` is 0, revokes the code. Operators and administrators may pass room 0 for a code that
-  /// only allows signing up.
+  /// Creates or updates an invite code that lets up to `uses` accounts join `room` within `days`
+  /// days. If `uses` is 0, revokes the code. Operators and administrators may pass room 0 for a
+  /// code that only allows signing up.
   record SetInviteCode(
       long time,
       RequestKey request,
@@ -478,7 +484,8 @@ public sealed interface Command {
   /// A write that concerns a webhook.
   sealed interface WebhookWrite extends Write {}
 
-  /// Creates a webhook for the room, and an account for its `name` if none exists.
+  /// Creates a webhook for the room. Also creates the bot account `name[bot]`, under which the
+  /// webhook posts, unless it already exists.
   record CreateWebhook(long time, RequestKey request, long room, Digest secret, String name)
       implements WebhookWrite {}
 
@@ -504,8 +511,8 @@ public sealed interface Command {
   /// `source` and `item` are as in [holdfast.chat.model.ImportItem].
   sealed interface ImportWrite extends Write {}
 
-  /// Creates an unclaimed account or a bot's account, or maps the item to an `existing` account.
-  /// `folded` and `face` are as in [SetProfile].
+  /// Creates the account for an imported user or bot. If `existing` is set, maps the user to the
+  /// account that already has this name instead. `folded` and `face` are as in [SetProfile].
   @Since(VERSION_1_1)
   record ImportAccount(
       long time,
@@ -520,7 +527,8 @@ public sealed interface Command {
       @Since(VERSION_1_2) Optional<String> face)
       implements ImportWrite {}
 
-  /// Creates a locked room without members.
+  /// Creates an empty room to import into. The room is locked against other writes until
+  /// [EndImport].
   @Since(VERSION_1_1)
   record ImportRoom(
       long time,
@@ -533,7 +541,8 @@ public sealed interface Command {
       RoomOptions options)
       implements ImportWrite {}
 
-  /// Locks a direct conversation that has no messages.
+  /// Starts importing into a direct conversation, which must have no messages yet. The conversation
+  /// is locked against other writes until [EndImport].
   @Since(VERSION_1_1)
   record ImportDirect(
       long time,
@@ -543,9 +552,10 @@ public sealed interface Command {
       @JsonUnwrapped ConversationId conversation)
       implements ImportWrite {}
 
-  /// Appends the message `seq` to a locked conversation. The request key has the sender's account
-  /// and a `Message.importedRequestId`. `replyTo` is a seq, because the parent message may have no
-  /// id yet when this one is proposed. `originalTime` and `broadcast` are as in `Message`.
+  /// Appends the message `seq` to a conversation that is being imported. The request key holds the
+  /// sender's account, and a request id from `Message.importedRequestId`. `replyTo` is a seq rather
+  /// than an id, because the parent may not be in the log yet when its reply is proposed.
+  /// `originalTime` and `broadcast` are as in `Message`.
   @Since(VERSION_1_1)
   record ImportMessage(
       long time,
@@ -566,7 +576,8 @@ public sealed interface Command {
   /// A reaction in an `ImportMessage`.
   record ImportedReaction(String emoji, long account) {}
 
-  /// Marks a locked conversation as read by `account`. If it is a room, the account also joins it.
+  /// Marks a conversation that is being imported as read by `account`. If the conversation is a
+  /// room, the account also joins it.
   @Since(VERSION_1_1)
   record ImportMember(
       long time,
@@ -576,12 +587,14 @@ public sealed interface Command {
       boolean owner)
       implements ImportWrite {}
 
-  /// Unlocks the conversation of `item`, and pins the messages whose seqs are in `pins`.
+  /// Ends the import of the conversation `item`: unlocks it, and pins the messages whose seqs are
+  /// in `pins`.
   @Since(VERSION_1_1)
   record EndImport(long time, RequestKey request, long item, List<Long> pins, boolean abandon)
       implements ImportWrite {}
 
-  /// Gives an unclaimed account the one-time password of a claim link (`Account.claimHash`).
+  /// Issues a claim link for an imported account whose user has not chosen a password yet. The
+  /// link's code becomes the account's one-time password (see `Account.claimHash`).
   @Since(VERSION_1_1)
   record IssueClaim(
       long time, RequestKey request, @JsonProperty("whom") long account, String passwordHash)
@@ -592,7 +605,7 @@ public sealed interface Command {
   interface WriteCodec {
     /// Decodes a command of the log.
     ///
-    /// @throws IllegalStateException if this version cannot read it
+    /// @throws IllegalStateException if this release cannot read it
     Command parse(byte[] command);
 
     /// Decodes a command of the log. Returns empty if it is not a client's write.

@@ -6,11 +6,12 @@ import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import java.util.function.LongPredicate;
 
-/// Revokes the credentials that an account has issued when it loses the right to issue them: invite
-/// codes, invitations, webhook secrets and one-time passwords. They stay revoked if the account
-/// regains the right. SECURITY.md has the table.
+/// Revokes the credentials that an account has issued once it loses the right to issue them. The
+/// credentials are invite codes, invitations, webhook secrets and one-time passwords. They stay
+/// revoked if the account regains the right. See the table in SECURITY.md.
 ///
-/// Does nothing before command version 3, because servers of release 1.1 must reach the same state.
+/// Does nothing before command version 3. Until then the cluster may include servers of release
+/// 1.1, which lack these rules, and all servers must reach the same state.
 final class CredentialRules {
   /// The issuer of a credential that an operator created, or whose issuer was not recorded.
   private static final long OPERATOR = 0;
@@ -24,7 +25,8 @@ final class CredentialRules {
     this.state = state;
   }
 
-  /// Revokes the credentials that were still valid under the rules of older command versions.
+  /// Revokes the credentials whose issuers lost their rights before command version 3, when that
+  /// did not yet revoke anything.
   void onVersionRaised() {
     if (!isActive()) {
       return;
@@ -39,8 +41,8 @@ final class CredentialRules {
     }
   }
 
-  /// Revokes the credentials that `account` has issued for the room, unless its current role may
-  /// still issue them.
+  /// Revokes the credentials that `account` has issued for the room, except for those that its
+  /// current role still allows it to issue.
   void onRoleLost(long room, long account) {
     if (isActive()) {
       revokeInRoom(room, issuer -> issuer == account);
@@ -69,7 +71,8 @@ final class CredentialRules {
         });
   }
 
-  /// Revokes the invite codes and one-time passwords of former and disabled administrators.
+  /// Revokes the invite codes and one-time passwords that were issued by administrators who have
+  /// since been dismissed, deleted or disabled.
   void onAdministratorLost() {
     if (!isActive()) {
       return;
@@ -102,7 +105,8 @@ final class CredentialRules {
     }
   }
 
-  /// Revokes the account's invite codes, because an intruder may have created one to regain access.
+  /// Revokes the invite codes that the account has created. The password may have been reset
+  /// because the account was compromised, and the intruder may have created a code to get back in.
   void onPasswordReset(long account) {
     if (isActive()) {
       state.removeInviteCodesOf(account);

@@ -3,13 +3,16 @@ package holdfast.chat;
 import holdfast.chat.model.ConversationId;
 import java.util.Map;
 
-/// Selects the missed events that an account may receive, based on its current access. These are
-/// the events of its direct conversations, the events of its rooms since it last joined them, and
-/// room changes that concern the account itself. Events carry the current text of messages, so an
-/// account that is no longer in a room must not receive any of that room's messages.
+/// Selects the events that an account may receive when it catches up after being offline:
+/// - the events of its direct conversations
+/// - the events of its current rooms, from the time when it last joined each
+/// - room changes that concern the account itself
+///
+/// Events carry the current text of messages, including later edits. An account that has left a
+/// room therefore receives none of that room's messages, not even those sent while it was a member.
 ///
 /// @param joined maps each of the account's rooms to the id of the command by which it joined; if
-///   it joined before the first event to be filtered, any earlier id will do
+///   it joined before the first event to be filtered, any id before that event will do
 public record EventFilter(long account, Map<Long, Long> joined) {
   public EventFilter {
     joined = Map.copyOf(joined);
@@ -23,7 +26,8 @@ public record EventFilter(long account, Map<Long, Long> joined) {
       case ChatEvent.MessagesDeleted d ->
           (!d.hidden() || d.account() == account) && accepts(d.conversation(), d.id());
       case ChatEvent.Reacted r -> accepts(r.conversation(), r.id());
-      // Joining also moves the read position, but only the join is reported.
+      // Joining a room also moves the read position. `id - 1` excludes that move, because clients
+      // are told only of the join.
       case ChatEvent.ReadMoved r ->
           r.conversation().isRoom()
               ? r.account() == account && isMember(r.conversation().roomId(), r.id() - 1)

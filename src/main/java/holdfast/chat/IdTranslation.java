@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/// Rewrites a client's write from a lost timeline with the ids that its accounts, rooms and
-/// messages have in the current timeline. The request id and the payload digest are unchanged.
+/// Rewrites a client's write from a lost timeline, so that it can be replayed in the current one.
+/// Ids are log positions, so the same account, room or message may have a different id in each
+/// timeline. The request id and the payload digest are unchanged.
 public final class IdTranslation {
   private final LongFunction<Optional<Long>> ids;
   private final Optional<Long> since;
@@ -115,8 +116,9 @@ public final class IdTranslation {
     };
   }
 
-  /// Translates an import's write. Imports are replayed because users' later writes depend on them.
-  /// The import rules skip whatever the current timeline already has.
+  /// Translates a write that is part of an import. These writes are replayed because users' later
+  /// writes may refer to the imported accounts and rooms. `ImportRules` skips whatever the current
+  /// timeline already has.
   private Optional<Command.Write> importWrite(Command.ImportWrite command, RequestKey key) {
     return switch (command) {
       case Command.ImportAccount c ->
@@ -189,9 +191,10 @@ public final class IdTranslation {
         c.broadcast());
   }
 
-  /// Translates the commands that restrict access, and those that users' writes depend on. The
-  /// operator must issue all others again: a stale one-time password must not replace a password
-  /// that the user has chosen since, and a stale setting must not replace a newer one.
+  /// Translates an operator's write, or returns empty if it must not be replayed. Only two kinds
+  /// are replayed: those that restrict access, and those that users' writes depend on. The operator
+  /// must issue all others again, because replaying them could overwrite a password or a setting
+  /// that has been changed since.
   private Optional<Command.Write> operatorWrite(Command.OperatorWrite command, RequestKey key) {
     return switch (command) {
       case Command.DisableAccount c when c.disabled() ->
@@ -272,8 +275,8 @@ public final class IdTranslation {
             send.broadcast()));
   }
 
-  /// Drops the accounts that have no translation, so that they do not cause the loss of the whole
-  /// message.
+  /// Translates the accounts that a message notifies. An account without a translation is left out,
+  /// so that the message itself can still be replayed.
   private Audience audience(Audience audience) {
     return new Audience(existing(audience.accounts()), audience.all());
   }
@@ -306,7 +309,8 @@ public final class IdTranslation {
     return new Command.SetPush(set.time(), key, set.session(), set.subscription());
   }
 
-  /// Keeps room 0, which marks a code without a room.
+  /// Translates the room of an invite code. Room 0 means that the code has no room, and is left
+  /// unchanged.
   private Optional<Command.Write> setInviteCode(Command.SetInviteCode set, RequestKey key) {
     return (set.room() == 0 ? Optional.of(0L) : ids.apply(set.room()))
         .map(room ->
@@ -354,7 +358,8 @@ public final class IdTranslation {
                         delete.reason())));
   }
 
-  /// Keeps message 0, which means that the conversation was empty.
+  /// Translates a read mark. Message 0 means that the conversation was empty, and is left
+  /// unchanged.
   private Optional<Command.Write> markRead(Command.MarkRead mark, RequestKey key) {
     if (mark.message() == 0) {
       return conversation(mark.conversation())

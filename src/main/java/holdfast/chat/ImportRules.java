@@ -45,8 +45,9 @@ final class ImportRules {
                 RejectionCode.FORBIDDEN, "this conversation is being imported; try again later"));
   }
 
-  /// Returns the conversation whose import the write could disturb. Rooms get their members last,
-  /// so other writes to a room cannot affect its import.
+  /// Returns the conversation that the write changes, if this kind of write could disturb an
+  /// import. The remaining writes to a room need no check: they require membership, and an import
+  /// adds the members only after all messages.
   private static Optional<ConversationId> target(Command.Write write) {
     return switch (write) {
       case Command.Send c -> Optional.of(c.conversation());
@@ -118,8 +119,8 @@ final class ImportRules {
     return change.done();
   }
 
-  /// Creates a locked room. A room is closed only when its last member leaves, so it stays open if
-  /// it never gets a member.
+  /// Creates a locked room without members. If no member is ever added, the room still stays open,
+  /// because a room is normally closed only when its last member leaves.
   private Outcome room(ChatChange change, Command.ImportRoom command) {
     if (state.roomNamed(command.room()).isPresent()) {
       return change.reject(
@@ -183,7 +184,8 @@ final class ImportRules {
             command.files(),
             command.originalTime(),
             command.broadcast()));
-    // Negative ids sort before the ids of later reactions, and cannot collide with them.
+    // Imported reactions get negative ids. A reaction that is added later gets its command's id,
+    // which is positive, so it sorts after them and cannot collide with them.
     long id = -command.reactions().size();
     for (Command.ImportedReaction reaction : command.reactions()) {
       state.addReaction(
@@ -220,9 +222,9 @@ final class ImportRules {
     return entered;
   }
 
-  /// Unlocks a conversation. An abandoned room is closed, unless it has a member, which means that
-  /// all its messages were imported. An abandoned direct conversation keeps the messages imported
-  /// so far.
+  /// Ends the import of a conversation, and unlocks it. If the import is abandoned, a room without
+  /// members is closed. A room with members stays open, because members are added only after all
+  /// messages have been imported. A direct conversation keeps the messages imported so far.
   private Outcome end(ChatChange change, Command.EndImport command) {
     Optional<ImportItem> item = state.importItem(command.item()).filter(ImportItem::locked);
     if (item.isEmpty()) {

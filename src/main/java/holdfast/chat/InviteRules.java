@@ -39,7 +39,8 @@ final class InviteRules {
 
   /// Creates a code, updates one that the same account created, or revokes one if `uses` is 0.
   Outcome set(ChatChange change, long requester, Command.SetInviteCode set) {
-    // Before version 3, an administrator's code was stored as an operator's.
+    // Before command version 3, a sign-up code that an administrator creates is recorded as created
+    // by an operator.
     long actor =
         set.room() == 0 && state.commandVersion() < Command.VERSION_1_2 ? CLUSTER : requester;
     Optional<Outcome> rejection = checkCreator(change, actor, set.room());
@@ -141,8 +142,10 @@ final class InviteRules {
     return entered;
   }
 
-  /// Returns a rejection if signing up is not allowed. `account` is the account that the command
-  /// would create, or the guest account that it would give a password.
+  /// Returns a rejection if signing up is not allowed.
+  ///
+  /// @param account the id that the new account would get or, if a guest is signing up, the id of
+  ///   the guest account
   Optional<Outcome> checkRegistration(ChatChange change, long account, Optional<Digest> digest) {
     Registration registration = registration();
     if (registration == Registration.CLOSED) {
@@ -191,17 +194,19 @@ final class InviteRules {
         .filter(this::isCreatorAuthorized);
   }
 
-  /// Returns whether the code's creator may still issue it. From command version 3 on,
-  /// `CredentialRules` removes the codes that fail this check. A restored cluster starts at version
-  /// 1 again, and must then reject administrators' codes as release 1.1 does.
+  /// Returns whether the code's creator still has the right to issue it. From command version 3 on,
+  /// `CredentialRules` deletes a code when its creator loses that right, so an administrator's code
+  /// is valid as long as it exists. A restored cluster starts at command version 1 again. Until
+  /// that is raised, administrators' codes are rejected, because a server of release 1.1 would
+  /// reject them.
   private boolean isCreatorAuthorized(InviteCode code) {
     return code.by() == CLUSTER
         || isOwner(code.room(), code.by())
         || (code.room() == 0 && state.commandVersion() >= Command.VERSION_1_2);
   }
 
-  /// Counts a use of the code. The account is marked as invited only if the code's creator is
-  /// invited, because otherwise uninvited users could invite each other.
+  /// Counts a use of the code, and clears the account's `uninvited` flag. The flag stays set if the
+  /// code's creator is also uninvited, because otherwise uninvited users could admit each other.
   private void onUsed(long account, InviteCode code) {
     boolean isTrusted = code.isOfficial() || !state.account(code.by()).orElseThrow().uninvited();
     if (isTrusted && state.account(account).orElseThrow().uninvited()) {

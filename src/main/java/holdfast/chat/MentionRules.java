@@ -12,15 +12,15 @@ import java.util.Set;
 
 /// Stores new messages, and records which accounts they notify.
 ///
-/// A command with an [Audience] lists the candidates itself. For a command without one, the text is
-/// parsed as in release 1.0.0. That rule must never change: logs contain such commands, and servers
-/// of both versions apply them during an upgrade.
+/// If a command has an [Audience], that lists the accounts to notify. Otherwise the text is parsed
+/// for mentions as in release 1.0.0. This parsing must never change: logs contain commands without
+/// an audience, and old and new servers must apply them identically during an upgrade.
 final class MentionRules {
   /// The minimum interval between two mentions of all members in the same room.
   private static final long MENTION_ALL_INTERVAL_MS = 60_000;
 
-  /// The names that mention all members in a command without an audience, unless an account has
-  /// that name.
+  /// The names that mention all members of a room, as in `@all`, unless an account has that name.
+  /// Used only for commands without an [Audience].
   private static final Set<String> ALL_IN_VERSION_1 = Set.of("all", "here");
 
   private final ChatState state;
@@ -29,7 +29,8 @@ final class MentionRules {
     this.state = state;
   }
 
-  /// Returns the kind of a new message. Guests and notices cannot mention all members.
+  /// Returns the kind of a new message. A mention of all members is ignored if the message is a
+  /// notice or its sender is a guest.
   Message.Kind kindOf(ChatChange change, Command.Send send, long sender) {
     if (send.notice()) {
       return Message.Kind.NOTICE;
@@ -122,7 +123,8 @@ final class MentionRules {
     return change.done();
   }
 
-  /// Mutes or unmutes a thread. This also works if the root is deleted, because its thread remains.
+  /// Mutes or unmutes a thread. This works even if the thread's first message is deleted, because
+  /// the replies remain.
   Outcome muteThread(ChatChange change, long account, Command.MuteThread mute) {
     if (state
         .message(mute.root())

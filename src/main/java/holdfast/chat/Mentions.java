@@ -15,9 +15,11 @@ public final class Mentions {
   /// The maximum number of mentions that [#namesInProse] considers.
   static final int PROSE_NAMES_MAX = 32;
 
-  /// Matches Markdown code and links. Two details keep matching linear. A link's URL ends before
-  /// the next link, so a text full of unclosed links is not rescanned for each. A word boundary is
-  /// tested only before a `w`, because that test scans back over all combining marks.
+  /// Matches the Markdown code and links in a text, in which an `@` is not a mention.
+  ///
+  /// Two details keep the matching time linear. First, a link's URL cannot extend past the start of
+  /// the next URL, so the rest of the text is not rescanned for every unclosed link. Second, `\b`
+  /// is tested only before a `w`, because that test scans backwards over all combining marks.
   private static final Pattern NOT_PROSE =
       Pattern.compile(
           """
@@ -45,10 +47,11 @@ public final class Mentions {
     return names(NOT_PROSE.matcher(text).replaceAll(" "), PROSE_NAMES_MAX);
   }
 
-  /// Returns the candidate usernames in `text`, in lower case. A trailing dot or dash may belong to
-  /// the name or to the sentence, so such a name is returned both with and without it.
+  /// Returns the candidate usernames in `text`, in lower case. A trailing dot or dash may be part
+  /// of the name or punctuation, so `@anna.` yields both `anna.` and `anna`.
   ///
-  /// Commands of version 1 are applied with this method, so its results must never change.
+  /// The results must never change, because every server uses them to apply messages of command
+  /// version 1.
   static Set<String> namesIn(String text) {
     return names(text, NAMES_MAX);
   }

@@ -23,7 +23,8 @@ final class MessageRules {
   /// The maximum number of different emoji on one message.
   static final int EMOJI_MAX = 20;
 
-  /// The maximum number of reactions to one message: they must fit into one frame with its text.
+  /// The maximum number of reactions to one message. The message and all its reactions must fit
+  /// into one frame.
   static final int REACTIONS_MAX = 1_000;
 
   /// The maximum number of messages that an account may hide in one conversation. Reading a page of
@@ -216,13 +217,14 @@ final class MessageRules {
     return change.done();
   }
 
-  /// Deletes messages of a conversation that ended before `since`, and does nothing for other
-  /// conversations. A conversation ends when its room is closed, or when both its accounts are
+  /// Permanently deletes `messages` if their conversation ended before the time `since`, and does
+  /// nothing otherwise. A conversation ends when its room is closed, or when both its accounts are
   /// deleted.
   ///
-  /// Requests before `since` have expired, so deduplication no longer needs these rows. The request
-  /// that ended the conversation keeps its row, because the id of the newest expired request must
-  /// remain known.
+  /// Message rows also serve as deduplication records, but those from before `since` have expired
+  /// and are no longer needed. Deduplication must still be able to find the id of the newest
+  /// expired request. It can, because the request that ended the conversation is newer than these
+  /// messages and keeps its row.
   void purge(long id, ConversationId conversation, List<Long> messages, long since) {
     if (!endedBefore(conversation, since)) {
       return;

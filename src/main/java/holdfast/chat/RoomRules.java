@@ -53,8 +53,8 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Creates a private room, and adds its members without an invitation. It is rejected if one of
-  /// them has blocked the creator, or is already in half as many rooms as it may be.
+  /// Creates a private room, and adds its members without an invitation. The command is rejected if
+  /// one of them has blocked the creator, or has already reached half of its room limit.
   Outcome createGroup(ChatChange change, long creator, Command.CreateGroup group) {
     long room = change.id();
     List<Long> others = group.accounts().stream().filter(id -> id != creator).distinct().toList();
@@ -66,8 +66,8 @@ final class RoomRules {
       if (state.isBlocked(account, creator)) {
         return change.reject(RejectionCode.BLOCKED, name + " has blocked you");
       }
-      // Without this reserve, other users could use up an account's room limit and keep it from
-      // joining any room.
+      // Groups may fill only half of an account's room limit. Otherwise other users could add it to
+      // so many groups that it could not join any room.
       if (state.roomsOf(account).size() >= Math.ceilDiv(roomsMax(account), 2)) {
         return change.reject(
             RejectionCode.LIMIT,
@@ -88,8 +88,9 @@ final class RoomRules {
     return created;
   }
 
-  /// Sets the preference `notify.#room`, so that a group notifies like a direct conversation. Other
-  /// users can add an account to groups, so half of its preferences are reserved for its own use.
+  /// Makes every message in a group notify the account, as in a direct conversation, by setting the
+  /// preference `notify.#room`. Does nothing once the account has used half of its preference
+  /// limit. Otherwise other users could exhaust that limit by adding the account to groups.
   private void notifyOfAllMessages(long account, String room) {
     if (state.preferenceCount(account) < limits.preferencesMax() / 2) {
       state.setPreference(account, "notify." + room, "all");
@@ -103,7 +104,8 @@ final class RoomRules {
     emitChange(change, room, RoomChange.CREATED, creator, creator);
   }
 
-  /// Adds a new account to the public room `#general`. The cluster's first account creates it.
+  /// Adds a new account to the public room `#general`. If the room does not exist, it is created
+  /// only for the cluster's first account.
   void enterGeneral(ChatChange change, long account, boolean isFirst) {
     Optional<Room> room = state.roomNamed(GENERAL);
     if (room.isEmpty()) {
@@ -120,8 +122,8 @@ final class RoomRules {
             && !state.roomOptions(id).isArchived()
             && state.memberCount(id) < limits.roomMembersMax();
     if (mayEnter) {
-      // A command can add only one read mark, and joining the room of an invite code may already
-      // have added it.
+      // A command can add only one read mark. If this sign-up has already joined the room of an
+      // invite code, that join may have added it, so `#general` is not marked as read.
       boolean isMarked =
           state.roomsOf(account).stream()
               .flatMap(other -> state.member(other, account).stream())
@@ -282,8 +284,8 @@ final class RoomRules {
     }
   }
 
-  /// Returns whether an import may still add members. Always false before command version 3,
-  /// because release 1.1 closes such rooms.
+  /// Returns whether the room is being imported, and so may still get members. Always false before
+  /// command version 3, to match release 1.1, which closes an empty room even during its import.
   private boolean awaitsMembers(long room) {
     return state.commandVersion() >= Command.VERSION_1_2
         && state.lockedConversations().contains(ConversationId.room(room));
@@ -455,8 +457,8 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Sets a member's role. A room always has an owner, so the last one can step down only if
-  /// another member can take over.
+  /// Sets a member's role. A room must always have an owner, so the last owner can step down only
+  /// if another member can be promoted.
   Outcome setRole(ChatChange change, long actor, Command.SetRole set) {
     long room = set.room();
     Optional<Outcome> rejection = checkAccess(change, actor, room, set.account());
@@ -540,7 +542,8 @@ final class RoomRules {
     RoomOptions old = state.roomOptions(room);
     RoomOptions wanted =
         new RoomOptions(set.title().orElse(old.title()), set.posting().orElse(old.posting()));
-    // An archived room would outlive the guest, and occupy its name permanently.
+    // An archived room is never closed, so it would keep its name taken long after the guest has
+    // left.
     if (wanted.isArchived() && isGuest(actor)) {
       return change.reject(
           RejectionCode.FORBIDDEN, "guests cannot archive rooms; choose a password first");

@@ -24,7 +24,8 @@ public final class RunningDigest {
 
   /// Creates a digest that continues from a stored value.
   public RunningDigest(byte[] value) {
-    Check.that(value.length == BYTES, "a running digest of %d bytes", value.length);
+    Check.that(
+        value.length == BYTES, "running digest has the wrong length: %d bytes", value.length);
     this.value = value.clone();
   }
 
@@ -43,7 +44,8 @@ public final class RunningDigest {
         all.put(2).put(id).put(conversation.low()).put(conversation.high());
         all.put(seq).put(time);
       }
-      // The message is excluded, because a newer version may reword it.
+      // The rejection's text is not hashed, because a later release may reword it, and servers of
+      // different releases must compute the same digest.
       case Outcome.Rejected(long id, RejectionCode code, String _) ->
           all.put(3).put(id).put(Digest.bytesOf(code.name()));
     }

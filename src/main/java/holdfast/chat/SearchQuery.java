@@ -19,14 +19,15 @@ public record SearchQuery(
     List<Term> terms, Optional<String> from, Optional<String> in, boolean hasFile) {
   public static final int TERMS_MAX = 16;
 
-  /// Includes typographic quotation marks, which phone keyboards insert automatically.
+  /// Matches a quotation mark, including the typographic ones that phone keyboards insert
+  /// automatically.
   private static final Pattern QUOTATION_MARK = Pattern.compile("[\"“”„‟«»]");
 
   private static final Pattern FILTER = Pattern.compile("from:@?([^@]+)|in:([@#]?[^@#]+)");
 
   public SearchQuery {
     terms = List.copyOf(terms);
-    Check.that(terms.size() <= TERMS_MAX, "%d terms", terms.size());
+    Check.that(terms.size() <= TERMS_MAX, "search query has too many terms: %d", terms.size());
   }
 
   /// A phrase of one or more consecutive words.
@@ -35,7 +36,7 @@ public record SearchQuery(
   public record Term(List<String> words, boolean prefix) {
     public Term {
       words = List.copyOf(words);
-      Check.that(!words.isEmpty(), "a term without words");
+      Check.that(!words.isEmpty(), "search term has no words");
     }
 
     private boolean isIn(List<String> text) {

@@ -18,8 +18,9 @@ public final class SearchWords {
   /// truncated.
   static final int WORD_MAX = 64;
 
-  /// The maximum number of consecutive combining marks that are kept; no language needs more.
-  /// Normalization sorts them, which takes quadratic time (see stream-safe text in UAX #15).
+  /// The maximum number of consecutive combining marks that are kept; no language needs more. The
+  /// limit is needed because normalization sorts consecutive marks, which takes quadratic time (see
+  /// stream-safe text in UAX #15).
   static final int MARKS_MAX = 30;
 
   private static final int ASCII_END = 0x80;
@@ -78,8 +79,9 @@ public final class SearchWords {
     return words;
   }
 
-  /// Returns the form of a word in the full-text index, which has no combining marks. Several words
-  /// can share this form, so matches from the index must be verified with [#of].
+  /// Returns the form in which the full-text index stores a word: without any combining marks.
+  /// Different words can have the same indexed form, so each match from the index must be verified
+  /// against the result of [#of].
   public static String indexed(String word) {
     if (isAscii(word)) {
       return word;
@@ -137,7 +139,8 @@ public final class SearchWords {
     return CaseMapping.lower(CaseMapping.upper(plain.toString()));
   }
 
-  /// Appends a character, or its usual substitute if Unicode has no decomposition for it.
+  /// Appends a character to `plain`. Letters that Unicode normalization does not simplify, such as
+  /// `æ` and `ł`, are replaced by their usual substitutes, `ae` and `l`.
   private static void addCharacter(int c, StringBuilder plain) {
     if (c < ASCII_END) {
       plain.append((char) c);
@@ -202,7 +205,8 @@ public final class SearchWords {
     int letter = plain.codePointBefore(plain.length());
     switch (Character.UnicodeScript.of(letter)) {
       case LATIN, GREEK, HEBREW, ARABIC, SYRIAC, COMMON, INHERITED, UNKNOWN -> {}
-      // Keeps the mark only if it forms a distinct precomposed letter: и and й, か and が.
+      // Keep the mark only if it turns the letter into a different one, as it turns и into й and か
+      // into が.
       case CYRILLIC, HIRAGANA, KATAKANA -> {
         String both =
             Normalizer.normalize(Character.toString(letter) + Character.toString(mark), Form.NFC);

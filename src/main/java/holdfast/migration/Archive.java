@@ -43,8 +43,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The files of an export, in a zip or a directory. They are listed once, without following
-/// symbolic links, and only listed files can be opened. No path in an export can therefore lead
-/// outside it.
+/// symbolic links, and only listed files can be opened. A path that appears in the export's data
+/// therefore cannot be used to read a file outside the export.
 final class Archive implements Closeable {
   /// Maximum length of a JSON string. Slack's messages have up to 40,000 characters, and
   /// Mattermost's up to 65,535.
@@ -56,8 +56,8 @@ final class Archive implements Closeable {
   /// Number of leading bytes used to detect a file's format.
   private static final int HEAD_BYTES = 1_024;
 
-  /// Files that mark the root of an export, most reliable first. Repacking often adds an outer
-  /// directory.
+  /// Patterns for the files that mark the root directory of an export, most reliable first. They
+  /// allow one leading directory, which is often added when an export is unpacked and zipped again.
   private static final List<Pattern> ROOT_FILES =
       List.of(
           Pattern.compile("([^/]*/)?((org_)?users\\.json|channels\\.json|[^/]*\\.jsonl)"),
@@ -66,7 +66,8 @@ final class Archive implements Closeable {
   private static final Pattern MAC_METADATA =
       Pattern.compile("^__MACOSX/|(^|/)\\.(_[^/]*|DS_Store)$");
 
-  /// Maximum path length on macOS, the only system whose file names need normalization.
+  /// The maximum length of a file's path. This is the limit on macOS, the only system whose file
+  /// names need Unicode normalization.
   private static final int PATH_CHARACTERS_MAX = 1_024;
 
   private static final JsonMapper JSON =
@@ -135,7 +136,8 @@ final class Archive implements Closeable {
       }
       return archive;
     }
-    // Charge for the central directory, plus a quarter for its hash table.
+    // Charge the heap budget for the zip's central directory, which `ZipFile` loads into memory,
+    // plus 25% for the hash table that indexes it.
     budget.charge("files", ZipDirectory.bytes(path) * 5 / 4);
     ZipFile zip = openZip(given);
     try {
@@ -192,8 +194,9 @@ final class Archive implements Closeable {
     return this;
   }
 
-  /// Opens a zip with the right name encoding. Slack writes UTF-8 without setting the flag for it,
-  /// and Windows uses code page 437.
+  /// Opens a zip, decoding its file names as UTF-8 or, if that fails, as code page 437. The zip's
+  /// own encoding flag is not reliable: Slack writes UTF-8 without setting it, whereas Windows
+  /// writes code page 437.
   private static ZipFile openZip(Path path) throws IOException {
     try {
       return new ZipFile(path.toFile(), StandardCharsets.UTF_8);
@@ -236,7 +239,7 @@ final class Archive implements Closeable {
     return Objects.requireNonNull(files.get(root + name), name);
   }
 
-  /// Marks a file as referenced, and returns its name.
+  /// Marks a file as used, so that [#forEachUnused] skips it. Returns `name`.
   String use(String name) {
     entry(name).isUsed = true;
     return name;
@@ -353,8 +356,8 @@ final class Archive implements Closeable {
         "%s: %s is corrupt or truncated (%s): export it again", path, location, why);
   }
 
-  /// Returns the value at a path of field names as text, or an empty string if it is missing or a
-  /// container.
+  /// Returns the text of the value that the field names in `path` lead to. Returns an empty string
+  /// if the value is missing, null, an object or an array.
   static String text(JsonNode node, String... path) {
     JsonNode found = node;
     for (String field : path) {
@@ -391,12 +394,14 @@ final class Archive implements Closeable {
     }
   }
 
-  /// Unchecked, so that the parser propagates it unwrapped.
+  /// Signals that a JSON record is too large for the heap. The exception is unchecked, so that the
+  /// JSON parser does not wrap it in one of its own.
   private static final class RecordTooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
-  /// Limits the uncompressed bytes and the tokens of each record.
+  /// An input stream that fails if a single JSON record has more uncompressed bytes or tokens than
+  /// the heap budget allows.
   private final class RecordStream extends CheckedInputStream {
     /// The number of tokens that the parser has read from the whole file.
     private LongSupplier tokens = () -> 0;

@@ -29,17 +29,19 @@ final class Avatars {
   /// The largest image file that is converted.
   static final int FILE_BYTES_MAX = 8 << 20;
 
-  /// Maximum width and height of an image. A small file can declare huge dimensions.
+  /// The maximum width and height of an image that is decoded. The limit on file size is not
+  /// enough, because a small file can declare huge dimensions.
   private static final int IMAGE_PIXELS_MAX = 4_096;
 
   private static final int AVATAR_PIXELS = 128;
 
-  /// Large images are subsampled while decoding, to less than twice this size.
+  /// The target size for decoding. A larger image is subsampled while it is decoded, so that its
+  /// side is less than twice this many pixels.
   private static final int DECODED_PIXELS = 4 * AVATAR_PIXELS;
 
   private static final Set<String> FORMATS = Set.of("png", "jpeg", "gif");
 
-  /// The first quality whose result is small enough is used.
+  /// The JPEG qualities to try, in order, until the encoded avatar is small enough.
   private static final List<Float> QUALITIES = List.of(0.9f, 0.8f, 0.6f, 0.4f, 0.2f, 0.05f);
 
   private static final int OPAQUE = 0xFF;
@@ -95,7 +97,8 @@ final class Avatars {
     return Optional.empty();
   }
 
-  /// Scales a square down by averaging. `Graphics2D` would need a window system's libraries.
+  /// Scales a square image down by averaging its pixels. `Graphics2D` is not used, because it needs
+  /// the native libraries of a window system.
   private static BufferedImage scale(BufferedImage square) {
     int from = square.getWidth();
     int to = Math.min(from, AVATAR_PIXELS);

@@ -23,11 +23,12 @@ public final class Cluster {
 
   /// The import state of the cluster.
   ///
-  /// @param items the items of one export and the locked items of all exports, by ID
+  /// @param items the accounts and conversations imported from one export, and the unfinished
+  ///   conversations of all exports, by ID
   /// @param fileBytes the space left under `files.limit`
   /// @param diskBytes the usable disk space
-  /// @param sources the sources of all imports; empty if the server runs version 1.1.0
-  /// @param registration the registration mode; empty if the server runs version 1.1.0
+  /// @param sources the IDs of all imported exports; empty if the server runs release 1.1.0
+  /// @param registration the registration mode; empty if the server runs release 1.1.0
   /// @param isUpgraded whether all servers can store avatars and broadcast replies
   record Status(
       Map<Long, ImportItem> items,
@@ -85,7 +86,8 @@ public final class Cluster {
     return ask(new ImportAdmin.ImportStatus(PLAIN, source, after), OkPayload.ImportItems.class);
   }
 
-  /// Abandons every unfinished conversation, and returns their number.
+  /// Abandons the import of every conversation that is not finished, and returns how many there
+  /// were.
   public int abandon() throws IOException, InterruptedException {
     Set<Long> locked = status(0).items().keySet();
     for (long item : locked) {

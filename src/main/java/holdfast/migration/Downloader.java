@@ -70,7 +70,8 @@ final class Downloader implements AutoCloseable {
       try {
         status = follow(URI.create(link), target);
       } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
-        // The plan reports the file. The exception is not shown, since it may contain the token.
+        // `Importer.plan` will report the file as not downloaded. The exception is not shown,
+        // because it may contain the link's access token.
         return false;
       }
       if (status != TOO_MANY_REQUESTS && status < HttpURLConnection.HTTP_INTERNAL_ERROR) {

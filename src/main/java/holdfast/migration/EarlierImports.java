@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The results of importing other exports of the same workspace.
+/// What the cluster has already imported from other exports of the same workspace.
 ///
-/// An item's ID is a hash of its export's `source` and its key, which is Slack's channel ID or
-/// Mattermost's team and channel name. Hashing this export's keys with each source in the cluster
-/// therefore finds the channels that were already imported, even by version 1.1.0 or under other
-/// names.
+/// An imported channel's ID is a hash of its export's `source` and the channel's key. The key is
+/// Slack's channel ID, or Mattermost's team and channel name, so it is the same in every export.
+/// Hashing this export's keys with each source in the cluster therefore finds the channels that
+/// were already imported, even under other names or by release 1.1.0.
 ///
 /// @param conversations the names of the conversations already imported from another export
 /// @param usernames the accounts that an abandoned import created, by the person's key
@@ -50,8 +50,10 @@ record EarlierImports(List<String> conversations, Map<String, String> usernames)
     return Optional.ofNullable(items.get(ImportPlan.item(source, kind, key))).map(ImportItem::name);
   }
 
-  /// Returns the accounts of an import that left only accounts behind, if all of them are in this
-  /// export. A few matching usernames would not prove that it is the same workspace.
+  /// Returns the usernames that an abandoned import of the export `source` created, by person key.
+  /// Returns nothing unless that import left only accounts behind, and all of them belong to people
+  /// in this export. A partial match would not prove that both exports come from the same
+  /// workspace.
   private static Map<String, String> abandonedAccounts(
       Workspace workspace, long source, Map<Long, ImportItem> items) {
     Map<String, String> usernames = new HashMap<>();
@@ -62,8 +64,9 @@ record EarlierImports(List<String> conversations, Map<String, String> usernames)
     return usernames.size() == items.size() ? usernames : Map.of();
   }
 
-  /// Returns the rooms that are named like this export's channels, if most channels have such a
-  /// room. This is the fallback for version 1.1.0 servers, which do not list their sources.
+  /// Returns the existing rooms that have the same name as one of this export's channels. Returns
+  /// nothing unless more than half of the channels match. This is how an earlier import is detected
+  /// if the server runs release 1.1.0, which cannot list the imported exports.
   private static List<String> roomsWithSameNames(Workspace workspace, Cluster cluster)
       throws IOException, InterruptedException {
     List<String> taken = new ArrayList<>();

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class EmojiNames {
   private static final String SOURCE = "/jemoji/emojis.json";
 
-  /// Mattermost's skin tones. Slack numbers them from 2.
+  /// Mattermost's names for the skin tones, in the order of Slack's `skin-tone-2` to `skin-tone-6`.
   private static final List<String> TONES =
       List.of("light", "medium_light", "medium", "medium_dark", "dark");
 

@@ -72,9 +72,10 @@ final class ExportFiles {
     return isSignInPage(file) ? Optional.of(Fault.SIGN_IN_PAGE) : Optional.empty();
   }
 
-  /// Detects Slack's sign-in page, which Slack returns for a link without a valid token. The stated
-  /// size distinguishes it from an HTML file that a user uploaded. Without a size, the file name
-  /// decides.
+  /// Returns whether the file contains Slack's sign-in page, which Slack serves when a link has no
+  /// valid token. A user may also have uploaded a real HTML file, so a file is suspected only if
+  /// its size differs from the size that the export states. If the export states none, a linked
+  /// file is suspected unless it is named like an HTML or text file.
   private boolean isSignInPage(FileRef file) throws IOException {
     boolean isSuspect =
         file.statedSize() > 0
@@ -86,7 +87,8 @@ final class ExportFiles {
             .lookingAt();
   }
 
-  /// Rejects a file that is corrupt in the export.
+  /// Throws an exception if the export's copy of the file is corrupt. Downloaded files are not
+  /// checked.
   void verify(FileRef file) throws IOException {
     if (!isDownloaded(file)) {
       archive.verify(file.entry());

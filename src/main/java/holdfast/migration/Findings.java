@@ -23,8 +23,8 @@ final class Findings {
     long count;
   }
 
-  /// Counts one case. `kind` must not contain input data, because the number of kinds is not
-  /// limited.
+  /// Counts one occurrence of `kind`. `kind` must not contain text from the export, because each
+  /// distinct kind uses memory and there is no limit on their number.
   void add(String kind) {
     add(kind, 1);
   }
@@ -35,12 +35,12 @@ final class Findings {
     }
   }
 
-  /// Counts one case. The first few are named as examples.
+  /// Counts one occurrence of `kind`. The report shows the first few examples of each kind.
   void add(String kind, String example) {
     add(kind, example, EXAMPLES_MAX);
   }
 
-  /// Counts one case and names it.
+  /// Counts one occurrence of `kind`, and lists `name` in the report, up to `NAMES_MAX` names.
   void list(String kind, String name) {
     add(kind, name, NAMES_MAX);
   }

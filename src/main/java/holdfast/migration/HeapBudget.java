@@ -1,16 +1,18 @@
 package holdfast.migration;
 
 /// Keeps an import within the heap, so that a huge or hostile export causes an error message
-/// instead of an `OutOfMemoryError`. Everything that stays in memory is charged before it is
-/// stored, with an estimate that includes its copies in later steps. The rest of the heap is
-/// reserved for parsing one JSON record.
+/// instead of an `OutOfMemoryError`. Callers charge the budget for every object before they keep it
+/// in memory, and include the copies that later steps will make. The budget is only part of the
+/// heap; the rest is reserved for parsing one JSON record.
 final class HeapBudget {
   private static final int RETAINED_PERCENT = 40;
 
-  /// Heap needed per byte of a record. Its text may double in size, and is copied while it is read.
+  /// The heap to allow for each byte of a JSON record. Decoding the text may double its size, and
+  /// the parser copies it several times.
   private static final int HEAP_BYTES_PER_RECORD_BYTE = 14;
 
-  /// Heap needed per token of a record. A token takes up to 100 bytes in a tree.
+  /// The heap to allow for each token of a JSON record. A token takes up to 100 bytes in the parsed
+  /// tree, and a record may use only part of the heap.
   private static final int HEAP_BYTES_PER_RECORD_TOKEN = 450;
 
   private final long heapBytes;
@@ -39,7 +41,7 @@ final class HeapBudget {
         && tokens <= heapBytes / HEAP_BYTES_PER_RECORD_TOKEN;
   }
 
-  /// Returns an exception that says that `problem` needs a larger heap.
+  /// Returns an exception that reports `problem`, and tells the operator how to increase the heap.
   ImportException exceeded(String problem) {
     return new ImportException(
         "%s for a heap of %d MiB: if you trust the export, run the command again with HOLDFAST_JAVA_OPTS=-Xmx%dg",

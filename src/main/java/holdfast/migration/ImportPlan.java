@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /// Maps each person and channel of an export to an account or a conversation. Anything that an
-/// earlier run created keeps its name. Otherwise the name comes from the operator's table, or else
-/// from the export.
+/// earlier run created keeps its name. Other names come from the table of names that the operator
+/// can edit ([NameTable]) or, if it has no entry, from the export.
 final class ImportPlan {
   private static final int REAL_NAME_CHARACTERS_MAX = 48;
   private static final int TITLE_CHARACTERS_MAX = 80;
@@ -61,7 +61,8 @@ final class ImportPlan {
   /// Usernames, `#rooms` and pairs of usernames that this plan has assigned.
   private final Set<String> assigned = new HashSet<>();
 
-  /// The highest suffix tried for each name, so that many equal names take only linear time.
+  /// The highest numeric suffix tried so far for each name. The search for a free name resumes
+  /// there, so many identical names take linear rather than quadratic time.
   private final Map<String, Integer> suffixes = new HashMap<>();
 
   private final Map<String, String> roomNames = new HashMap<>();
@@ -71,7 +72,9 @@ final class ImportPlan {
   record Conversation(
       long item, String name, ImportAdmin creation, List<String> owners, List<String> members) {}
 
-  /// @param abandoned see `EarlierImports.usernames`
+  /// Computes the plan.
+  ///
+  /// @param abandoned the usernames that an abandoned import created, by person key
   ImportPlan(
       Workspace workspace,
       Cluster cluster,
@@ -149,7 +152,8 @@ final class ImportPlan {
         }
       }
     }
-    // Assign unchanged names first, so that a suffixed name cannot take one of them.
+    // First assign the usernames that can be kept as they are. Otherwise a generated name such as
+    // `anna-2` could take one of them.
     for (Person person : people) {
       Optional<String> same = NameSyntax.account(person.handle());
       if (!names.containsKey(person) && same.isPresent() && take(same.get())) {
@@ -197,7 +201,8 @@ final class ImportPlan {
     }
   }
 
-  /// Truncates a text, and reports any truncation under `of`, the name of its account or room.
+  /// Truncates a text to `max` characters. If it was too long, adds the affected account or room,
+  /// named by `of`, to the report of changes.
   private String shortened(String text, int max, String of) {
     String kept = Texts.cut(text, max);
     if (!kept.equals(text)) {
@@ -213,7 +218,7 @@ final class ImportPlan {
     }
     if (row.setting().equals(NEW) && !take(row.name())) {
       throw new ImportException(
-          "%s: the name %s is taken: choose another, or write `existing` if that account is this person's",
+          "%s: the name %s is taken: choose another, or change the setting to `existing` if that account belongs to this person",
           row.location(), row.name());
     }
     return row.name();
@@ -287,7 +292,7 @@ final class ImportPlan {
         row.map(Row::setting).orElse(channel.access == Access.EVERYBODY ? PUBLIC : PRIVATE);
     if (channel.access == Access.NOBODY && setting.equals(PUBLIC)) {
       throw new ImportException(
-          "%s: a private room stays private; its owner can change that after the import",
+          "%s: a private channel cannot be imported as `public`; the room's owner can make it public after the import",
           row.orElseThrow().location());
     }
     List<String> members = new ArrayList<>(usernames(active(channel.members)));
@@ -357,7 +362,9 @@ final class ImportPlan {
     return accounts.get(workspace.people.get(person).key()).username();
   }
 
-  /// Resolves the mentions in a text from the channel `in` to their new names.
+  /// Replaces the user and channel references in `text` with their names in the cluster.
+  ///
+  /// @param in the channel that contains the text
   String resolve(String text, Channel in, Findings findings) {
     return Texts.resolve(
         text,
@@ -380,7 +387,8 @@ final class ImportPlan {
         });
   }
 
-  /// Returns true if everyone who can read the channel `in` could see the channel `mentioned`.
+  /// Returns true if all readers of the channel `in` also had access to the channel `mentioned`, so
+  /// that showing its name reveals nothing new.
   private static boolean isKnownToReaders(Channel mentioned, Channel in) {
     if (mentioned.access == Access.EVERYBODY) {
       return true;

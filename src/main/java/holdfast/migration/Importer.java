@@ -49,7 +49,7 @@ public final class Importer implements Closeable {
   private final Workspace workspace;
   private final ExportFiles files;
 
-  /// The expected totals of each item.
+  /// The expected counts and checksum of each conversation's messages, by item id.
   private final Map<Long, Tally> expected = new HashMap<>();
 
   /// The keys of the people whose avatars can be imported.
@@ -112,7 +112,7 @@ public final class Importer implements Closeable {
           MattermostReader.find(archive)
               .orElseThrow(() ->
                   new ImportException(
-                      "%s has no users.json or org_users.json (Slack), and no JSON lines that begin with a version (Mattermost): specify the complete export",
+                      "%s has no users.json or org_users.json (Slack), and no JSON lines file that begins with a `version` record (Mattermost): specify the complete export",
                       archive.path()));
       new MattermostReader(archive, workspace).read(lines);
     }
@@ -125,8 +125,9 @@ public final class Importer implements Closeable {
     return isSlack ? "Slack" : "Mattermost";
   }
 
-  /// Compares the export with the cluster's earlier imports. Returns the conversations already
-  /// imported from another export of this workspace, or none if this run resumes an import.
+  /// Checks whether the cluster has already imported another export of the same workspace, and
+  /// returns the conversations that came from it. Returns an empty list if this run resumes an
+  /// import of the same export.
   public List<String> compare() throws IOException, InterruptedException {
     long source = workspace.source();
     before = cluster.status(source);
@@ -148,7 +149,7 @@ public final class Importer implements Closeable {
 
   /// Returns the cluster's registration mode if it lets anyone sign up.
   public Optional<String> openRegistration() throws IOException, InterruptedException {
-    // Downloads may have taken hours since `compare`.
+    // Read the mode again, because downloading files may have taken hours since `compare` read it.
     Optional<String> current = cluster.status(0).registration();
     Registration registration =
         Registration.ofPreference(current.isPresent() ? current : cluster.hello().registration());
@@ -207,13 +208,15 @@ public final class Importer implements Closeable {
   private static final class StoredPart {
     long messages;
 
-    /// The number of their files in the export, whether included or only linked.
+    /// The number of files that the export attaches to these messages, whether it contains them or
+    /// only links to them.
     long files;
 
     boolean hasLinks;
   }
 
-  /// Test-converts each avatar. The results are not kept in memory, because there may be many.
+  /// Determines which avatars can be imported, by converting each one. The converted images are
+  /// discarded, because there may be too many to keep in memory.
   private void planAvatars() throws IOException {
     for (Map.Entry<String, ImportAccount> account : plan.accounts.entrySet()) {
       Optional<FileRef> image = workspace.people.get(account.getKey()).avatar();
@@ -285,7 +288,8 @@ public final class Importer implements Closeable {
     return filesNotDownloaded;
   }
 
-  /// Returns the number of linked files whose messages an earlier run imported without them.
+  /// Returns the number of linked files that can no longer be added, because an earlier run has
+  /// already imported their messages without them.
   public long filesTooLate() {
     return filesTooLate;
   }

@@ -48,7 +48,8 @@ final class MattermostReader {
   /// Maps each team's name to whether anyone may join it.
   private final Map<String, Boolean> teams = new HashMap<>();
 
-  /// Whether `MattermostWriter` wrote the file, in which case its texts need no conversion.
+  /// Whether the file is Holdfast's own export, written by `MattermostWriter`. If so, its texts
+  /// need no conversion.
   private boolean isOwn;
 
   /// Whether an active user is in none of the `teams`.
@@ -83,8 +84,8 @@ final class MattermostReader {
     workspace.channels.values().stream()
         .filter(channel -> channel.hasStableKey)
         .forEach(channel -> teamsInUse.add(channel.team));
-    // A single team that contains all users is the whole workspace. The cluster's registration mode
-    // then controls access to it.
+    // If there is only one team and all users are in it, its public channels stay public even if
+    // the team was invite-only. The cluster's registration mode then decides who can get in.
     boolean isWholeWorkspace = teamsInUse.size() <= 1 && !hasUserWithoutTeam;
     for (Channel channel : workspace.channels.values()) {
       if (teamsInUse.size() > 1 && !channel.name.isEmpty()) {
@@ -137,9 +138,10 @@ final class MattermostReader {
     }
   }
 
-  /// Reads a team. Type `O` alone does not mean open, because Mattermost gives it to every team
-  /// created in its web client. `allow_open_invite` decides, and is missing only in hand-written
-  /// files.
+  /// Reads a team, and records whether anyone may join it. The type `O` (open) is not enough,
+  /// because Mattermost gives that type to every team created in its web client. The field
+  /// `allow_open_invite` must also be true. Only hand-written files lack it, and then the type
+  /// decides.
   private void team(JsonNode team) throws ImportException {
     boolean isOpen =
         text(team, "type").equals("O")
@@ -202,7 +204,8 @@ final class MattermostReader {
       workspace.putPerson(username, handle, name, status, avatar(user));
     }
     countProfileDetails(user);
-    // Older versions write bots as users with such an address.
+    // Older Mattermost releases export bots as users with an `@localhost` address, so those users
+    // are ignored here.
     hasUserWithoutTeam |=
         status == Status.ACTIVE
             && !teams.isEmpty()
@@ -244,8 +247,9 @@ final class MattermostReader {
     }
   }
 
-  /// Reads a direct post and its replies. The member list is empty if the members were deleted from
-  /// Mattermost's database. Only the authors are then known to have had access.
+  /// Reads a direct post and its replies. The post has no member list if its members were deleted
+  /// from Mattermost's database. In that case the authors become the members, because no one else
+  /// is known to have had access.
   private void directThread(JsonNode root, String location) throws IOException {
     Set<String> members = usernames(root.path("channel_members"));
     if (members.isEmpty()) {
@@ -422,8 +426,8 @@ final class MattermostReader {
         return Texts.reference('@', name, sigil + label) + word.substring(end);
       }
       if (sigil == (isOwn ? '#' : '~') && workspace.channels.containsKey(team + "/" + name)) {
-        // For a private channel, the fallback is the name as typed, which every reader could
-        // already see.
+        // If the channel is private, the text keeps the name as it was typed. That reveals nothing,
+        // because the readers of the post have already seen it.
         return Texts.reference('#', name, sigil + label) + word.substring(end);
       }
       if (Character.isLetterOrDigit(word.charAt(end - 1))) {

@@ -52,17 +52,19 @@ public final class MattermostWriter {
 
   private static final String TEAM = "holdfast";
 
-  /// Marks an account as deactivated or a channel as archived; the time does not matter.
+  /// The deletion time that marks an account as deactivated or a channel as archived. Any positive
+  /// value would do.
   private static final long ENDED = 1;
 
-  /// Keeps a name within the 255 bytes that file systems allow.
+  /// The maximum length of a file name. Even at four bytes per character, it stays within the 255
+  /// bytes that file systems allow.
   private static final int FILE_NAME_CHARACTERS_MAX = 60;
 
   /// Mattermost's limit for usernames, and for the names and display names of channels.
   private static final int NAME_CHARACTERS_MAX = 64;
 
-  /// Maximum size of a thread. A thread is one line, which Mattermost limits to 16 MiB. This lower
-  /// limit lets `import` read it with the default heap.
+  /// The maximum size of a thread, which is exported as a single line. Mattermost allows 16 MiB per
+  /// line, but this lower limit also lets Holdfast's `import` read the line with the default heap.
   private static final int THREAD_BYTES_MAX = 3 << 20;
 
   private static final Set<String> RESERVED_USERNAMES =
@@ -171,7 +173,8 @@ public final class MattermostWriter {
         usernames.size(), rooms.size(), messages, files, missingFiles, changed.lines());
   }
 
-  /// Assigns channel names, starting with the rooms that can keep theirs.
+  /// Assigns a Mattermost channel name to each room. Rooms whose names need no change come first,
+  /// so that a generated name cannot take one of theirs.
   private void nameChannels(List<Room> rooms) {
     Set<String> taken = new HashSet<>();
     for (Room room : rooms) {
@@ -251,7 +254,8 @@ public final class MattermostWriter {
     return person.isDeleted() || person.isDisabled();
   }
 
-  /// Assigns usernames, starting with the accounts that can keep theirs.
+  /// Assigns a Mattermost username to each account. Accounts whose names need no change come first,
+  /// so that a generated name cannot take one of theirs.
   private void nameAccounts(List<Account> accounts, Set<String> taken) {
     for (Account account : accounts) {
       if (!NOT_IN_USERNAME.matcher(ownName(account)).find() && taken.add(ownName(account))) {
@@ -367,6 +371,8 @@ public final class MattermostWriter {
     line(type, post);
   }
 
+  /// Converts a message to a Mattermost post.
+  ///
   /// @param earliest the earliest time that Mattermost accepts for this post, in milliseconds since
   ///   the epoch
   private ObjectNode post(Message message, long earliest, List<Long> pins) throws IOException {

@@ -31,7 +31,8 @@ final class MessagePass {
   private static final int EMOJI_CHARACTERS_MAX = 16;
   private static final int EMOJI_KINDS_MAX = 20;
 
-  /// Characters reserved for placeholders in a message with files.
+  /// The number of characters that a message with files reserves for `[file not imported: NAME]`
+  /// placeholders.
   private static final int PLACEHOLDERS_CHARACTERS_MAX = 1_600;
 
   private static final long TIME_MS_MAX = 1L << 52;
@@ -39,7 +40,7 @@ final class MessagePass {
   final Findings skipped = new Findings();
   final Findings changed = new Findings();
 
-  /// The seqs of each item's newest pinned messages.
+  /// The seqs of the newest pinned messages in each conversation, by item id.
   final Map<Long, Deque<Long>> pins = new HashMap<>();
 
   private final Workspace workspace;
@@ -64,7 +65,8 @@ final class MessagePass {
     workspace.forEachPost(post -> convert(post, visitor));
   }
 
-  /// Converts a post. One with too much text or too many files becomes several messages.
+  /// Converts a post to a message. A post with too much text or too many files becomes several
+  /// messages.
   private void convert(Post post, Visitor visitor) throws IOException, InterruptedException {
     long item = plan.conversations.get(post.channel()).item();
     boolean isDeleted = post.flags().contains(Flag.DELETED);
@@ -130,12 +132,13 @@ final class MessagePass {
     if (seqs.size() > (conversation.name().startsWith("#") ? ImportAdmin.PINS_MAX : 0)) {
       seqs.removeFirst();
       skipped.add(
-          "pins in direct conversations, or beyond a room's newest " + ImportAdmin.PINS_MAX);
+          "pins in direct conversations, and older pins beyond a room's limit of "
+              + ImportAdmin.PINS_MAX);
     }
   }
 
-  /// Adds each file to `available`, or a placeholder for it to `lines`. Returns the number of files
-  /// that were not downloaded.
+  /// Adds each importable file in `group` to `available`. For each other file, adds a placeholder
+  /// to `lines`. Returns the number of files that were left out because they were not downloaded.
   private int attach(List<FileRef> group, List<FileRef> available, List<String> lines)
       throws IOException {
     int notDownloaded = 0;
@@ -168,8 +171,8 @@ final class MessagePass {
     return Texts.fileName(file.name(), FILE_NAME_CHARACTERS_MAX);
   }
 
-  /// Describes a file for upload. The ID is new in every run, because the IDs of an abandoned
-  /// import cannot be reused.
+  /// Returns the attachment for a file that will be uploaded. It gets a new random ID in every run,
+  /// because a file ID can be attached only once, and an abandoned import may already have used it.
   private static ClientRequest.SentFile sent(FileRef file) {
     return new ClientRequest.SentFile(
         UUID.randomUUID().toString().replace("-", ""), name(file), Optional.empty(), 0, 0);

@@ -19,7 +19,8 @@ import java.util.function.LongConsumer;
 /// Sends the messages that the cluster does not have yet, one batch at a time. The files of a batch
 /// are uploaded first.
 final class MessageSender implements MessagePass.Visitor {
-  /// A batch ends before it could exceed this size. One message always fits into a request.
+  /// The maximum estimated size of a batch. A single message may exceed it, but always fits into a
+  /// request.
   private static final int BATCH_BYTES_MAX = 192 << 10;
 
   private static final int MESSAGE_BYTES_MAX = 256;
@@ -27,7 +28,8 @@ final class MessageSender implements MessagePass.Visitor {
   private static final int FILE_BYTES_MAX = 8 << 10;
   private static final int UTF_8_BYTES_MAX = 3;
 
-  /// A batch is rejected if a failover happens between an upload and its message, so it is retried.
+  /// The maximum number of attempts to send a batch. Retries are needed because a batch is rejected
+  /// if a failover happens after its files were uploaded but before its messages were sent.
   private static final int ATTEMPTS_MAX = 5;
 
   private static final Duration QUORUM_TIMEOUT = Duration.ofMinutes(5);

@@ -63,7 +63,8 @@ final class NameTable {
     String id = id(cells[0], cells[1]);
     if (!ids.remove(id)) {
       throw new ImportException(
-          "%s is a duplicate, or belongs to another export: remove the line or the file", location);
+          "%s repeats an earlier id, or has an id that is not in this export: remove the line, or delete the file",
+          location);
     }
     boolean isPerson = cells[0].equals(PERSON);
     List<String> settings =

@@ -44,7 +44,8 @@ final class SlackReader {
   private static final Pattern TIME = Pattern.compile("(\\d{1,11})(?:\\.(\\d{0,6})\\d*)?");
   private static final Pattern MARKUP = Pattern.compile("<([^<>|]++)(?:\\|([^<>]*+))?+>");
 
-  /// Matches an ID with its sigil, unless it is already part of a reference.
+  /// Matches a user or channel ID with its `@` or `#`, unless it is already part of a reference
+  /// (see `Texts.reference`).
   private static final Pattern BARE_ID = Pattern.compile("(?<!\\x02)([@#])([UWCG][A-Z0-9]{6,})\\b");
 
   private static final Pattern LINK_TOKEN = Pattern.compile("[?&]t=xox[a-z]-[\\w-]++");
@@ -55,20 +56,22 @@ final class SlackReader {
   private static final Pattern TEAM_LIST =
       Pattern.compile("(teams/[^/]+/)(?:users|channels|groups|mpims|dms)\\.json");
 
-  /// Replaces the mention of a channel that not all readers could see, as in Slack.
+  /// The text that replaces a channel mention if some readers had no access to that channel. Slack
+  /// hides the name in the same way.
   private static final String HIDDEN_CHANNEL = "[private channel]";
 
-  /// Precedes the comment in the file announcements that Slack generated until 2018.
+  /// The text that precedes the user's comment in the messages with which Slack announced file
+  /// uploads until 2018.
   private static final String COMMENT_PREFIX = " and commented: ";
 
   /// Profile fields that Holdfast accounts cannot store.
   private static final List<String> PROFILE_DETAILS =
       List.of("email", "display_name", "title", "phone", "skype", "status_text", "pronouns");
 
-  /// Where slackdump stores an avatar, by the user's id.
+  /// Matches the path at which slackdump stores an avatar. The group is the user's id.
   private static final Pattern STORED_AVATAR = Pattern.compile("__avatars/(\\w+)/[^/]+");
 
-  /// Where slackdump stores a file, by the file's id.
+  /// Matches the paths at which slackdump stores a file. One of the groups is the file's id.
   private static final Pattern STORED_FILE =
       Pattern.compile("(?:__uploads/(F\\w+)/|(?:[^/]+/)?attachments/(F[A-Z0-9]+)-)[^/]+");
 
@@ -112,10 +115,11 @@ final class SlackReader {
     for (String directory : directories) {
       readList(directory + "users.json", (user, _) -> user(user));
     }
-    // Read this list last, because only the organization knows whether a user has left all
-    // workspaces.
+    // Read the organization's user list last, so that it overrides the lists of the workspaces.
+    // Only this list shows whether a user has left all workspaces.
     readList("org_users.json", (user, _) -> user(user));
-    // Private lists come last, so that they win if two lists name one channel.
+    // Read the lists of private conversations last, so that a channel that appears in both kinds of
+    // list ends up private.
     for (String list : List.of("channels.json", "groups.json", "mpims.json", "dms.json")) {
       for (String directory : directories) {
         readList(
@@ -166,8 +170,8 @@ final class SlackReader {
     workspace.putPerson(id, handle, name, status, avatar(id, profile));
   }
 
-  /// Returns the avatar that a user chose. The generated image that Slack links for other users is
-  /// ignored.
+  /// Returns the avatar that a user uploaded, if any. For users without one, Slack links to a
+  /// generated image, which is ignored.
   private Optional<FileRef> avatar(String user, JsonNode profile) {
     boolean isChosen = is(profile, "is_custom_image") || profile.has("image_original");
     String url = isChosen ? first(text(profile, "image_192"), text(profile, "image_original")) : "";
@@ -181,6 +185,8 @@ final class SlackReader {
     return storedFiles.containsKey(id) ? archive.use(storedFiles.get(id)) : "";
   }
 
+  /// Reads one channel from a list of channels.
+  ///
   /// @param directory the list's directory: an empty string, or `teams/NAME/`
   private void channel(String directory, String list, boolean hasSeveralTeams, JsonNode record)
       throws ImportException {
@@ -200,10 +206,12 @@ final class SlackReader {
         hasName && hasSeveralTeams && !channel.team.isEmpty()
             ? channel.team + "-" + channel.title
             : channel.title;
-    // The export does not say which workspaces of a Grid were open to the whole organization.
+    // An Enterprise Grid export does not say which of its workspaces were open to the whole
+    // organization. With several workspaces, a public channel therefore counts as open only to its
+    // own.
     channel.access = isPrivate ? Access.NOBODY : hasSeveralTeams ? Access.TEAM : Access.EVERYBODY;
     channel.isArchived = is(record, "is_archived");
-    // Slack generates the purpose of a group conversation.
+    // Ignore the purpose of a group conversation, because Slack generates that text.
     String purpose = hasName ? text(record, "purpose", "value") : "";
     channel.topic =
         markup(workspace.retain(Texts.lines(Stream.of(text(record, "topic", "value"), purpose))));
@@ -348,7 +356,8 @@ final class SlackReader {
               text(message, "file", "initial_comment", "comment"),
               comment < 0 ? "" : text.substring(comment + COMMENT_PREFIX.length()));
     }
-    // `text` duplicates rich text blocks, but only summarizes other kinds of blocks.
+    // Rich text blocks only repeat `text`. Blocks of other kinds must be converted, because `text`
+    // only summarizes them.
     boolean needsBlocks =
         text.isBlank()
             || message
@@ -386,8 +395,9 @@ final class SlackReader {
         && !is(attachment, "is_share");
   }
 
-  /// Replaces the channel mentions in a field with references, because `SlackFormat` would show
-  /// their labels. Modifies and returns `message`.
+  /// Replaces the channel mentions in the field `field` with references. `SlackFormat` would
+  /// otherwise print each channel's name, even if the channel is private. Modifies and returns
+  /// `message`.
   private static JsonNode withChannelReferences(JsonNode message, String field) {
     return message.has(field)
         ? message.asObject().set(field, withChannelReferences(message.get(field)))
@@ -409,8 +419,9 @@ final class SlackReader {
     return node;
   }
 
-  /// Returns a reference without the label, which reveals a private channel's name even if the
-  /// export omits that channel.
+  /// Returns a reference to a channel, with a neutral fallback text. The label in Slack's markup is
+  /// not used as the fallback, because it would reveal the name of a private channel, even of one
+  /// that the export omits.
   private static String channelReference(String id) {
     return Texts.reference('#', id, HIDDEN_CHANNEL);
   }
@@ -465,9 +476,10 @@ final class SlackReader {
     };
   }
 
-  /// Converts a link. Slack turns a typed `example.org` into a link, even in code, with the typed
-  /// text as its label. It also abbreviates long addresses. Holdfast recognizes a web address as a
-  /// link only if it has a scheme.
+  /// Converts a Slack link to plain text. Normally the result is `label (target)`. If the label
+  /// only repeats or abbreviates the address, the result is just the full address, whose scheme
+  /// Holdfast needs to recognize a link. In code, a label that repeats the address is kept as
+  /// typed, because Slack turns `example.org` into a link even there.
   private static String link(String target, String label, boolean isCode) {
     String address = SCHEME.matcher(target).replaceFirst("");
     if (label.equals(address) || label.equals(target) || (label + "/").equals(address)) {
@@ -505,8 +517,9 @@ final class SlackReader {
     return first(text(file, "external_url"), text(file, "url_private"));
   }
 
-  /// Returns the link to an external file, or the title that a user gave to a file. Slack derives
-  /// the default title from the file's name.
+  /// Returns the text to add to a message for a file. For an external file, that is its link. For
+  /// other files, it is the title, unless that is only the default that Slack derives from the
+  /// file's name.
   private String caption(JsonNode file) {
     String title = markup(text(file, "title"));
     if (isExternal(file)) {

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Converts the texts of an export. Mentions are kept as references until the new names are known.
+/// Converts the texts of an export. Mentions of users and channels are first replaced by
+/// placeholders, called references, which are resolved once the names in the cluster are known.
 final class Texts {
   private static final String CODE = "```.*?```|`[^`\\n]++`";
   private static final Pattern IN_CODE = Pattern.compile(CODE, Pattern.DOTALL);
@@ -35,7 +36,8 @@ final class Texts {
 
   private Texts() {}
 
-  /// Returns a reference to a user (`@`) or a channel (`#`).
+  /// Returns a placeholder for the mention of a user (`@`) or a channel (`#`). [#resolve] later
+  /// replaces it with the name in the cluster.
   ///
   /// @param fallback the text to show if the name is unknown or must stay hidden
   static String reference(char sigil, String key, String fallback) {
@@ -60,7 +62,7 @@ final class Texts {
     return NOT_TEXT.matcher(resolved).replaceAll("");
   }
 
-  /// Returns the positions of a text's characters that are in code.
+  /// Returns the positions of the characters that are inside inline code or a code block.
   static BitSet codePositions(String text) {
     BitSet positions = new BitSet();
     IN_CODE.matcher(text).results().forEach(code -> positions.set(code.start(), code.end()));
@@ -71,12 +73,12 @@ final class Texts {
     return pattern.matcher(text).replaceAll(found -> Matcher.quoteReplacement(by.apply(found)));
   }
 
-  /// Converts everything but code.
+  /// Applies `convert` to the parts of `text` that are not inline code or code blocks.
   static String outsideCode(String text, UnaryOperator<String> convert) {
     return outside(IN_CODE, text, convert);
   }
 
-  /// Converts everything but code and links.
+  /// Applies `convert` to the parts of `text` that are neither code nor links.
   static String inProse(String text, UnaryOperator<String> convert) {
     return outside(NOT_PROSE, text, convert);
   }
@@ -90,7 +92,8 @@ final class Texts {
     return result.append(convert.apply(text.substring(from))).toString();
   }
 
-  /// Replaces the names of emoji in prose, but not those inside a word, as in `a:b:c`.
+  /// Replaces names like `:smile:` with their emoji, except in code, in links, and inside a word
+  /// such as `a:b:c`.
   static String withEmoji(String text) {
     if (text.indexOf(':') < 0) {
       return text;
@@ -125,7 +128,8 @@ final class Texts {
     List<String> parts = new ArrayList<>();
     int start = 0;
     while (start < text.length()) {
-      // This window has more than `max` code points, unless it reaches the end of the text.
+      // A code point takes at most two chars, so `rest` has more than `max` code points unless it
+      // reaches the end of the text.
       String rest = text.substring(start, Math.min(text.length(), start + 2 * max + 2));
       String part = cut(rest, max);
       int lineEnd = part.length() == rest.length() ? -1 : rest.lastIndexOf('\n', part.length());
@@ -145,7 +149,8 @@ final class Texts {
     }
     int end = text.offsetByCodePoints(0, max);
     BreakIterator graphemes = BreakIterator.getCharacterInstance(Locale.ROOT);
-    // A boundary depends on the text before it and on one code point after it.
+    // Whether a position is a grapheme boundary depends only on the text before it and on the next
+    // code point, so the rest of the text is left out.
     graphemes.setText(text.substring(0, text.offsetByCodePoints(end, 1)));
     int boundary = graphemes.isBoundary(end) ? end : graphemes.preceding(end);
     return text.substring(0, boundary > 0 ? boundary : end);
@@ -177,8 +182,8 @@ final class Texts {
             () -> folded.replaceAll("[^a-z0-9_.-]+", "-").replaceAll("^[_.-]+|(?<!-)-++$", ""));
   }
 
-  /// Appends a suffix like `-2` to `slug`, truncating it to fit into `max` characters. Number 1
-  /// gets no suffix.
+  /// Appends `number` to `slug` as a suffix like `-2`, unless it is 1. Truncates `slug` so that the
+  /// result has at most `max` characters.
   static String numbered(String slug, int max, int number) {
     String suffix = number == 1 ? "" : "-" + number;
     return cut(slug, max - suffix.length()) + suffix;

@@ -43,21 +43,23 @@ final class Workspace implements Closeable {
 
   private static final int BOT_NAME_CHARACTERS_MAX = 24;
 
-  /// How far the clock of the exporting system may be ahead of this machine's.
+  /// How far the exporting system's clock may be ahead of this machine's clock.
   private static final long CLOCK_SKEW_MS_MAX = TimeUnit.HOURS.toMillis(1);
 
-  /// Slack's and Mattermost's identifiers have at most 80 characters.
+  /// The length above which an identifier is replaced by its digest. Genuine Slack and Mattermost
+  /// identifiers have at most 80 characters.
   private static final int KEY_CHARACTERS_MAX = 128;
 
-  /// A Mattermost group conversation has at most 8 members, with names of up to 64 characters.
+  /// The length above which the key of a group conversation is replaced by its digest. The key
+  /// lists the members, and Mattermost allows at most 8, with names of up to 64 characters.
   private static final int MEMBERS_KEY_CHARACTERS_MAX = 1_024;
 
   /// Names, titles and topics are cut to this length when they are read. The cluster's limits are
   /// lower.
   private static final int NAME_CHARACTERS_MAX = 2_048;
 
-  /// Maximum text length of one post with its attachments. Conversion makes copies that total many
-  /// times this size.
+  /// The maximum text length of one post with its attachments. The limit protects the heap, because
+  /// converting a post makes many copies of its text.
   private static final int POST_CHARACTERS_MAX = 512 << 10;
 
   /// Fields of a post that hold other posts, or the content of a file.
@@ -75,8 +77,8 @@ final class Workspace implements Closeable {
   /// Number of copies of a name in the plan, the table of names and the requests.
   private static final int NAME_COPIES = 8;
 
-  /// Disk space to keep free, because servers may share the disk. It is checked each time an eighth
-  /// of this amount has been written.
+  /// The disk space to keep free, because a server may use the same disk. The free space is checked
+  /// each time an eighth of this amount has been written.
   private static final long DISK_RESERVE_BYTES = 64L << 20;
 
   /// The people by their keys in the export. Several keys may map to one bot.
@@ -118,14 +120,16 @@ final class Workspace implements Closeable {
     NOBODY
   }
 
-  /// A channel, or a direct or group conversation. Members, owners and pins are keys.
+  /// A channel, or a direct or group conversation. `members` and `owners` hold the keys of people,
+  /// and `pins` holds the keys of posts.
   static final class Channel {
     final String key;
     final Set<String> members = new LinkedHashSet<>();
     final Set<String> owners = new LinkedHashSet<>();
     final Set<String> pins = new HashSet<>();
 
-    /// Empty for a conversation that is identified by its members.
+    /// The channel's name. It is empty for a direct or group conversation, which is identified by
+    /// its members.
     String name = "";
 
     String title = "";
@@ -204,8 +208,8 @@ final class Workspace implements Closeable {
     sorted.run("CREATE TABLE root(channel, key, seq, PRIMARY KEY (channel, key)) WITHOUT ROWID");
   }
 
-  /// Returns the channel with this key, creating it if necessary. A new channel is private until a
-  /// list says otherwise.
+  /// Returns the channel with this key, creating it if necessary. A new channel is private until
+  /// one of the export's channel lists marks it as public.
   Channel channel(String key) throws ImportException {
     if (!channels.containsKey(key)) {
       budget.charge("channels", CHANNEL_BYTES + (long) NAME_COPIES * key.length());
@@ -228,11 +232,12 @@ final class Workspace implements Closeable {
     return key;
   }
 
-  /// Adds a member to a channel. An unknown user is added too, because a later post may identify
-  /// them.
+  /// Adds a member to a channel. The user need not be known yet, because a post that is read later
+  /// may supply their profile.
   void addMember(Channel channel, String key, boolean isOwner) throws ImportException {
     Person person = people.get(key);
-    // Sharing the key with the person halves the size of a membership.
+    // Reuse the person's own `String` instance for the key, which halves the memory that a
+    // membership takes.
     String shared = person != null && person.key().equals(key) ? person.key() : key;
     if (channel.members.add(shared)) {
       budget.charge(
@@ -259,9 +264,9 @@ final class Workspace implements Closeable {
     people.put(retainKey(key), people.get(bot(name)));
   }
 
-  /// Returns `key`, or a short digest of it if it is longer than any real identifier. Used for
-  /// identifiers that are copied into every element of a list, such as a channel's key into its
-  /// posts.
+  /// Returns `key`, or a short digest of it if it is longer than any genuine identifier.
+  /// Identifiers are copied many times, for example a channel's key into each of its posts, so a
+  /// huge one could exhaust the heap or the disk.
   static String shortKey(String key) {
     return shortKey(key, KEY_CHARACTERS_MAX);
   }
@@ -366,7 +371,8 @@ final class Workspace implements Closeable {
         .update();
   }
 
-  /// Prevents a zip bomb from filling the disk.
+  /// Fails if the disk is nearly full, so that a zip bomb cannot fill it. `bytes` is the size of
+  /// the post that is about to be stored.
   private void checkDisk(int bytes) throws IOException {
     bytesSinceDiskCheck += bytes;
     if (bytesSinceDiskCheck > DISK_RESERVE_BYTES / 8) {
@@ -385,7 +391,7 @@ final class Workspace implements Closeable {
         postsDigest + " " + new TreeSet<>(people.keySet()) + new TreeSet<>(channels.keySet()));
   }
 
-  /// Returns a number from 1 to 2^52.
+  /// Hashes a text to a number from 1 to 2^52.
   static long hash(String text) {
     return (Digest.of(Digest.bytesOf(text)).high() & ((1L << 52) - 1)) + 1;
   }

@@ -13,7 +13,9 @@ final class ZipDirectory {
   private static final int END_BYTES = 22;
   private static final int END_SIZE_OFFSET = 12;
 
-  /// The end record and the longest comment, with a margin: `ZipFile` searches in whole blocks.
+  /// The number of bytes at the end of the file that are searched for the end record. It covers
+  /// that record and the longest possible comment. A margin is added because `ZipFile` searches in
+  /// whole blocks, and so may look a little further back.
   private static final int TAIL_BYTES = END_BYTES + 0xFFFF + 1_024;
 
   private static final int LOCATOR_SIGNATURE = 0x07064b50;
@@ -24,8 +26,9 @@ final class ZipDirectory {
 
   private ZipDirectory() {}
 
-  /// Returns the largest central directory size, in bytes, that any end record states and that fits
-  /// into the file.
+  /// Returns the size of the zip's central directory, in bytes. If several byte sequences look like
+  /// an end record, returns the largest size that they state. Sizes that exceed the file's length
+  /// are ignored.
   static long bytes(Path zip) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(zip.toFile(), "r")) {
       long length = file.length();

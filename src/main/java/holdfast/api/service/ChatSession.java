@@ -20,8 +20,8 @@ public interface ChatSession {
   ///   until the response is sent; 0 for a request that the protocol generated itself
   void submit(ClientRequest request, int bytes, Function<Response, byte[]> encoder);
 
-  /// Submits a barrier. It responds with OK once the client has been sent all events that its
-  /// earlier requests caused on this server. The parameters are as in [#submit].
+  /// Submits a barrier request. It gets an OK response once the client has been sent every event
+  /// that the client's earlier requests caused on this server. The parameters are as in [#submit].
   void submitAfterEvents(int bytes, Function<Response, byte[]> encoder);
 
   /// Submits a POST_WEBHOOK whose text has not been received yet. `text` is called on a thread that
@@ -38,12 +38,12 @@ public interface ChatSession {
     ClientRequest.PostWebhook read() throws RequestRejectedException, InterruptedException;
   }
 
-  /// Blocks until few enough requests are in flight to read another one, or until the connection
-  /// starts closing.
+  /// Blocks until the number of requests in flight is low enough for the caller to read the next
+  /// request, or until the connection starts closing.
   void awaitReady();
 
-  /// Rejects input that is not a valid request. The rejection is ordered like the response to a
-  /// submitted request.
+  /// Rejects input that is not a valid request. The rejection takes its place in the order of
+  /// responses, as if a request had been submitted.
   ///
   /// @param needsLogin whether an unauthenticated client gets NOT_LOGGED_IN instead of `rejection`
   void reject(

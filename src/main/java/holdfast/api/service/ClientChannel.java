@@ -46,8 +46,8 @@ public interface ClientChannel {
   /// client receives `last` next.
   void discardAndClose(byte[] last, Duration timeout);
 
-  /// Closes the connection whenever it has received nothing for `timeout`. Use it only if the
-  /// client has promised to send more often than that.
+  /// Closes the connection as soon as nothing has been received for the duration `timeout`. Use
+  /// this only if the client has promised to send data more often than that.
   void setIdleTimeout(Duration timeout);
 
   /// Closes the connection immediately, and discards the queued frames.
@@ -62,7 +62,7 @@ public interface ClientChannel {
     /// Adds `bytes` to the memory in use. A negative value releases memory.
     void add(long bytes);
 
-    /// Returns whether one of the connection's queues may grow to `bytes`. It may exceed the
+    /// Returns whether one of the connection's queues may grow to `bytes`. A queue may exceed the
     /// connection's quota only while the server has memory to spare.
     boolean allows(long bytes);
 

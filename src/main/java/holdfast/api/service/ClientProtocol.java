@@ -11,8 +11,9 @@ public interface ClientProtocol {
   /// the connection.
   byte[] notice(Response.Rejected notice);
 
-  /// Returns whether the client receives presence events for the members of its rooms (except large
-  /// ones), in addition to those for its direct conversations. The value must not change.
+  /// Returns whether the client receives presence events for the members of its rooms, except for
+  /// large rooms. Every client receives them for the users that it has a direct conversation with.
+  /// The result must be the same on every call.
   default boolean seesPresenceInRooms() {
     return false;
   }
@@ -24,7 +25,8 @@ public interface ClientProtocol {
   }
 
   /// Returns whether the client can sign in again with its token after a disconnect. If it cannot,
-  /// a guest's account is deleted when the connection closes. The value must not change.
+  /// a guest has no way to return, so the guest's account is deleted when the connection closes.
+  /// The result must be the same on every call.
   default boolean keepsToken() {
     return true;
   }

@@ -45,8 +45,9 @@ public final class RequestRejectedException extends Exception {
         retryAfterMs < 0 ? OptionalLong.empty() : OptionalLong.of(retryAfterMs));
   }
 
-  /// Returns whether stale data on this server could have caused the rejection. The server must
-  /// then wait for a read index before it sends the rejection (see "Any server" in PROTOCOL).
+  /// Returns whether stale data on this server could have caused the rejection. If so, the server
+  /// must catch up to a read index before it rejects the request (see "Any server" in
+  /// docs/PROTOCOL.md).
   public boolean mayBeCausedByLag() {
     return switch (code) {
       case NO_SUCH_USER,

@@ -18,8 +18,8 @@ public record DedupEntry(long id, long time, long principal, Digest key, Digest 
     return new DedupEntry(id, time, principalOf(request), keyOf(request), request.payload());
   }
 
-  /// Returns the account's id or, for REGISTER, the first 64 bits of the username's digest with the
-  /// sign bit set.
+  /// Returns a number that identifies the requester, normally the account's id. A REGISTER has no
+  /// account yet, so it uses the first 64 bits of the username's digest, with the sign bit set.
   static long principalOf(RequestKey request) {
     return request
         .username()

@@ -4,22 +4,26 @@ import holdfast.chat.model.EntryId;
 import holdfast.util.Check;
 import java.util.OptionalLong;
 
-/// Suspends the expiry of deduplication entries while a member is *outside*. A member is outside if
-/// it has lost its vote and may return with writes of its own, or if it has returned and has not
-/// yet resubmitted all of them. Those writes are replayed under their original request ids, so
-/// duplicates must still be recognized (survivor rule 8).
+/// Suspends the expiry of deduplication entries while a member may still have writes from another
+/// timeline to resubmit. Those writes are replayed under their original request ids, so duplicates
+/// must still be recognized (survivor rule 8).
 ///
-/// The freeze lasts from the moment a member is outside until `requestAgeMs` after all members are
-/// inside again. During that time, an entry is evicted only if it had already expired at the start,
-/// or if the table is full. While a member is outside, no server compacts its log beyond [#index].
-/// All of this depends only on the applied commands.
+/// The code calls that member *outside*: it has lost its vote and may return with writes of its
+/// own, or it has returned and has not yet resubmitted all of them. All other members are *inside*.
 ///
-/// @param id the MEMBERS command that first reported a member as outside, or 0 if all are inside
-/// @param since the time at which entries stopped ageing, in ms: that of the command `id`, or the
-///   start of an earlier freeze that had not ended yet
+/// The freeze starts when a member is first reported as outside, and ends `requestAgeMs` after all
+/// members are inside again. During that time, an entry is evicted only if it had already expired
+/// when the freeze started, or if the table is full. While a member is outside, no server compacts
+/// its log beyond [#index]. The freeze depends only on the applied commands, so it is the same on
+/// every server.
+///
+/// @param id the id of the MEMBERS command that first reported a member as outside, or 0 if all are
+///   inside
+/// @param since the time at which entries stopped ageing, in ms. This is the time of the command
+///   `id`, or the start of the previous freeze if that had not ended by then
 /// @param until when expiry resumes, in ms, or 0 while a member is outside
 public record DedupFreeze(long id, long since, long until) {
-  /// The initial state, in which no member has ever been outside.
+  /// The initial state, in which expiry has never been suspended.
   public static final DedupFreeze NONE = new DedupFreeze(0, 0, 0);
 
   public DedupFreeze {
@@ -31,24 +35,28 @@ public record DedupFreeze(long id, long since, long until) {
         until);
   }
 
-  /// Returns whether a member is outside.
+  /// Returns whether a member may still have writes from another timeline to resubmit.
   public boolean outside() {
     return id != 0;
   }
 
-  /// Returns the last log index at which all members were inside, or empty if they are all inside
-  /// now.
+  /// Returns the last log index before the freeze started. The log must not be compacted beyond it.
+  /// Returns empty if no member has writes from another timeline to resubmit.
   public OptionalLong index() {
     return outside() ? OptionalLong.of(EntryId.indexOf(id) - 1) : OptionalLong.empty();
   }
 
-  /// Returns the state after the command with the id `command` has reported, at `now`, that a
-  /// member is outside.
+  /// Starts the freeze, because a member may have writes from another timeline to resubmit, and
+  /// returns the new state. Changes nothing if another member has already caused that.
+  ///
+  /// @param command the id of the command that reports this
+  /// @param now the time of that command
   public DedupFreeze onMemberOutside(long command, long now) {
     return outside() ? this : new DedupFreeze(command, isFrozen(now) ? since : now, 0);
   }
 
-  /// Returns the state after a command has reported, at `now`, that all members are inside.
+  /// Returns the new state after a command has reported that no member has writes left to resubmit.
+  /// The freeze then ends `requestAgeMs` after `now`.
   public DedupFreeze onAllInside(long now, long requestAgeMs) {
     return outside() ? new DedupFreeze(0, since, now + requestAgeMs) : this;
   }
@@ -58,8 +66,8 @@ public record DedupFreeze(long id, long since, long until) {
     return outside() || now < until;
   }
 
-  /// Returns the time before which entries count as expired at `now`. The result never decreases as
-  /// `now` advances.
+  /// Returns the expiry cutoff at `now`: entries that are older than the result have expired. The
+  /// result never decreases as `now` advances.
   public long retentionStart(long now, long requestAgeMs) {
     return (isFrozen(now) ? since : now) - requestAgeMs;
   }

@@ -16,14 +16,14 @@ final class KeyIndex {
 
   private static final int TAG_MASK = Integer.MAX_VALUE & ~RequestRing.SLOT_MAX;
 
-  /// Shifts the key's bits from bit 32 upwards to the position of the tag. Neither the segment nor
-  /// the home position depends on those bits.
+  /// The right shift that aligns bit 32 of a key with the lowest bit of the tag. The tag is taken
+  /// from there because those bits determine neither the segment nor the position within it.
   private static final int TAG_SHIFT = Integer.SIZE - Integer.numberOfTrailingZeros(TAG_MASK);
 
   private final RequestRing ring;
 
-  /// Each entry holds a slot in its low bits, and the key's tag above them. Its top bit is set,
-  /// because 0 marks a free entry.
+  /// The segments of the hash table. Each entry holds a ring slot in its low bits, and the key's
+  /// tag above them. An entry in use also has its top bit set, because 0 marks a free entry.
   private final int[][] segments = new int[1 << SEGMENT_BITS][SEGMENT_CAPACITY_MIN];
 
   private final int[] used = new int[1 << SEGMENT_BITS];
@@ -77,8 +77,8 @@ final class KeyIndex {
       slots[at] = slot;
       keysLow[at] = keyLow;
     });
-    // Holds the low half of the key at each position, so that the ring is read only if that half
-    // matches.
+    // The low half of the key at each position of the segment that is being filled. On a collision,
+    // the ring then has to be read only if the low halves match.
     long[] lowAt = new long[longest];
     int at = 0;
     for (int number = 0; number < segments.length; number++) {
@@ -134,8 +134,8 @@ final class KeyIndex {
     return position;
   }
 
-  /// Frees a position by backward-shift deletion, so that every key remains reachable from its home
-  /// position.
+  /// Frees a position by backward-shift deletion: later entries move into the gap, so that linear
+  /// probing still finds every key.
   private void vacate(int[] segment, int position) {
     int mask = segment.length - 1;
     int gap = position;

@@ -154,7 +154,10 @@ final class RequestRing {
   private void addChunk() {
     if (lastChunk - firstChunk + 1 == chunks.length) {
       Chunk[] more = new Chunk[2 * chunks.length];
-      Check.that(more.length <= (SLOT_MAX >>> CHUNK_BITS) + 1, "too many requests: %d", size);
+      Check.that(
+          more.length <= (SLOT_MAX >>> CHUNK_BITS) + 1,
+          "deduplication ring is full: %d requests",
+          size);
       for (long number = firstChunk; number <= lastChunk; number++) {
         more[(int) number & (more.length - 1)] = chunks[(int) number & (chunks.length - 1)];
       }

@@ -17,8 +17,9 @@ public final class RequestTable {
   /// may expire at once, and a command must not wait until all of them are evicted.
   private static final int EVICTIONS_PER_ADD_MAX = 64;
 
-  /// The fraction of the table that is available for requests made while a member is outside. The
-  /// rest is reserved for requests made shortly before that was detected.
+  /// The fraction of the table that new requests may fill while expiry is suspended (see
+  /// [DedupFreeze]). The rest is reserved for the requests that were made shortly before the
+  /// suspension started.
   private static final double FROZEN_FRACTION_MAX = 0.75;
 
   /// A match: the id of the earlier command, and whether its content was the same.
@@ -58,8 +59,9 @@ public final class RequestTable {
         : Optional.of(new Hit(ring.id(slot), ring.hasPayload(slot, payload)));
   }
 
-  /// Returns whether the table still has every request with an id above `id` at `now`. If so, a
-  /// request that is not found was not applied after the command `id`.
+  /// Returns whether every request that was applied after the command `id` is still in the table
+  /// and unexpired at `now`. If so, a request that the table does not find cannot have been applied
+  /// after that command.
   public boolean hasAllAfter(long id, long now) {
     if (id < newestEvictedId) {
       return false;
@@ -73,15 +75,15 @@ public final class RequestTable {
 
   /// Supplies the requests with which a table is filled.
   public interface Source {
-    /// Passes the newest requests to `into`, oldest first. Returns the id of the request before
-    /// them, or 0 if there is none.
+    /// Passes the newest requests to `into`, oldest first. Returns the id of the newest request
+    /// that was left out, or 0 if there is none.
     long read(Consumer<DedupEntry> into);
   }
 
   /// Fills an empty table from `source`. This is three times as fast as adding the requests one by
   /// one.
   public void fill(Source source) {
-    Check.that(ring.size() == 0, "the table already has %d requests", ring.size());
+    Check.that(ring.size() == 0, "cannot fill a table that already has %d requests", ring.size());
     newestEvictedId = source.read(this::append);
     Check.that(ring.size() <= capacity, "%d requests exceed the table's capacity", ring.size());
     index.fill();

@@ -9,9 +9,10 @@ import java.util.Optional;
 ///   the guest leaves
 /// @param passwordHash an Argon2id string, or `SSO_PASSWORD_HASH`; empty for a guest or a deleted
 ///   account
-/// @param generation increased to revoke all tokens, since each token carries the generation in
-///   which it was issued; never greater than the id of the command that increased it
-/// @param created when it was created
+/// @param generation the token generation. Each token carries the generation in which it was
+///   issued, so increasing this number revokes all tokens. It never exceeds the id of the command
+///   that increased it
+/// @param created when the account was created
 /// @param lastSeen when its last connection closed, initially `created`
 /// @param deleted when it was deleted, or 0 if it is not deleted
 /// @param disabled when it was disabled, or 0 if it is enabled
@@ -36,18 +37,20 @@ public record Account(
   /// this character.
   private static final char FORMER_GUEST_SEPARATOR = '~';
 
-  /// The maximum lifetime of a token for single sign-on. The provider does not report disabled
-  /// users, so users must sign in there again periodically.
+  /// The maximum lifetime of a login token for an account that uses single sign-on. The provider
+  /// does not tell the cluster when it disables a user, so users must sign in at the provider again
+  /// periodically.
   public static final long SSO_TOKEN_LIFETIME_MS_MAX = 14 * ChatLimits.DAY_MS;
 
-  /// The password hash of an account with an identity. No password matches it. It is not empty, so
-  /// such an account never counts as a guest.
+  /// The placeholder password hash of an account that uses single sign-on. No password matches it.
+  /// It must not be empty, because an empty hash marks a guest.
   public static final String SSO_PASSWORD_HASH = "*";
 
   /// The password hash of an imported account, and the prefix of every `claimHash`.
   public static final String UNCLAIMED = "?";
 
-  /// The `reset` of a revoked one-time password: a time so early that the password has expired.
+  /// The value of `reset` that marks a one-time password as revoked. It is a time so far in the
+  /// past that the password counts as expired.
   public static final long RESET_REVOKED = 1;
 
   /// The error message for a user whose account is disabled.
@@ -132,9 +135,9 @@ public record Account(
     return UNCLAIMED + Long.toHexString(digest.high()) + "-" + Long.toHexString(digest.low());
   }
 
-  /// Returns the name that a guest's account gets when it is deleted, such as `anna~3f`. This
-  /// releases the username, and keeps its next owner from being mistaken for the author of the
-  /// guest's messages.
+  /// Returns the name that a guest's account gets when it is deleted, such as `anna~3f`. Renaming
+  /// the account makes `anna` available again, without attributing the guest's messages to the next
+  /// user with that name.
   public String nameAfterLeaving() {
     return username + FORMER_GUEST_SEPARATOR + Long.toString(id, Character.MAX_RADIX);
   }
@@ -168,8 +171,9 @@ public record Account(
                 : ChatLimits.ONE_TIME_PASSWORD_MS);
   }
 
-  /// Returns a digest that distinguishes the current password or identity from earlier and later
-  /// ones. Commands contain it, so it must not depend on the schema version.
+  /// Returns a digest of the account's current password hash or single sign-on identity. Commands
+  /// carry this digest to detect that the credential has changed since it was verified. All servers
+  /// must compute the same value, so it must not depend on the schema version.
   public Digest passwordDigest() {
     return Digest.of(Digest.bytesOf(identity.map(Identity::credential).orElse(passwordHash)));
   }

@@ -10,7 +10,8 @@ package holdfast.chat.model;
 public record AdminAction(
     long id, long time, long by, Kind kind, long account, long room, String detail) {
   /// The number of most recent actions that are kept regardless of their age, not counting
-  /// permanent ones. Before command version 3, all older actions were deleted.
+  /// permanent ones. Before command version 3, only these are kept, and `RETENTION_MS` does not
+  /// apply.
   public static final int NEWEST_KEPT = 10_000;
 
   /// Every action is kept at least this long.
@@ -25,22 +26,23 @@ public record AdminAction(
     END_SESSION,
     APPOINT_ADMINISTRATOR,
     DISMISS_ADMINISTRATOR,
-    /// The detail is the new `Registration`.
+    /// The registration mode was changed. `detail` is the new `Registration`.
     SET_REGISTRATION,
-    /// The detail is the number of uses.
+    /// An invite code was created or updated. `detail` is its number of uses.
     ISSUE_INVITE_CODE,
     END_INVITE_CODE,
     GIVE_ROOM,
-    /// The detail is the beginning of the text.
+    /// An announcement was sent. `detail` is the beginning of its text.
     ANNOUNCE,
-    /// The detail is the number of files.
+    /// Files were removed. `detail` is their number.
     REMOVE_FILES,
     STOP_WRITES,
     RESUME_WRITES
   }
 
-  /// Returns whether this action is never deleted. An administrator who resets a password can sign
-  /// in to the account, and must not be able to hide that from its owner.
+  /// Returns whether this action stays in the audit log forever, which is true of password resets
+  /// by administrators. An administrator who resets a password can sign in to the account, and must
+  /// not be able to hide that from its owner.
   public boolean isPermanent() {
     return kind == Kind.RESET_PASSWORD && by != 0;
   }

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /// @param name the sender's name for the file, without control characters
 /// @param type the media type, detected from the first bytes
 /// @param preview the thumbnail of an image
-/// @param width an image's width in pixels as reported by the sender, or 0 if it is unknown (like
-///   `height`)
+/// @param width an image's width in pixels as reported by the sender, or 0 if it is unknown
+/// @param height an image's height in pixels as reported by the sender, or 0 if it is unknown
 /// @param removed whether an operator or administrator has deleted the content and the preview
 public record Attachment(
     StoredFile content,

@@ -37,17 +37,17 @@ public record ChatLimits(
   private static final int BANS_MAX = 10_000;
   private static final int BLOCKS_MAX = 1_000;
 
-  /// Small enough that all preferences of an account fit into one frame, even with the longest
-  /// values.
+  /// The maximum number of preferences per account. It is small enough that all of them fit into
+  /// one frame, even with the longest values.
   private static final int PREFERENCES_MAX = 100;
 
   public ChatLimits {
-    Check.that(requestAgeMs > 0, "requestAgeMs %d", requestAgeMs);
-    Check.that(requestsKept > 0, "requestsKept %d", requestsKept);
+    Check.that(requestAgeMs > 0, "requestAgeMs must be positive, but is %d", requestAgeMs);
+    Check.that(requestsKept > 0, "requestsKept must be positive, but is %d", requestsKept);
     Check.that(roomMembersMax > 0 && roomsPerAccountMax > 0, "room limits must be positive");
     Check.that(
         invitationsMax > 0 && bansMax > 0 && blocksMax > 0 && preferencesMax > 0,
-        "%d invitations, %d bans, %d blocks, %d preferences",
+        "limits must be positive: %d invitations, %d bans, %d blocks, %d preferences",
         invitationsMax,
         bansMax,
         blocksMax,

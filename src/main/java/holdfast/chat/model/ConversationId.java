@@ -4,10 +4,11 @@ import holdfast.util.Check;
 
 /// The id of a conversation. For a direct conversation, it consists of the two account ids, lower
 /// id first; they are equal for notes to oneself. For a room, `low` is 0 and `high` is the room's
-/// id. These ids never change, so a conversation needs no row of its own.
+/// id. The ids of accounts and rooms never change, so a conversation needs no database row to
+/// identify it.
 public record ConversationId(long low, long high) implements Comparable<ConversationId> {
   public ConversationId {
-    Check.that(low >= 0 && high > 0 && low <= high, "conversation (%d, %d)", low, high);
+    Check.that(low >= 0 && high > 0 && low <= high, "invalid conversation id (%d, %d)", low, high);
   }
 
   public static ConversationId direct(long oneAccount, long otherAccount) {
@@ -30,7 +31,11 @@ public record ConversationId(long low, long high) implements Comparable<Conversa
 
   /// Returns the other account of a direct conversation, or `account` itself for notes to oneself.
   public long other(long account) {
-    Check.that(!isRoom() && (account == low || account == high), "%d is not in %s", account, this);
+    Check.that(
+        !isRoom() && (account == low || account == high),
+        "account %d is not a participant of %s",
+        account,
+        this);
     return account == low ? high : low;
   }
 

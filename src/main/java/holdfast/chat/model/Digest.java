@@ -7,8 +7,8 @@ import java.security.NoSuchAlgorithmException;
 public record Digest(long high, long low) {
   public static final int BYTES = 16;
 
-  /// One instance per thread, because creating or cloning one costs more than computing a short
-  /// digest.
+  /// A SHA-256 instance for each thread. It is reused because creating or cloning an instance costs
+  /// more than hashing a short input.
   private static final ThreadLocal<MessageDigest> SHA = ThreadLocal.withInitial(Digest::sha256);
 
   /// Returns the digest of `parts`. Each part is prefixed with its length, so that ("ab","c") and
@@ -25,7 +25,7 @@ public record Digest(long high, long low) {
     return fromBytes(all.digest(SHA.get()));
   }
 
-  /// Returns the digest that consists of the first 16 bytes.
+  /// Creates a digest from the first 16 bytes of `bytes`.
   public static Digest fromBytes(byte[] bytes) {
     return new Digest(readLong(bytes, 0), readLong(bytes, Long.BYTES));
   }

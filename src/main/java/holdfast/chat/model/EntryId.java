@@ -33,9 +33,10 @@ public final class EntryId {
     return timeline << INDEX_BITS | index;
   }
 
-  /// Returns the initial term of a cluster that an operator restores from a state with terms up to
-  /// `term`. That term starts the next timeline, with an operator as its creator, so the new
-  /// cluster is never mistaken for a last survivor.
+  /// Returns the initial term of a cluster that an operator restores from a backup whose highest
+  /// term is `term`. The result is the first term of the next timeline. That timeline's creator is
+  /// 0, which stands for an operator, so it is never mistaken for a timeline that a last surviving
+  /// server created.
   public static long firstTermAfter(long term) {
     long number = (term >>> TERM_BITS >>> CREATOR_BITS) + 1;
     Check.that(number <= TIMELINE_NUMBER_MAX, "timeline number %d is too large", number);

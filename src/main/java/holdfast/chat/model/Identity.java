@@ -2,8 +2,8 @@ package holdfast.chat.model;
 
 import java.util.Optional;
 
-/// A user as identified by an OpenID provider. Only this pair is unique and stable; names and
-/// e-mail addresses are not (OpenID Connect Core, §5.7).
+/// A user as identified by an OpenID provider. Only the combination of issuer and subject is unique
+/// and stable; names and e-mail addresses are not (OpenID Connect Core, §5.7).
 ///
 /// @param issuer the provider's URL, which contains no space
 /// @param subject the provider's id for the user
@@ -31,8 +31,9 @@ public record Identity(String issuer, String subject) {
     return issuer + " " + subject;
   }
 
-  /// Returns the string that `Account.passwordDigest` hashes. Before schema version 3, an account
-  /// stores it in place of a password hash.
+  /// Returns this identity as a string that cannot be mistaken for a password hash.
+  /// `Account.passwordDigest` hashes this string. Before schema version 3, it is also stored in
+  /// place of the account's password hash.
   public String credential() {
     return CREDENTIAL_PREFIX + text();
   }

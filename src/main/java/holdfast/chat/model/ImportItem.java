@@ -2,13 +2,15 @@ package holdfast.chat.model;
 
 import java.util.Optional;
 
-/// Maps an entry of an export to the account or conversation that it was imported as. Items are
-/// kept after the import, which makes the import idempotent.
+/// Records that a user or channel from another chat system's export was imported, and which account
+/// or conversation it became. Items are kept after the import, so that a repeated import skips
+/// them.
 ///
-/// @param id identifies the entry, and differs between exports
+/// @param id identifies the user or channel; the same one has a different id in another export
 /// @param source identifies the export
 /// @param account the account's id, or 0 for a conversation
-/// @param locked whether the conversation is still being imported, and rejects other writes
+/// @param locked whether the conversation is still being imported, in which case other writes to it
+///   are rejected
 public record ImportItem(
     long id, long source, long account, Optional<ConversationId> conversation, boolean locked) {
   /// Returns the item of an account.

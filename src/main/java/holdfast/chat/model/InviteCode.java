@@ -30,8 +30,8 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
     return Digest.of(Digest.bytesOf("invite code"), Digest.bytesOf(code));
   }
 
-  /// Returns the first half of the digest, which identifies the code to users who may revoke it but
-  /// do not know it.
+  /// Returns the code's public id, which is the first half of its digest. The id lets users revoke
+  /// a code without knowing the code itself.
   public String id() {
     return idOf(code.high());
   }

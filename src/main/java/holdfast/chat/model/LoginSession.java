@@ -2,9 +2,9 @@ package holdfast.chat.model;
 
 import java.util.Optional;
 
-/// A sign-in on one device, which includes all later logins with its token. Servers log a session
-/// only after it has started, so a missing row does not make a token invalid; only an `ended` row
-/// does.
+/// A sign-in on one device, including all later logins with the token that it produced. Servers add
+/// a session to the log only after it has started. A token is therefore valid even if its session
+/// has no row, and is revoked only by a row that is `ended`.
 ///
 /// @param id a random number that is part of the token, and unique within the account
 /// @param client the name of the client program, from HELLO
@@ -12,7 +12,8 @@ import java.util.Optional;
 /// @param lastSeen when its last connection closed, initially `begin`; may be up to an hour out of
 ///   date
 /// @param ended whether its token has been revoked
-/// @param asker the session whose ticket started this one, or 0 if there is none
+/// @param asker if the user signed in with a ticket, the session that requested the ticket;
+///   otherwise 0
 /// @param subscription the device's push subscription, which is removed when the session ends
 public record LoginSession(
     long account,
@@ -35,8 +36,9 @@ public record LoginSession(
     return time - lastSeen > LAST_SEEN_INTERVAL_MS;
   }
 
-  /// Returns a copy that was seen at `time`. Several servers may log the same new session; later
-  /// commands then only fill in a missing client name.
+  /// Returns a copy whose `lastSeen` is `time`, unless the current value is still recent enough.
+  /// Several servers may log the same session, so `client` is used only if the session has no
+  /// client name yet.
   public LoginSession seenAt(long time, String client) {
     return new LoginSession(
         account,

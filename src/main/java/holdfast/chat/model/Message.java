@@ -5,16 +5,16 @@ import java.util.Optional;
 
 /// A stored message in its current state, after edits and deletion.
 ///
-/// @param id the id of the SEND, so rows are in log order
+/// @param id the id of the command that sent it, so ids ascend in log order
 /// @param seq its sequence number in the conversation, which starts at 1 and has no gaps
 /// @param time the command's time, which never decreases along the log; users see [#sentAt] instead
 /// @param replyTo the id of the message that it replies to
-/// @param replyToSeq that message's seq
+/// @param replyToSeq the seq of the message that it replies to
 /// @param request the key that identifies a retry of the SEND
 /// @param edited the time of the last EDIT, or 0 if there was none
 /// @param deleted whether only a tombstone without text and files is left
-/// @param originalTime when an imported message was originally sent, or 0 if its request id holds
-///   that time
+/// @param originalTime when an imported message was originally sent; 0 if the message was not
+///   imported, or was imported before command version 3, which keeps that time in the request id
 /// @param broadcast whether a reply is also shown outside its thread
 public record Message(
     long id,
@@ -39,9 +39,9 @@ public record Message(
   /// The kinds of message. Their ordinals are stored in the database, so the order must not change.
   public enum Kind {
     PLAIN,
-    /// Bots must not reply to it, which prevents loops between bots.
+    /// A message that bots must not reply to, which prevents loops between bots.
     NOTICE,
-    /// It mentions all members of the room: `@all`.
+    /// A message that mentions all members of the room, as with `@all`.
     TO_ALL,
     /// A webhook's notice that mentions all members of the room.
     NOTICE_TO_ALL;

@@ -3,10 +3,10 @@ package holdfast.chat.model;
 /// A change to one message, recorded so that offline clients can catch up.
 ///
 /// @param id the id of the command
-/// @param part numbers the rows of one command from 0
+/// @param part the position of this change among those of the same command, from 0
 /// @param message the message's id
 /// @param account the account that made the change
-/// @param detail the emoji of a reaction, the reason for a deletion (in its first row only), or the
+/// @param detail the emoji of a reaction, the reason for a deletion (only in part 0), or the
 ///   space-separated ids of removed files; otherwise empty
 public record MessageChange(
     long id,

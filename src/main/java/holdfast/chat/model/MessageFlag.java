@@ -3,13 +3,13 @@ package holdfast.chat.model;
 /// An account's private flag on a message. The ordinals are stored in the database, so the order
 /// must not change.
 public enum MessageFlag {
-  /// The message notified the account, which has not seen it yet.
+  /// The account was notified of the message, and has not seen it yet.
   UNSEEN(200),
   /// The message is the root of a thread whose replies do not notify the account.
   MUTED(1_000);
 
-  /// In rooms with more members than this, a mention of all members sets no `UNSEEN` flags, because
-  /// each flag costs a row.
+  /// The size of the largest room in which a mention of all members sets the `UNSEEN` flag for each
+  /// of them. In larger rooms it sets none, because each flag takes a database row.
   public static final int FLAGGED_MEMBERS_MAX = 256;
 
   private final int messagesMax;

@@ -10,8 +10,8 @@ package holdfast.chat.model;
 /// @param changes counts recent changes for the rate limit
 public record Profile(
     long account, String name, String folded, String face, long faceId, Changes changes) {
-  /// Changes are rate-limited, because each is sent to many users and every server stores each
-  /// avatar.
+  /// How often an account may change its real name per day. Profile changes are rate-limited
+  /// because each one is sent to many users, and because every server stores each avatar.
   public static final int NAMES_PER_DAY = 20;
 
   public static final int AVATARS_PER_DAY = 5;

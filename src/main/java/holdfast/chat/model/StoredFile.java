@@ -16,7 +16,8 @@ public record StoredFile(String id, long account, long size, String sha256) {
   /// The largest file size that release 1.0 accepts in a command or a frame.
   public static final long BYTES_MAX_1_0 = 10L << 20;
 
-  /// Quotas count at least this many bytes for a file, which bounds the number of files.
+  /// The minimum number of bytes that a file counts against a quota. This makes a quota also limit
+  /// the number of files.
   public static final long CHARGE_BYTES_MIN = 16L << 10;
 
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");

@@ -39,9 +39,9 @@ public record Timelines(List<Long> firstIds) {
     return new Timelines(more);
   }
 
-  /// Returns whether the command `id` is not part of this history and never will be, because
-  /// another timeline covers its index. An id of a later timeline is not lost, since it may still
-  /// be applied here. Neither is 0, which identifies no command.
+  /// Returns whether the command `id` is on a lost branch: this history has a different timeline at
+  /// that log index, so the command will never be applied here. Returns false for a command of a
+  /// later timeline, which may still be applied, and for 0, which identifies no command.
   public boolean isLost(long id) {
     long timeline = EntryId.timelineOf(id);
     return id != 0 && timeline <= latest() && timeline != timelineAt(EntryId.indexOf(id));
@@ -53,10 +53,10 @@ public record Timelines(List<Long> firstIds) {
     return EntryId.timelineOf(id) > latest();
   }
 
-  /// Returns the log index that must be applied before this history reflects the command `id`.
-  /// Normally that is the command's own index. For a lost command, it is the index at which this
-  /// history left the command's timeline. For a command of a later timeline, it is
-  /// `Long.MAX_VALUE`.
+  /// Returns the log index that a server must have applied before it can serve a client that has
+  /// seen the command `id`. Normally that is the command's own index. For a lost command, it is the
+  /// index at which this history branched off from the command's timeline. For a command of a later
+  /// timeline, it is `Long.MAX_VALUE`.
   public long indexOf(long id) {
     if (isAhead(id)) {
       return Long.MAX_VALUE;

@@ -10,12 +10,12 @@ import java.util.Optional;
 /// @param by the room owner who created it
 /// @param used the time of its last message, or 0 if there is none
 public record Webhook(Digest secret, long room, long account, long by, long used) {
-  /// The suffix of a webhook account's name. It is invalid in requests, so no user can register
-  /// such an account, sign in to it or write to it.
+  /// The suffix of a webhook account's name. It is not valid in a username, so users cannot
+  /// register a webhook's account, sign in to it or send it messages.
   public static final String SUFFIX = "[bot]";
 
-  /// The password hash of a webhook's account. It is not empty, because that would mark the account
-  /// as a guest.
+  /// The placeholder password hash of a webhook's account. It must not be empty, because an empty
+  /// hash marks a guest.
   public static final String NO_PASSWORD = "!";
 
   public static final String NOT_VALID =
@@ -37,13 +37,14 @@ public record Webhook(Digest secret, long room, long account, long by, long used
     return HexFormat.of().toHexDigits(secret.high());
   }
 
-  /// Returns a copy without the second half of the digest, so that no secret matches it. The copy
-  /// keeps its `id`, so the room's owners can still see why its messages have stopped.
+  /// Returns a revoked copy of this webhook. The second half of its digest is zeroed, so that no
+  /// secret matches it. The first half, which is its `id`, is kept, so the room's owners still find
+  /// the webhook in their list and can see that it has stopped.
   public Webhook revoked() {
     return new Webhook(new Digest(secret.high(), 0), room, account, by, used);
   }
 
-  /// Returns whether this webhook is a result of [#revoked].
+  /// Returns whether this webhook has been revoked. See [#revoked].
   public boolean isRevoked() {
     return secret.low() == 0;
   }
