@@ -84,26 +84,27 @@ public final class ChatClient implements AutoCloseable {
     return requestPrefix;
   }
 
-  /// Returns an `index` that a server has applied, for use as a write's `since`, or empty while no
-  /// server is in use.
+  /// Returns the `index` of a command that the current server has applied, or empty if no server is
+  /// in use. Callers can use it as the `since` field of a write.
   public Optional<String> applied() {
     return loop.applied();
   }
 
-  /// Returns true if the message with this request_id was sent by this client, and not by another
-  /// one of the same account.
+  /// Returns true if this client generated `requestId`. This tells its own messages from those that
+  /// another client of the same account sent.
   public boolean isOwn(String requestId) {
     return requestId.startsWith(requestPrefix);
   }
 
   /// Sends a request, such as `new ClientRequest.Ban(RequestHeader.PLAIN, "#room", "eve")`.
   ///
-  /// A write gets a new request_id unless its header has one. With the same request_id and `since`,
-  /// a write takes effect only once, even if another client retries it days later. Cancelling the
-  /// future stops the retries, but an attempt in flight may still succeed.
+  /// A write gets a new request_id unless its header has one. Writes with the same request_id and
+  /// `since` take effect only once, even if another client retries the write days later. Cancelling
+  /// the future stops the retries, but an attempt in flight may still succeed.
   ///
-  /// A LOGIN also applies to every server used later. Its password stays in memory until LOGOUT, in
-  /// case the token is rejected. Requests after a LOGIN or LOGOUT wait for its response.
+  /// After a LOGIN, the client signs in automatically on each server that it fails over to. It
+  /// keeps the password in memory until LOGOUT, in case a server rejects the token. Requests made
+  /// after a LOGIN or LOGOUT are not sent until its response has arrived.
   ///
   /// @param responseType the type of the request's OK payload; see docs/PROTOCOL.md
   public <T extends OkPayload> CompletableFuture<T> ask(

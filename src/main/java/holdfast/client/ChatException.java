@@ -21,7 +21,8 @@ public abstract sealed class ChatException extends RuntimeException {
     return outcomeUnknown;
   }
 
-  /// A request that a server rejected, or that the client rejected because every server would.
+  /// A request that a server rejected, or that the client rejected without sending it because it is
+  /// invalid.
   public static final class Rejected extends ChatException {
     private static final long serialVersionUID = 1L;
 
@@ -48,7 +49,8 @@ public abstract sealed class ChatException extends RuntimeException {
       return retryAfter;
     }
 
-    /// Returns the protocol's error code, or INTERNAL if this version does not know the code.
+    /// Returns the protocol's error code, or INTERNAL if this client does not know the code that
+    /// the server sent.
     public ErrorCode code() {
       return code;
     }

@@ -26,14 +26,15 @@ import org.slf4j.LoggerFactory;
 /// It runs on a virtual thread that blocks only on its input queue. All times are `System.nanoTime`
 /// values.
 final class ClientLoop {
-  /// Maximum number of requests in flight on a connection. A server stops reading at 1,024, and
-  /// PING must still get through.
+  /// Maximum number of requests in flight on a connection. A server stops reading from a connection
+  /// that has 1,024 requests in flight, so this limit leaves room for PING.
   private static final int IN_FLIGHT_MAX = 1_000;
 
   /// A login is not retried if the server asks for a longer delay than this.
   private static final Duration LOGIN_DELAY_MAX = Duration.ofSeconds(3);
 
-  /// Errors that may not occur on another server, and so cause a failover.
+  /// Errors that are specific to one server. They cause a failover, because the request may succeed
+  /// on another server.
   private static final Set<ErrorCode> FAILOVER_ERRORS =
       Set.of(ErrorCode.NO_PRIMARY, ErrorCode.BEHIND, ErrorCode.DISK_FULL, ErrorCode.SHUTTING_DOWN);
 
@@ -64,8 +65,9 @@ final class ClientLoop {
   private final Session session = new Session();
   private final ServerFinder finder;
 
-  /// Events that arrived on the current connection during a login on another server. If the login
-  /// succeeds, the new server sends them again; if it fails, they are delivered from here.
+  /// Events from the current connection that are held back while the client signs in to another
+  /// server. If that login succeeds, they are discarded, because the new server sends them again.
+  /// If it fails, they are delivered.
   private final Deque<ServerEvent> held = new ArrayDeque<>();
 
   private Optional<ServerConnection> current = Optional.empty();
@@ -96,9 +98,9 @@ final class ClientLoop {
     return connectedServer;
   }
 
-  /// Returns the `index` of a command that the current server has recently applied. New writes
-  /// carry it, so that a server can tell whether it would still remember an earlier attempt.
-  /// Thread-safe.
+  /// Returns the `index` of a command that the current server has recently applied. New writes send
+  /// it as `since`. From that, a server can tell whether its record of request IDs reaches back far
+  /// enough to detect a duplicate of the write. Thread-safe.
   Optional<String> applied() {
     return applied;
   }
@@ -416,8 +418,9 @@ final class ClientLoop {
     endOutage(now);
   }
 
-  /// Leaves the server after a write has expired or was cancelled. The server may reject later
-  /// writes on this connection until that write is retried, which will never happen.
+  /// Starts a failover if the request that expired or was cancelled is a write that had been sent.
+  /// The server may reject later writes on this connection until that write is retried, and the
+  /// client will never retry it.
   private void onExpired(PendingRequest<?> request, long now) {
     if (request.kind == PendingRequest.Kind.WRITE && request.wasSent() && current.isPresent()) {
       move(current.get(), "a write expired on this connection", now);
@@ -478,9 +481,9 @@ final class ClientLoop {
     }
   }
 
-  /// Returns true if requests should still be sent to the current server. A server that is shutting
-  /// down is used until another one is available. Then the client stops sending, and moves once the
-  /// requests in flight have completed.
+  /// Returns true if requests should still be sent to the current server. If that server is
+  /// shutting down, the client keeps using it until another server is available. The client then
+  /// stops sending, and switches servers once the requests in flight have completed.
   private boolean keepsSending(long now) {
     if (!finder.searchingBecause(ServerFinder.Reason.LEAVE)) {
       return !finder.searching();
@@ -577,8 +580,9 @@ final class ClientLoop {
     }
   }
 
-  /// Sends waiting requests in order. Nothing is sent during a search, unless the current server is
-  /// merely shutting down, because all requests are sent again in order when the search ends.
+  /// Sends the waiting requests in order. Nothing is sent while the client searches for another
+  /// server, because all pending requests are sent again when the search ends. The exception is a
+  /// search that began only because the current server is shutting down.
   private void send(long now) {
     while ((!finder.searching() || finder.searchingBecause(ServerFinder.Reason.LEAVE))
         && current.isPresent()
@@ -600,8 +604,9 @@ final class ClientLoop {
     }
   }
 
-  /// Restarts the silence timeouts after this process was suspended, because that silence says
-  /// nothing about the servers.
+  /// Restarts the timeouts that detect a silent server, after this process was suspended. The
+  /// process could not receive anything during that time, so the silence does not mean that a
+  /// server has failed.
   private void resetTimeouts(long now) {
     current.ifPresent(link -> link.markAlive(now));
     finder.resetTimeouts(now);

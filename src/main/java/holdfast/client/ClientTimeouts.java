@@ -11,16 +11,17 @@ import java.time.Duration;
 /// @param pingTimeout how long to wait for any frame after PING before searching for another server
 /// @param helloTimeout replaces `pingTimeout` on a new connection, whose round-trip time is unknown
 /// @param idlePing the interval between PINGs on an idle connection
-/// @param responseTimeout how long to wait for a response from a server that does send other
-///   frames, before searching for another server
+/// @param responseTimeout how long to wait for a response while the server keeps sending other
+///   frames. After that, the client searches for another server.
 /// @param connectTimeout the timeout of one connection attempt
-/// @param stagger the delay between the first attempts at two servers. Random jitter of up to the
-///   same length keeps the clients of a dead server from all choosing the same replacement.
-/// @param grace how long to wait for a better candidate before using a server that knows no primary
+/// @param stagger the delay between connecting to one server and to the next at the start of a
+///   search. Random jitter of up to the same length is added, so that the clients of a failed
+///   server do not all choose the same replacement.
+/// @param grace how long to wait for a server that knows the primary before using one that does not
 /// @param backoffMin the initial back-off before reconnecting to a server or retrying a rejected
 ///   request; doubles each time
 /// @param backoffMax the maximum back-off
-/// @param stableAfter the connection age at which the earlier failures of its server are forgotten
+/// @param stableAfter how long a connection must last for the back-off of its server to be reset
 /// @param searchNotice how long to search for a server before notifying the user
 /// @param requestTimeout how long a request is retried before it fails
 public record ClientTimeouts(
@@ -38,7 +39,8 @@ public record ClientTimeouts(
     Duration searchNotice,
     Duration requestTimeout) {
 
-  /// The number of PINGs that may be late or lost before a server considers the client gone.
+  /// The idle timeout that the client requests from a server, as a number of PING intervals. The
+  /// server closes the connection if it receives nothing for that long.
   private static final int PINGS_LOST_MAX = 4;
 
   /// Timeouts for servers with default settings.
@@ -49,7 +51,8 @@ public record ClientTimeouts(
           /* helloTimeout= */ Duration.ofSeconds(5),
           /* idlePing= */ Duration.ofSeconds(10),
           /* responseTimeout= */ Duration.ofSeconds(10),
-          // TCP retransmits its SYN after one second, so a longer timeout delays nothing.
+          // A long timeout does not slow down reconnecting: if the SYN is lost, TCP itself
+          // retransmits it after one second.
           /* connectTimeout= */ Duration.ofMillis(2_900),
           /* stagger= */ Duration.ofMillis(15),
           /* grace= */ Duration.ofMillis(50),

@@ -36,11 +36,12 @@ public final class DirectClient implements Closeable {
   private final ServerTrust trust;
   private final Duration timeout;
 
-  /// Replaced at most once, if the server rejects plain text.
+  /// The connection to the server. It is replaced with an encrypted one, at most once, if the
+  /// server rejects plain text.
   private volatile SecuredSocket connection;
 
-  /// The bytes sent before the first line arrived. They are sent again if the connection is
-  /// replaced.
+  /// A copy of everything sent before the server's first line arrived. If that line demands TLS,
+  /// these bytes are sent again on the encrypted connection.
   private final ByteArrayOutputStream sentBeforeFirstLine = new ByteArrayOutputStream();
 
   private boolean hasReceivedLine;

@@ -5,9 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Lets each event through once, and tracks the cursor to resume from. Servers promise that a LOGIN
-/// with a cursor resumes right after that cursor; this class drops any duplicates. Owned by the
-/// client's loop.
+/// Filters out duplicate events, and tracks the cursor from which to resume after a failover. A
+/// LOGIN with a cursor should resume right after that cursor, so the filter is a safeguard. Owned
+/// by the client's loop.
 final class EventDeduplicator {
   /// Maximum number of conversations whose last message is tracked. Beyond that, the least recently
   /// used one is evicted.
@@ -49,8 +49,8 @@ final class EventDeduplicator {
     return switch (event) {
       case ServerEvent.Message message -> {
         Last last = lastMessages.getOrDefault(message.conversation(), Last.NONE);
-        // A new conversation may reuse the name of a closed room or a departed guest, and restart
-        // `seq`.
+        // Compare the time as well as `seq`. A new conversation can reuse the name of a closed room
+        // or of a guest who has left, and its `seq` then starts over.
         boolean isNew = message.seq() > last.seq() || message.time() > last.time();
         boolean fresh = isNew && advance(message.cursor());
         if (fresh) {

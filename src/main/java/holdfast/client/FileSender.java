@@ -18,14 +18,16 @@ import java.util.Optional;
 public final class FileSender {
   private static final int ID_BYTES = 16;
 
-  /// Small enough that a piece does not delay the connection's other requests on a slow link.
+  /// Maximum size of one uploaded piece. It is small so that a piece does not hold up the
+  /// connection's other requests on a slow link.
   private static final int PIECE_BYTES_MAX = 32 << 10;
 
-  /// Maximum number of uploads of one file. A failover just before the SEND requires another
-  /// upload.
+  /// Maximum number of times that one file is uploaded. If the client fails over between the upload
+  /// and the SEND, the new server may lack the file, and it is uploaded again.
   private static final int UPLOADS_MAX = 3;
 
-  /// Base time to wait for a quorum to store the file. SEND then reports the missing copies.
+  /// How long to wait for a quorum to store the file, in addition to the time per megabyte. After
+  /// that, the SEND is attempted anyway, and fails if too few servers have the file.
   private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration QUORUM_TIMEOUT_PER_MEGABYTE = Duration.ofSeconds(5);

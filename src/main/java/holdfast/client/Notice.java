@@ -19,10 +19,10 @@ public sealed interface Notice {
   /// The connection ended or stopped responding. The search for another server has started.
   record Lost(ServerAddress server, String why) implements Notice {}
 
-  /// A failover is complete: all requests that were in flight when the server was lost have
-  /// completed, on another server or on the same one after its return.
+  /// A failover is complete: every request that was in flight when the server was lost has now
+  /// completed. The client may be using another server, or the same server if it came back.
   ///
-  /// @param took the time from the loss until the last of them completed
+  /// @param took the time from the loss of the server until the last of those requests completed
   /// @param retried the number of retried requests
   /// @param unknown the number of retried requests that expired with an unknown outcome
   record FailedOver(ServerAddress from, ServerAddress to, Duration took, int retried, int unknown)

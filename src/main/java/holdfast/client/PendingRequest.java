@@ -65,7 +65,8 @@ final class PendingRequest<T extends OkPayload> {
   private final ClientRequest request;
   private long attempts;
 
-  /// An `index` that the client knew before the first attempt, if any.
+  /// The request's `since` field: an applied `index` that the client knew before the first attempt.
+  /// It stays the same for all retries, and is empty if the client knew no index.
   private Optional<String> since;
 
   /// @param number unique within the client, starting at 1
@@ -89,8 +90,8 @@ final class PendingRequest<T extends OkPayload> {
     this.since = request.header().since().or(() -> applied);
   }
 
-  /// Extracts the request's number from a frame's `id`. Returns 0 for the client's own requests,
-  /// whose ids are below 4,096.
+  /// Extracts the request's number from a frame's `id`. Returns 0 for the HELLO, LOGIN and PING
+  /// requests that the client sends on its own, because their ids are below 4,096.
   static long numberOf(long id) {
     return id >> ATTEMPT_BITS;
   }
@@ -105,8 +106,8 @@ final class PendingRequest<T extends OkPayload> {
     return attempts > 0;
   }
 
-  /// Returns true if the request was sent more than once. An error for the last attempt then says
-  /// nothing about the earlier ones.
+  /// Returns true if the request was sent more than once. In that case, an earlier attempt may have
+  /// taken effect even if the last one was rejected.
   boolean wasRetried() {
     return attempts > 1;
   }

@@ -11,9 +11,9 @@ import java.util.Optional;
 /// The pending requests in submission order. Decides which of them may be sent. Owned by the
 /// client's loop.
 ///
-/// Invariant (PROTOCOL, Order): after a failed write, the server rejects later writes until the
-/// failed one is retried. So a failure stops all sending for a short back-off. Then all pending
-/// writes are sent again, oldest first, followed by newer requests.
+/// After a write fails, the server rejects later writes until the failed one is retried (PROTOCOL,
+/// Order). A failure therefore stops all sending for a short back-off. Then all pending writes are
+/// sent again, oldest first, followed by newer requests.
 final class PendingRequests {
   /// Number of consecutive failures after which another server is tried.
   private static final int FAILURES_MAX = 8;
@@ -83,8 +83,10 @@ final class PendingRequests {
     }
   }
 
-  /// Records a failure that allows a retry. Sending stops for `wait` nanoseconds or the back-off,
-  /// whichever is longer.
+  /// Records a failure that allows a retry. Sending stops for the current back-off, or for the
+  /// delay that the server asked for if that is longer.
+  ///
+  /// @param wait the delay that the server asked for, in nanoseconds
   void failed(PendingRequest<?> request, long wait, long now) {
     request.state = PendingRequest.State.FAILED;
     clearBarrier(request);
@@ -139,8 +141,8 @@ final class PendingRequests {
     return superseded;
   }
 
-  /// Schedules all pending requests for a new connection. Returns how many of them are retried for
-  /// the first time.
+  /// Schedules all pending requests to be sent on a new connection. Returns how many of them had
+  /// been sent before and are going through their first failover.
   int retryAll() {
     int marked = 0;
     for (PendingRequest<?> request : pending.values()) {

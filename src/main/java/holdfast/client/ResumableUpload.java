@@ -41,8 +41,9 @@ public record ResumableUpload(Source source, long size, int pieceBytesMax, Durat
     }
   }
 
-  /// Uploads the file, blocking the calling thread. Also returns normally when `quorumTimeout`
-  /// expires: the write that refers to the file then reports the missing copies.
+  /// Uploads the file and waits for a quorum to store it, blocking the calling thread. An expired
+  /// `quorumTimeout` is not an error here. If too few servers have the file, the later write that
+  /// refers to it is rejected.
   public void sendTo(Target target) throws IOException, InterruptedException {
     OkPayload.Uploaded progress = target.send(0, Optional.empty());
     long pollsLeft = quorumTimeout.dividedBy(POLL_INTERVAL);

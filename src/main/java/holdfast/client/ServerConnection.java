@@ -25,14 +25,15 @@ import java.util.function.Function;
 /// A connection to a server. A virtual thread reads it and posts frames to the client's loop, which
 /// owns all other state.
 final class ServerConnection {
-  /// The `id`s of the client's own requests. Callers' requests have higher ones.
+  /// The `id`s of the HELLO, LOGIN and PING requests that the client sends on its own. The
+  /// application's requests have higher ids.
   static final long HELLO_ID = 1;
 
   static final long LOGIN_ID = 2;
   static final long PING_ID = 3;
 
-  /// The number of round-trip times to wait for a response. TCP retransmits a lost packet after one
-  /// or two.
+  /// How many round-trip times to wait for a response. This leaves time for TCP to retransmit a
+  /// lost packet, which it does after one or two round trips.
   private static final int ROUND_TRIPS_MAX = 4;
 
   /// Maximum number of queued bytes: room for every request that may be in flight.
@@ -69,14 +70,15 @@ final class ServerConnection {
   private long pingedAt;
   private long lastFrameAt;
 
-  /// The shortest measured round-trip time in nanoseconds, or 0 before the first response. Longer
-  /// samples are caused by load.
+  /// The shortest measured round-trip time in nanoseconds, or 0 before the first response. The
+  /// minimum is used because longer samples reflect the server's load and not the network.
   private long roundTrip;
 
   /// When the last line was read. The loop may not have handled it yet.
   private volatile long readAt;
 
-  /// Whether the reader is waiting for the listener. If so, silence says nothing about the server.
+  /// Whether the reading thread is blocked because the listener has fallen behind. No frames are
+  /// read meanwhile, so silence does not mean that the server has failed.
   private volatile boolean stalled;
 
   ServerConnection(KnownServer target, SecuredSocket socket, Semaphore eventPermits)
@@ -190,7 +192,7 @@ final class ServerConnection {
     return isQueued;
   }
 
-  /// Sends one of the client's own requests.
+  /// Sends a HELLO, LOGIN or PING that the client makes on its own, not for the application.
   boolean send(long id, Function<RequestHeader, ClientRequest> request, long now) {
     return send(
         id,
@@ -198,8 +200,9 @@ final class ServerConnection {
         now);
   }
 
-  /// Sends PING. On an idle connection, this PING becomes the request in flight, and the server
-  /// counts as silent only if it ignores a second PING too.
+  /// Sends PING. If other requests are in flight and the server ignores this PING, the server
+  /// counts as silent. On an idle connection, it counts as silent only after it has ignored a
+  /// second PING.
   boolean ping(long now) {
     pinged = !outstanding.isEmpty();
     pingedAt = now;

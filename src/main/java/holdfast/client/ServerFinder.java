@@ -23,9 +23,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Searches for a server. Connects to several in parallel and sends HELLO to each. The first that
-/// responds and knows a primary gets a LOGIN; the others are kept in case that fails. Failed
-/// addresses are retried after a back-off. Owned by the client's loop.
+/// Searches for a server to use. It connects to several servers in parallel and sends HELLO to
+/// each. It then signs in to the first one that responds and knows the primary, and keeps the other
+/// connections open in case that login fails. Failed addresses are retried after a back-off. Owned
+/// by the client's loop.
 final class ServerFinder {
   private static final String NOT_VALID =
       "this sign-in is no longer valid; the servers may have been restored from a backup";
@@ -43,7 +44,7 @@ final class ServerFinder {
     LEAVE
   }
 
-  /// The factor by which the first search extends `searchNotice`.
+  /// During the client's first search, `searchNotice` is multiplied by this factor.
   private static final int FIRST_SEARCH_FACTOR = 5;
 
   private static final Logger log = LoggerFactory.getLogger(ServerFinder.class);
@@ -138,8 +139,8 @@ final class ServerFinder {
     return reason.isPresent() && reason.get() == why;
   }
 
-  /// Returns true if a LOGIN is in progress on another server, which will send the events from now
-  /// on.
+  /// Returns true if a LOGIN is in progress on a candidate server. If it succeeds, that server
+  /// takes over the event stream.
   boolean loggingIn() {
     return !logins.isEmpty();
   }
@@ -285,7 +286,8 @@ final class ServerFinder {
     choose(now);
   }
 
-  /// Starts a LOGIN on the best candidate if none is in progress, or if those in progress are slow.
+  /// Starts a LOGIN on the best candidate server, unless an earlier LOGIN is in progress and is not
+  /// overdue yet.
   private void choose(long now) {
     if (candidates.isEmpty() || searchingBecause(Reason.LEAVE) || untilChoice(now) > 0) {
       return;
@@ -299,8 +301,9 @@ final class ServerFinder {
     best.ifPresent(link -> logIn(link, now));
   }
 
-  /// Returns the nanoseconds until another LOGIN may be started. A server that lags behind what
-  /// this client has seen responds to LOGIN late or never.
+  /// Returns the nanoseconds until the LOGINs in progress are overdue, so that another server may
+  /// be tried. A LOGIN can be slow because a server does not respond to it until it has caught up
+  /// with the events that this client has already seen.
   private long untilChoice(long now) {
     return logins.entrySet().stream()
         .mapToLong(login ->
@@ -352,7 +355,8 @@ final class ServerFinder {
       }
     } else {
       session.loggedOut();
-      // If only the token was tried, the server's message would wrongly blame the user's input.
+      // The server's message blames the name or password. If only the token was tried, the user
+      // entered neither, so a different message is shown.
       boolean onlyToken = mayUsePassword && attempt.passwordsTried() == 0;
       dispatcher.deliver(new Notice.LoggedOut(onlyToken ? NOT_VALID : why));
       found = Optional.of(link);

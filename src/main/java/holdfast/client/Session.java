@@ -13,7 +13,8 @@ import java.util.function.Function;
 final class Session {
   private final EventDeduplicator deduplicator = new EventDeduplicator();
 
-  /// Read by other threads, too.
+  /// The current login, or empty if the client is not signed in. Volatile because other threads
+  /// read it.
   private volatile Optional<Login> login = Optional.empty();
 
   private Optional<String> lastIndex = Optional.empty();
@@ -64,9 +65,10 @@ final class Session {
     login = login.map(l -> new Login(l.username(), l.password(), l.token(), Optional.empty()));
   }
 
-  /// Records the login on another server. The response says whether the events can be resumed.
+  /// Records that the client has signed in again after a failover. If the server could not resume
+  /// the event stream, the stream restarts at the cursor in `reply`.
   ///
-  /// @param password the password used, or the current one if the token was used
+  /// @param password the password that was used, or the stored password if the token was used
   void resumed(Login known, String password, OkPayload.LoggedIn reply) {
     login = Optional.of(new Login(known.username(), password, reply.token(), known.next()));
     if (reply.reset()) {
@@ -117,9 +119,10 @@ final class Session {
     }
   }
 
-  /// Returns the `min_index` for a read on `link`. The server that acknowledged the last write has
-  /// already applied it. Any other server must wait for that write, or reads could go back in time
-  /// after a failover.
+  /// Returns the `min_index` for a read on `link`, which ensures that the client reads its own
+  /// writes after a failover. The result is empty on the connection on which the last write was
+  /// acknowledged, because that server has already applied the write. On any other connection, it
+  /// is the index of that write.
   Optional<String> minIndex(PendingRequest<?> request, ServerConnection link) {
     boolean needed =
         request.kind == PendingRequest.Kind.READ

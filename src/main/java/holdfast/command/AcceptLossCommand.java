@@ -31,7 +31,8 @@ import picocli.CommandLine.ParentCommand;
     },
     mixinStandardHelpOptions = true)
 final class AcceptLossCommand implements Callable<Integer> {
-  /// Longer than the server needs to reject the request.
+  /// How long to wait for the response. It exceeds the server's own timeout, so that the server's
+  /// error message arrives first.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   @ParentCommand private CheckCommand check;

@@ -141,13 +141,15 @@ final class BackupCommand extends ConfiguredCommand {
       return ExitStatus.FAILED;
     }
     if (dailyDirectory.isPresent() && isIn(dailyDirectory.get(), file)) {
-      // The servers read the backup to find out which files in the directory to keep.
+      // Give the backup to the directory's owner. The servers must be able to read each backup in
+      // this directory, to find out which attached files are still needed.
       FileOwner.inherit(file);
     }
     return downloadFiles(config, sources, file);
   }
 
-  /// Prevents adding files that the servers could not open to the directory of the daily backups.
+  /// Rejects `--files` if it names the attached files of the daily backups and another user owns
+  /// those backups. The servers could not open files that the current user adds there.
   private void checkFilesDirectory(Path dailyDirectory) throws IOException {
     if (filesDirectory.isPresent()
         && filesDirectory.get().endsWith(FileDirectory.NAME)
@@ -166,8 +168,9 @@ final class BackupCommand extends ConfiguredCommand {
     return Files.exists(directory) && Files.exists(parent) && Files.isSameFile(directory, parent);
   }
 
-  /// Makes the cluster read-only through the server that is being copied. That server responds only
-  /// after it has applied every earlier write.
+  /// Makes the cluster read-only. The request goes to the server that is being backed up, because
+  /// that server responds only after it has applied every earlier write. The backup then misses
+  /// none of them.
   private void stopWrites(DirectClient link) throws IOException {
     try {
       link.ask(
@@ -183,8 +186,9 @@ final class BackupCommand extends ConfiguredCommand {
         "all writes are stopped, even if this backup fails: `backup --resume` allows them again");
   }
 
-  /// Downloads each file from the first server that has it. Only a majority of the servers is
-  /// guaranteed to have a file.
+  /// Downloads the attached files that the backup refers to, each from the first server that has
+  /// it. One server may not be enough, because a file is only guaranteed to be on a majority of the
+  /// servers.
   private int downloadFiles(ServerConfig config, List<Member> sources, Path file)
       throws IOException, ConfigException {
     List<StoredFile> named = BackupFiles.referencedBy(file);
@@ -237,8 +241,9 @@ final class BackupCommand extends ConfiguredCommand {
     }
   }
 
-  /// Returns the server given with `--server`, even if it is not in the config file. By default,
-  /// returns all reachable servers ordered by lag, with the primary last to keep the load off it.
+  /// Returns the servers to copy from, best first. With `--server`, this is only that server, even
+  /// if it is not in the config file. Otherwise it is all reachable servers, ordered by lag. The
+  /// primary comes last, to keep the load off it.
   private List<Member> sources(ServerConfig config) throws InterruptedException, ConfigException {
     List<Member> reachable =
         ClusterStatus.queryCluster(config).responses().stream()

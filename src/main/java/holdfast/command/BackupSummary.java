@@ -44,13 +44,14 @@ final class BackupSummary {
     return lines;
   }
 
-  /// Returns false on a machine without a data directory, and if the disks cannot be examined.
+  /// Returns true if `directory` is on the same disk as the servers' data. Returns false if this
+  /// machine has no data directory, or if the disks cannot be examined.
   private static boolean isOnDataDisk(ServerConfig config, Path directory) {
     try {
       if (!Files.isDirectory(config.dataDir())) {
         return false;
       }
-      // The directory of a single server may be a mount point.
+      // Prefer a server's own directory to `data.dir`, because it may be a separate mount point.
       List<Path> data =
           config.servers().stream()
               .map(server -> config.directory(server.id()))

@@ -34,7 +34,8 @@ class BootstrapCommand extends ConfiguredCommand {
   @Command(name = "found", hidden = true)
   static final class Alias extends BootstrapCommand {}
 
-  /// Longer than the server needs to reject the request.
+  /// How long to wait for the response. It exceeds the server's own timeout, so that the server's
+  /// error message arrives first.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")

@@ -141,7 +141,8 @@ final class CheckCommand extends ConfiguredCommand {
       printLine("no server answers");
       return ExitStatus.FAILED;
     }
-    // Every server that has a database has applied this index. The others fail the check.
+    // Check up to the lowest applied index, which every server with a database has reached. Servers
+    // without a database report 0; they are ignored here, and their check fails.
     long logIndex =
         status.responses().stream()
             .flatMap(response -> response.own().stream())
@@ -221,7 +222,8 @@ final class CheckCommand extends ConfiguredCommand {
     }
   }
 
-  /// Prints the differences without `say`, which would rewrite command names inside the row values.
+  /// Prints the rows that differ. It bypasses `printLine`, which would expand anything in the row
+  /// values that looks like a command in backquotes.
   private List<RowComparison.Difference> print(List<RowComparison.Difference> ofOneTable) {
     PrintWriter out = spec.commandLine().getOut();
     for (RowComparison.Difference row : ofOneTable) {
@@ -237,8 +239,8 @@ final class CheckCommand extends ConfiguredCommand {
     return ofOneTable;
   }
 
-  /// Sends the decision to all reachable servers, the chosen one first: if it rejects the request,
-  /// the others must not discard their databases.
+  /// Tells all reachable servers to accept the database of the server `chosen`. That server is told
+  /// first, because if it rejects the request, the others must not discard their databases.
   private int accept(ServerConfig config, ServerId chosen) throws Exception {
     List<Member> reachable =
         ClusterStatus.queryCluster(config).responses().stream()

@@ -56,7 +56,8 @@ final class HealthCommand extends ConfiguredCommand {
       })
   private Optional<Duration> waitTimeout = Optional.empty();
 
-  /// The primary's commit index when the wait began.
+  /// The primary's commit index when `--wait` first saw a primary. The server counts as caught up
+  /// once it has applied this index.
   private OptionalLong committed = OptionalLong.empty();
 
   @Override

@@ -224,7 +224,8 @@ public final class HoldfastCommand implements Runnable {
   }
 
   /// Escapes control characters in all further output, so that text from servers and other users
-  /// cannot control the terminal. Help texts are exempt, because they use bold type.
+  /// cannot control the terminal. Help texts are not filtered, because they need escape sequences
+  /// for bold type.
   private static void filterOutput(ParseResult parsed) {
     CommandLine root = parsed.commandSpec().commandLine();
     boolean isHelp =
@@ -317,7 +318,7 @@ public final class HoldfastCommand implements Runnable {
                     + PrintedCommand.in(command.getCommandSpec(), sentence));
   }
 
-  /// Reads the version from the jar's manifest.
+  /// Reads the release number from the jar's manifest.
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

@@ -86,8 +86,8 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
             + addresses.stream()
                 .map(address -> address.host() + "/" + address.port())
                 .collect(Collectors.joining(","))
-            // WeeChat up to 3.8 calls the option ssl. Every version ignores the name that it does
-            // not know.
+            // Pass both names of the TLS option: WeeChat 3.8 and earlier call it `-ssl`. WeeChat
+            // ignores the name that it does not know.
             + (isEncrypted ? " -tls -ssl" : " -notls")
             + " -autoconnect");
     out.println("  /set irc.server.holdfast.sasl_username " + user);

@@ -32,8 +32,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /// The `join` command: sets up and starts a server on this machine after the cluster has added it.
-/// An unused local cluster, such as the one that the package bootstraps, is renamed. A local
-/// cluster with accounts is never touched.
+///
+/// The machine may already hold the data of another cluster, such as the empty one that is created
+/// when the package is installed. If that cluster has no accounts, its data directory is renamed.
+/// If it has accounts, the command changes nothing and fails.
 @Command(
     name = "join",
     description = "Join this machine to a cluster, using the line that `add` printed.",
@@ -48,7 +50,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class JoinCommand extends ConfiguredCommand {
-  /// Settings that keep this machine's value if the cluster's file has none.
+  /// The settings whose local value is kept if the cluster's config file does not set them.
   private static final List<String> KEPT_KEYS = List.of("data.dir", "backup.dir");
 
   @Parameters(
@@ -74,7 +76,8 @@ final class JoinCommand extends ConfiguredCommand {
           "first move the data directory of server %s to %s".formatted(enrollment.id(), moved));
       return ExitStatus.REJECTED;
     }
-    // Keep other servers of the same cluster.
+    // If this machine already belongs to the cluster, its other data directories are in use and
+    // must stay.
     List<Path> unused =
         isMember
             ? List.of()
@@ -136,9 +139,9 @@ final class JoinCommand extends ConfiguredCommand {
     }
   }
 
-  /// If root runs this command, creates the directories that the new configuration names, and gives
-  /// them to the user that runs servers on this machine. That user owns the previous data
-  /// directory, or else the directory of the configuration file.
+  /// Creates the directories that the new configuration names, and makes the service user their
+  /// owner. Does nothing unless root runs this command. The service user is taken to be the owner
+  /// of the previous data directory or, if there is none, of the config file's directory.
   private void giveDirectoriesToServiceUser(ServerConfig before, ServerId id)
       throws IOException, ConfigException {
     Path reference =
@@ -155,13 +158,14 @@ final class JoinCommand extends ConfiguredCommand {
     List<Path> directories = new ArrayList<>(List.of(config.dataDir()));
     config.backups().ifPresent(backups -> directories.add(backups.directory()));
     for (Path directory : directories) {
-      // A missing parent of the backup directory may be a disk that is not mounted.
+      // Do not create a missing parent directory, because it may belong on a disk that is not
+      // mounted.
       if (Files.notExists(directory) && Files.isDirectory(directory.toAbsolutePath().getParent())) {
         OwnerOnly.createDirectory(directory);
         FileOwner.copyOwner(reference, directory);
       }
     }
-    // Root may have copied the directory of a moved server.
+    // If the server was moved here, root may have copied its data directory and so own it.
     for (Path path : List.of(config.directory(id), config.secretFile())) {
       if (Files.exists(path)) {
         FileOwner.copyOwner(reference, path);
@@ -197,8 +201,8 @@ final class JoinCommand extends ConfiguredCommand {
     }
   }
 
-  /// Writes the shared config file, and the secret to the path that the file specifies. Previous
-  /// files are kept with the suffix `.old`.
+  /// Writes the cluster's config file, and then moves the cluster secret to the path that this file
+  /// specifies. The previous config file and secret are kept with the suffix `.old`.
   private void write(Enrollment enrollment) throws IOException, ConfigException {
     Path file = options.file().toRealPath();
     Path beside = file.resolveSibling("cluster.secret");

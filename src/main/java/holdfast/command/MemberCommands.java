@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
 final class MemberCommands {
   private MemberCommands() {}
 
-  /// Returns the DNS names that lead browsers to `server`: the shared name first, then its own.
+  /// Returns the DNS names under which browsers reach `server`: first the name that all servers
+  /// share, and then the server's own name.
   private static List<String> dnsNames(ServerConfig config, ServerId server) {
     return Stream.of(config.web().url(), config.web().urlOf(server))
         .flatMap(Optional::stream)
@@ -97,9 +98,10 @@ final class MemberCommands {
       out.flush();
     }
 
-    /// Returns the shell command that configures another machine and starts the server there,
-    /// assuming the same kind of installation. The secret is piped from the shell's `echo`, because
-    /// other users can see the arguments of a process.
+    /// Returns the shell command that configures another machine and starts the server there. It
+    /// assumes that Holdfast is installed there in the same way as on this machine. The secret is
+    /// piped in from the shell's built-in `echo` and not passed as an argument, because other users
+    /// can see the arguments of a process.
     ///
     /// @param file the content of the config file
     /// @param isMoved see `Enrollment`
@@ -201,8 +203,8 @@ final class MemberCommands {
       return 0;
     }
 
-    /// Returns the members with a loopback address if the new server is on another machine, and so
-    /// could not reach them.
+    /// Returns the members that the new server could not reach: those with a loopback address. The
+    /// list is empty if the new server has a loopback address too.
     private List<Member> loopbackMembers(ServerConfig config) throws InterruptedException {
       String host = address.replaceFirst(":[^:]*:[^:]*$", "").replaceAll("[\\[\\]]", "");
       if (MemberReader.isLoopback(host)) {

@@ -51,8 +51,8 @@ final class OpenCommand extends ConfiguredCommand {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-  /// Offset of the shared web port from the lowest client port. It is just below the ports of the
-  /// individual servers.
+  /// Offset of the web port that all servers share, counted from the lowest client port. It puts
+  /// the shared port just below the web ports of the individual servers.
   private static final int SHARED_PORT_OFFSET = 99;
 
   /// Width of the quiet zone around a QR code, in modules.
@@ -94,8 +94,9 @@ final class OpenCommand extends ConfiguredCommand {
     try {
       config = options.loadForClient();
     } catch (ConfigException e) {
-      // Servers on several machines need a secret. Reusing this machine's secret keeps all users
-      // signed in. The setting tells the other machines that they need a copy of the file.
+      // The config file may be invalid because it names servers on several machines but no secret.
+      // Reuse this machine's existing secret, which keeps all users signed in. Naming the secret
+      // file in the config makes the other machines demand a copy of it.
       lines.put("cluster.secret.file", "cluster.secret");
       config =
           ServerConfig.loadForClient(
@@ -106,8 +107,8 @@ final class OpenCommand extends ConfiguredCommand {
     }
     Optional<HttpAddress> page = config.web().address();
     boolean isShared = page.filter(given -> given.port().orElse(0) > 0).isPresent();
-    // With a public URL, a loopback address may be intentional: a reverse proxy may be in front of
-    // it.
+    // Leave `web.address` alone if `web.url` is set. The web port may then be on loopback on
+    // purpose, behind a reverse proxy.
     if (!hasPublicUrl(config)
         && (!config.web().isOpen() || (config.servers().size() > 1 && !isShared))) {
       int lowest = config.servers().stream().mapToInt(Member::clientPort).min().orElseThrow();
@@ -146,8 +147,8 @@ final class OpenCommand extends ConfiguredCommand {
     return config.web().url().isPresent();
   }
 
-  /// Returns the URL to share with users: `web.url`, or else the address of the machine of server
-  /// `own`.
+  /// Returns the URL to share with users. It is `web.url` if that is set, and otherwise the web
+  /// address of the given server's machine.
   static String address(ServerConfig config, Member own) {
     if (hasPublicUrl(config)) {
       return config.web().url().orElseThrow();
@@ -157,8 +158,9 @@ final class OpenCommand extends ConfiguredCommand {
     return "https://%s:%d".formatted(host.contains(":") ? "[" + host + "]" : host, port);
   }
 
-  /// Returns why the web port is not ready, or empty if it is. The probe is local, so it needs
-  /// neither a certificate nor a route to the public name.
+  /// Returns why the web port is not ready, or empty if it is. The probe uses plain HTTP to this
+  /// machine's own address, so it works even if the certificate or the public host name does not
+  /// yet.
   private static Optional<String> probeWebPort(ServerConfig config, Member own) {
     HttpAddress page = config.web().address().orElseThrow();
     String host = MemberReader.isWildcard(page.host()) ? "127.0.0.1" : page.host();

@@ -58,7 +58,8 @@ final class RehearseCommand implements Callable<Integer> {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
   private static final Duration LIGHT_LOAD_DURATION = Duration.ofSeconds(3);
 
-  /// Long enough for the JIT compilers to finish, and to collect profiles of a server under load.
+  /// Duration of the heavy load. It is long enough for the JIT compilers to finish, and for the JVM
+  /// to collect method profiles of a server under load.
   private static final Duration HEAVY_LOAD_DURATION = Duration.ofSeconds(10);
 
   @Option(
@@ -106,7 +107,8 @@ final class RehearseCommand implements Callable<Integer> {
   private static ServerId awaitAllUp(LocalCluster cluster)
       throws InterruptedException, IOException {
     return Poll.until(START_TIMEOUT, () -> primaryOfAll(cluster.members()))
-        .orElseThrow(() -> new IOException("no cluster within " + START_TIMEOUT));
+        .orElseThrow(
+            () -> new IOException("the servers did not form a cluster within " + START_TIMEOUT));
   }
 
   private static Optional<ServerId> primaryOfAll(List<Member> members) throws InterruptedException {

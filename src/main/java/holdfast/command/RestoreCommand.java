@@ -160,9 +160,9 @@ final class RestoreCommand extends ConfiguredCommand {
             HumanUnits.utc(backup.time()));
   }
 
-  /// Prints what this machine's data contains that the backup does not. Returns true if the data
-  /// may be valuable. A cluster without accounts, such as the one that the package bootstraps, was
-  /// never used.
+  /// Prints the messages in this machine's data that the backup lacks. Returns true if that data
+  /// may be valuable, because it has accounts or cannot be read. Data without accounts was never
+  /// used, like the empty cluster that is created when the package is installed.
   private boolean printLosses(ServerConfig config, List<Member> here, StateFile backup) {
     boolean isUsed = false;
     for (Member member : here) {

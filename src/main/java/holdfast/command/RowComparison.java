@@ -22,12 +22,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Finds the rows in which running servers differ. It compares the digests of table slices, then
-/// reads the rows of the slices that differ.
+/// Finds the rows in which running servers differ. It divides a table into slices (ranges of keys)
+/// and compares their digests. It then reads the rows of the slices that differ.
 ///
-/// Servers are read at different log indexes, so a row that is being modified can appear to differ.
-/// Each slice is therefore read twice, the second time at or after the highest index of the first
-/// read. A row is reported only if every server returned the same version both times.
+/// The servers are read at different log indexes, so a row that is being modified can appear to
+/// differ. Each slice is therefore read twice. The second read waits for the highest log index seen
+/// in the first read. A difference is reported only if each server returned the same values for the
+/// row in both reads.
 final class RowComparison {
   /// The search in a table ends after this many differing rows.
   static final int ROWS_MAX = 20;
@@ -124,8 +125,8 @@ final class RowComparison {
     private final String table;
     private final long from;
 
-    /// The first key that at least one response did not cover, or empty if all of them reached the
-    /// end of the table.
+    /// The end of the slice, exclusive. Servers may end their slices at different keys, and this is
+    /// the lowest of them. Empty if all servers reached the end of the table.
     private Optional<Long> end = Optional.empty();
 
     /// The highest applied index in any response.
@@ -159,8 +160,8 @@ final class RowComparison {
       return found;
     }
 
-    /// Returns true if every response covered `key`. A corrupt key that is not a number counts as
-    /// covered.
+    /// Returns true if `key` lies before `end`, so that every server was asked about its row. A key
+    /// that is not a number is corrupt; the result is then true, so that its row is reported.
     private boolean isCovered(List<String> key) {
       try {
         return end.isEmpty() || Long.parseLong(key.getFirst()) < end.get();

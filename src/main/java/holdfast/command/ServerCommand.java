@@ -96,8 +96,8 @@ final class ServerCommand extends ConfiguredCommand {
   /// restart. Returns the exit status.
   private int run(ServerConfig config, Start start) throws StartException, InterruptedException {
     LogEncoder.useJson(config.jsonLog());
-    // Replaces the JVM's default handler, which prints directly: a virtual thread that blocks on a
-    // terminal also blocks its carrier thread.
+    // Send uncaught exceptions to the log queue. The JVM's default handler writes directly to the
+    // terminal, and a virtual thread that blocks in that write also blocks its carrier thread.
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
         log.error("uncaught exception in thread {}", thread.getName(), failure));
     try (ShutdownOnSignal _ = new ShutdownOnSignal(() -> running.get().ifPresent(Server::stop))) {

@@ -6,9 +6,10 @@ import org.jline.utils.Signals;
 
 /// Shuts a command down when the process receives a signal.
 ///
-/// After SIGTERM and SIGINT the exit status is 0, so that systemd and `supervise` do not restart
-/// the process. After SIGHUP it is 129, as in a shell, so that they do: SIGHUP means that a restart
-/// was requested or that the terminal was closed.
+/// After SIGTERM or SIGINT, the exit status is 0, so that systemd and `supervise` do not restart
+/// the process. After SIGHUP, it is 129, as in a shell, so that they restart it. SIGHUP means that
+/// a restart was requested or that the terminal was closed, and neither should stop a server for
+/// good.
 final class ShutdownOnSignal implements AutoCloseable {
   static final int SIGHUP_STATUS = 129;
 
@@ -24,7 +25,8 @@ final class ShutdownOnSignal implements AutoCloseable {
               try {
                 shutdown.run();
               } finally {
-                // The JVM's own exit status would be 143.
+                // Set the exit status explicitly. After SIGTERM, the JVM would otherwise exit with
+                // 143.
                 ProcessEnd.halt(status.get());
               }
             });

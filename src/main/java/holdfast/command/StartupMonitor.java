@@ -28,8 +28,8 @@ final class StartupMonitor {
   /// start at the same moment.
   private static final Duration REASON_DELAY = Duration.ofMillis(1_500);
 
-  /// A server that is unreachable or has no data is reported only after this long, because both are
-  /// normal during startup.
+  /// How long to wait before printing that a server does not respond or is still catching up. It is
+  /// longer than `REASON_DELAY`, because both are normal during startup.
   private static final Duration DEFAULT_REASON_DELAY = Duration.ofSeconds(5);
 
   private static final int LINES_SHOWN = 5;
@@ -96,8 +96,9 @@ final class StartupMonitor {
     return Math.max(exitStatus, ExitStatus.FAILED);
   }
 
-  /// Returns the primary's ID as reported by the primary itself, or else by another server: the
-  /// primary may have responded just before it was elected.
+  /// Returns the primary's ID. If no server reports itself as primary, the ID comes from another
+  /// server's response, because the primary may have sent its own response just before it was
+  /// elected.
   private static Optional<String> primary(ClusterStatus status) {
     return status
         .primary()
@@ -126,8 +127,8 @@ final class StartupMonitor {
       }
     }
     if (waiting.isEmpty()) {
-      // Finish only when no server is pending: a primary elsewhere does not mean that the servers
-      // on this machine are ready.
+      // Wait for every server, and not just for a primary. The primary may be on another machine
+      // while the servers on this machine are not ready yet.
       return Optional.of(status);
     }
     printReason(status);
@@ -143,8 +144,9 @@ final class StartupMonitor {
             .orElse(false);
   }
 
-  /// Returns true if the primary does not know this server and the server has never been a member.
-  /// A removed server needs no such check: it exits and reports the reason itself.
+  /// Returns true if the primary does not list this server as a member, and the server's log is
+  /// empty, so it has never been one. This method need not detect a removed server, which exits and
+  /// reports the reason itself.
   private static boolean isNonMember(ClusterStatus.Response server, ClusterStatus status) {
     return status.primary().isPresent()
         && status.primary().get().row(server.member()).isEmpty()

@@ -28,10 +28,12 @@ final class StatusTable {
   private static final int COLUMNS = 80;
   private static final Pattern WORD = Pattern.compile("(?:`[^`]*+`|[^ ])++");
 
-  /// Shorter round-trip times are not shown, because a busy machine alone can cause them.
+  /// The shortest round-trip time that is shown. Anything shorter can be caused by a busy machine
+  /// alone, and says nothing about distance.
   private static final long DISTANT_MS = 30;
 
-  /// Prefix of the servers' explanations. It is stripped because the summary already says this.
+  /// The prefix with which a server explains why there is no primary. It is stripped, because the
+  /// summary line starts with the same words.
   private static final String NO_PRIMARY = "no primary: ";
 
   /// A lag of at least this many milliseconds is shown in larger units.
@@ -110,8 +112,9 @@ final class StatusTable {
     return text.toString();
   }
 
-  /// Returns a warning if the config file differs from the cluster's membership. Servers that have
-  /// data follow the membership, and never edit the operator's file.
+  /// Returns a warning if the config file differs from the cluster's membership. The two can differ
+  /// because a server that has data uses the membership in its log, and never updates the config
+  /// file.
   static Optional<String> outdated(ServerConfig config, List<Member> members) {
     List<String> wrong = new ArrayList<>();
     for (Member member : members) {
@@ -213,8 +216,8 @@ final class StatusTable {
     }
   }
 
-  /// Explains why a server is not up although the primary reports no connection problem: it is
-  /// connected, or has not been tried yet.
+  /// Explains why the primary does not count a server as up, although it reports no problem with
+  /// the link. Either the link exists, or the primary has not tried to connect yet.
   private static String whyNotUp(ServerStatus server, OkPayload.Status view, ClusterStatus status) {
     Optional<ClusterStatus.Response> response = status.of(server.member());
     if (response.isEmpty()) {
@@ -260,7 +263,7 @@ final class StatusTable {
                 .formatted(String.join(", ", trips), timeoutMs));
   }
 
-  /// Returns a line that lists the servers' versions if they differ.
+  /// Returns a line that lists which release each server runs, or empty if all run the same one.
   private static Optional<String> versions(OkPayload.Status view) {
     Map<String, List<String>> servers = new LinkedHashMap<>();
     for (ServerStatus server : view.servers()) {

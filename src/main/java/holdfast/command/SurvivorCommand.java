@@ -36,7 +36,8 @@ import picocli.CommandLine.Unmatched;
     mixinStandardHelpOptions = true)
 final class SurvivorCommand extends ConfiguredCommand {
 
-  /// Longer than the server needs to reject the request.
+  /// How long to wait for the response. It exceeds the server's own timeout, so that the server's
+  /// error message arrives first.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   @Unmatched private List<String> arguments = new ArrayList<>();

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 
 /// Compares the results of table checks on several servers.
 final class TableComparison {
-  /// Timeout for one server's check, which is throttled so that it does not disturb clients.
+  /// Timeout for one server's table check. It is long because the server throttles the check, so as
+  /// not to disturb clients.
   private static final Duration CHECK_TIMEOUT = Duration.ofHours(6);
 
   private final Map<ServerId, OkPayload.Checked> results = new TreeMap<>();
@@ -56,7 +57,8 @@ final class TableComparison {
     return results.containsKey(id);
   }
 
-  /// Returns the tables that differ, or that changed while the servers were checked.
+  /// Returns the tables whose digests are not the same on all servers. Each of them either really
+  /// differs, or was modified between the checks of two servers.
   List<String> unprovenTables() {
     List<OkPayload.TableCheck> versions =
         results.values().stream().flatMap(checked -> checked.tables().stream()).toList();

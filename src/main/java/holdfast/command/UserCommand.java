@@ -32,9 +32,9 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Unmatched;
 
-/// The `user` commands, with which operators manage accounts. Any server accepts these requests,
-/// and they are retried on another server if it fails. The request records validate names and
-/// numbers.
+/// The `user` commands, with which operators manage accounts. Any server accepts their requests, so
+/// if one server fails, the request is retried on another. Names and numbers are validated by the
+/// constructors of the `UserAdmin` requests.
 @Command(
     name = "user",
     description = "Manage accounts, passwords, invite codes and announcements.",
@@ -445,7 +445,7 @@ final class UserCommand extends ConfiguredCommand {
             header(),
             code,
             room.map(UserCommand::room),
-            // Zero uses revokes a code.
+            // Setting the number of uses to 0 revokes the code.
             end.isPresent() ? 0 : uses,
             days),
         end.isPresent()

@@ -22,18 +22,19 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// A closed-loop load generator: it keeps a fixed number of messages in flight across all servers,
-/// and sends the next message for each response. The recipient is offline, so nothing is pushed to
+/// A closed-loop load generator. It keeps a fixed number of messages in flight across all servers,
+/// by sending a new message for each response. The recipient is offline, so nothing is pushed to
 /// other clients.
 ///
-/// It sends prebuilt lines and parses very few responses, because it shares the CPU with the
-/// servers that it measures. It does not fail over, because a server failure invalidates the
-/// measurement anyway.
+/// The generator shares the CPU with the servers that it measures, so it saves CPU time by sending
+/// prebuilt lines and parsing very few responses. It does not fail over, because a server failure
+/// invalidates the measurement anyway.
 final class WriteLoad {
   private static final int CONNECTIONS_PER_SERVER = 4;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /// Servers respond within 5 s by default.
+  /// How long to wait for a response. It is well above the 5 s within which a server responds by
+  /// default.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
   /// Back-off after a rejected message, unless the server asks for a longer one.
@@ -42,16 +43,18 @@ final class WriteLoad {
   /// How long a rejected registration or login is retried.
   private static final Duration SIGN_IN_TIMEOUT = Duration.ofMinutes(1);
 
-  /// Constant, so that repeated runs reuse one set of accounts.
+  /// The password of all benchmark accounts. It is fixed, so that later runs can reuse the
+  /// accounts.
   private static final String PASSWORD = "measure twice, cut once";
 
   private static final String RECEIVER = "bench-receiver";
 
-  /// Sized so that a stored message, including its other columns, takes about 150 bytes.
+  /// The text of every message. Its length makes a stored message, with all its other columns, take
+  /// about 150 bytes.
   private static final String TEXT =
       "the night train was late again so we walked along the harbour and talked about the boats that never leave them all";
 
-  // Nearly all lines start with one of these prefixes.
+  // Nearly all received lines start with one of these two prefixes, and then need not be parsed.
   private static final byte[] OK = "{\"type\":\"OK\"".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] MESSAGE = "{\"type\":\"MESSAGE\"".getBytes(StandardCharsets.US_ASCII);
 
@@ -134,7 +137,7 @@ final class WriteLoad {
   /// The kinds of lines that a sender receives.
   private enum Line {
     OK,
-    /// A temporary rejection. The back-off has already elapsed.
+    /// The message was rejected temporarily. `receive` has already slept for the back-off.
     REJECTED,
     EVENT
   }
@@ -165,8 +168,8 @@ final class WriteLoad {
     return line.length > with.length && Arrays.equals(line, 0, with.length, with, 0, with.length);
   }
 
-  /// Writes on one connection until the end. Returns how many messages were acknowledged after the
-  /// warm-up.
+  /// Sends messages on one connection until `endNanos`. Returns how many of them were acknowledged
+  /// after the warm-up.
   private long write(DirectClient socket, int sender, int outstanding)
       throws IOException, InterruptedException {
     RequestHeader header = RequestHeader.of(run + "-" + sender + "-" + NUMBER);
@@ -184,7 +187,8 @@ final class WriteLoad {
         socket.send(frames.toByteArray());
         frames.reset();
       }
-      // Responses that arrive together are followed by one batch of new messages.
+      // Read all responses that have already arrived, so that the next messages go out in one
+      // write.
       do {
         Line line = receive(socket);
         if (line != Line.EVENT) {

@@ -49,7 +49,8 @@ import java.util.stream.Collectors;
 ///
 /// This object's monitor guards its state. No thread waits for a server while holding it.
 final class Chat {
-  /// Opening a conversation prints all its unread messages, within these bounds.
+  /// The bounds on the number of messages that are printed when a conversation is opened. Within
+  /// them, all unread messages are printed.
   private static final int OPENED_MIN = 10;
 
   private static final int OPENED_MAX = 100;
@@ -82,10 +83,11 @@ final class Chat {
   /// Prefix of the preferences with which the web client marks a conversation as unread.
   private static final String UNREAD = "unread.";
 
-  /// How long after the last input the user still counts as reading.
+  /// How long after the last input the user is still assumed to be watching the console.
   private static final long WATCHING_MS = 60_000;
 
-  /// Minimum interval between outgoing typing indicators, and how long an incoming one is shown.
+  /// Minimum interval between two typing indicators that this console sends. The next constant is
+  /// how long a received indicator is shown.
   private static final long TYPING_INTERVAL_MS = 3_000;
 
   private static final long TYPING_MS = 6_000;
@@ -94,8 +96,8 @@ final class Chat {
   /// session.
   private static final long TICK_MS = 1_000;
 
-  /// How long quitting waits for unacknowledged messages. The shorter timeout applies if they are
-  /// saved for the next start.
+  /// How long the console waits at exit for unacknowledged messages. `QUIT_TIMEOUT_SAVED_MS`
+  /// applies instead if the messages are saved for the next start.
   private static final long QUIT_TIMEOUT_MS = 10_000;
 
   private static final long QUIT_TIMEOUT_SAVED_MS = 3_000;
@@ -103,7 +105,7 @@ final class Chat {
   /// How long quitting waits for the last read marks to be acknowledged.
   private static final long MARKS_TIMEOUT_MS = 2_000;
 
-  /// How long the next line waits for a name lookup.
+  /// Maximum time for which the console stops reading input while a server looks up a name.
   private static final long LOOKUP_TIMEOUT_MS = 5_000;
 
   /// Why a console ended.
@@ -134,8 +136,8 @@ final class Chat {
   /// Titles by room.
   private final Map<String, String> titles = new ConcurrentSkipListMap<>();
 
-  /// Completes when the last line that needed a lookup has been executed. Confined to the input
-  /// thread.
+  /// Completes once the most recent input line that needed a name lookup has been executed. Used
+  /// only by the input thread.
   private CompletableFuture<Void> lastLookup = CompletableFuture.completedFuture(null);
 
   /// The word lists stored in preferences, by preference name.
@@ -159,8 +161,8 @@ final class Chat {
 
   private boolean quiet;
 
-  /// The command that awaits confirmation by the next line, and the command that the current line
-  /// confirms if it repeats it.
+  /// The command that the user has just been asked to confirm by typing it again. When the next
+  /// line is read, the value moves to `confirmed`, so the request is valid for one line only.
   private String awaitingConfirmation = "";
 
   private String confirmed = "";
@@ -319,7 +321,7 @@ final class Chat {
     }
   }
 
-  /// Returns true if the current line repeats `command` after `confirm` asked for that.
+  /// Returns true if the previous line made `confirm` ask the user to type `command` again.
   boolean isConfirmed(String command) {
     return confirmed.equals(command);
   }
@@ -329,8 +331,8 @@ final class Chat {
     out.info(why);
   }
 
-  /// Returns true if the input comes from a program. A program sees no prompt, so each line may
-  /// name its recipient.
+  /// Returns true if the input comes from a program. A program cannot see from the prompt which
+  /// conversation is open, so any of its lines may start with a recipient.
   boolean isScript() {
     return !screen.echoes();
   }
@@ -385,8 +387,8 @@ final class Chat {
     return failure instanceof CompletionException ? failure.getCause() : failure;
   }
 
-  /// Sends a write, and prints `confirmation` when it succeeds. Pass an empty string if an event
-  /// reports the change.
+  /// Sends a write, and prints `text` when it succeeds. Pass an empty string if an event will
+  /// report the change anyway.
   void change(ClientRequest.Write request, String text) {
     ask(
         client.ask(request, OkPayload.Written.class),
@@ -426,8 +428,8 @@ final class Chat {
   void onSent(Unsent message, OkPayload.Sent done) {
     out.response("SEND", done);
     Conversation to = conversation(message.conversation());
-    // On a terminal, the message is printed when its event arrives, because events come in
-    // conversation order.
+    // On a terminal, the message is not printed here, but when its event arrives. That puts it in
+    // the right place among the other messages of the conversation.
     if (terminal.isEmpty()) {
       HistoryMessage text =
           new HistoryMessage(
@@ -523,10 +525,12 @@ final class Chat {
         .orElse(name);
   }
 
-  /// Passes the result of a name lookup to `done`. Lookups complete in the order of their lines.
-  /// The next line waits for this one, except on a terminal while no server responds.
+  /// Passes the result of a name lookup to `done`. Results are handled in the order of the input
+  /// lines that started the lookups. On a terminal, this method blocks until then, for at most
+  /// `LOOKUP_TIMEOUT_MS`, and does not block at all if the client has been disconnected for that
+  /// long.
   ///
-  /// @param what describes the pending line in the notice that it is delayed
+  /// @param what the text to quote when telling the user that the line is delayed
   <T> void afterLookup(
       CompletableFuture<T> lookup,
       String what,
@@ -566,8 +570,9 @@ final class Chat {
     refresh();
   }
 
-  /// Removes a conversation that has received nothing and whose outgoing messages were all
-  /// rejected, because its recipient may not exist. Returns true if it was removed.
+  /// Removes a conversation if it has no history, no draft and no outgoing message that may still
+  /// be delivered. This cleans up after a message to a recipient that does not exist. Returns true
+  /// if the conversation was removed.
   boolean forgetIfEmpty(String name) {
     Conversation one = conversation(name);
     boolean isEmpty =
@@ -616,8 +621,10 @@ final class Chat {
     }
   }
 
-  /// Returns the newest message in the open conversation from other users if `others` is true, and
-  /// otherwise from this user.
+  /// Returns the newest message of the chosen senders in the open conversation.
+  ///
+  /// @param others true for the newest message from another user, false for the user's own newest
+  ///   message
   synchronized Optional<HistoryMessage> newest(boolean others) {
     return conversation(current)
         .newest(me, others, isTerminal() ? RECENT_MESSAGES : Integer.MAX_VALUE);
@@ -653,8 +660,9 @@ final class Chat {
         .toList();
   }
 
-  /// Removes a conversation. If it was open, the previous one is opened, except on a terminal,
-  /// where the user may be typing.
+  /// Removes a conversation. If it was open, the previous conversation is opened in its place. On a
+  /// terminal, none is opened, because the user may be typing a line that is meant for the removed
+  /// one.
   synchronized void remove(String name) {
     conversations.remove(name);
     if (current.equals(name)) {
@@ -927,7 +935,7 @@ final class Chat {
     try {
       CompletableFuture.allOf(markRead(), markSeen()).get(MARKS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      // The unread count stays too high until the messages are shown again.
+      // Not fatal: the messages stay unread until a client shows them again.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -975,7 +983,8 @@ final class Chat {
         refresh();
       }
       while (terminal.isPresent()) {
-        // The input thread may have started reading another line just before the end.
+        // Keep ending the input, because the input thread may have started to read another line
+        // just as the console ended.
         terminal.get().endInput();
         Thread.sleep(TICK_MS);
       }
@@ -989,9 +998,9 @@ final class Chat {
     return !isScript() && idleMs() < WATCHING_MS;
   }
 
-  /// Marks the open conversation as read if the user is present. For a script, only the history
-  /// that it requested counts as read, so that following events does not suppress notifications on
-  /// its owner's phone.
+  /// Marks the open conversation as read if the user is watching. For a script, only the history
+  /// that it explicitly requested is marked as read. Otherwise a script that merely listens for
+  /// events would suppress the notifications on its owner's phone.
   private CompletableFuture<?> markRead() {
     String name;
     long seq;
@@ -1082,8 +1091,10 @@ final class Chat {
     return TerminalSanitizer.line(line.toString());
   }
 
-  /// Returns an `/edit` command for the user's newest message if `last` is the line that sent it,
-  /// and otherwise an empty string.
+  /// Returns the `/edit` command that the Up key inserts for the user's newest message. Returns an
+  /// empty string unless the last input line is the one that sent this message.
+  ///
+  /// @param last the last input line
   private String editCommand(String last) {
     return newestOwn
         .filter(message -> !last.isEmpty() && Emoji.expand(last).endsWith(message.text()))

@@ -105,8 +105,8 @@ final class CommandHelp {
     return lines;
   }
 
-  /// Returns the error for an unknown command. The line may have been meant as text, such as a file
-  /// path.
+  /// Returns the error for an unknown command. If no command is similar, the error explains how to
+  /// send the line as text, because it may be something like a file path.
   static String notACommand(String word) {
     if (word.isEmpty()) {
       return "Command missing after /. /help lists all commands.";

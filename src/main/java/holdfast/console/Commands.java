@@ -741,8 +741,9 @@ final class Commands {
     }
   }
 
-  /// Wraps an action that opens a conversation. If its arguments are invalid, no conversation is
-  /// open afterwards, because the next line is not meant for the previous one.
+  /// Wraps an action that opens a conversation, so that invalid arguments close the current
+  /// conversation. The user's next line is meant for the new conversation, and must not go to the
+  /// old one by mistake.
   private static Action opening(Action action) {
     return (chat, rest) -> {
       try {
@@ -772,8 +773,8 @@ final class Commands {
     }
   }
 
-  /// Opens a conversation. Extra words are an error, not a message, because they may be the rest of
-  /// a person's name.
+  /// Opens the conversation called `name`. If `name` has several words, it is rejected. The extra
+  /// words are not sent as a message, because they may be the rest of a person's name.
   private static void enter(Chat chat, String name) {
     if (!Words.of(name).rest().isEmpty()) {
       throw new BadLineException(
@@ -885,8 +886,10 @@ final class Commands {
     chat.history(name, limit, false);
   }
 
-  /// Prints messages as table rows: the cells that `first` returns for the row's index, the time,
-  /// the sender, and as much of the text as fits.
+  /// Prints messages as table rows. Each row has some leading cells, the time, the sender, and as
+  /// much of the text as fits.
+  ///
+  /// @param first returns the leading cells for a row index
   static void table(
       Chat chat, List<OkPayload.HistoryMessage> messages, Function<Integer, List<String>> first) {
     LongFunction<String> time = chat.dates()::dayAndTime;

@@ -106,7 +106,7 @@ record Completion(
     };
   }
 
-  /// Returns the rooms whose name, or a word of whose title, starts with `prefix`.
+  /// Returns the rooms whose name starts with `sought`, or whose title has a word that does.
   private List<Candidate> rooms(String sought) {
     return rooms.stream()
         .filter(room ->
@@ -145,8 +145,9 @@ record Completion(
         .toList();
   }
 
-  /// Keeps all candidates if JLine's own matching finds none: an account's name need not resemble
-  /// the real name that was typed.
+  /// A completion matcher that keeps all candidates if JLine's own matching rejects them all. This
+  /// is needed when the user types a real name, which need not resemble the account name that
+  /// completes it.
   static final class Matcher extends CompletionMatcherImpl {
     @Override
     public void compile(
@@ -165,7 +166,7 @@ record Completion(
   static final class WordParser implements Parser {
     @Override
     public ParsedLine parse(String line, int cursor, ParseContext context) {
-      // JLine counts code points.
+      // JLine gives the cursor position in code points, so convert it to a `char` index.
       int end = line.offsetByCodePoints(0, cursor);
       int from = end;
       while (from > 0 && !Character.isWhitespace(line.charAt(from - 1))) {

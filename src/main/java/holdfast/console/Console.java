@@ -33,7 +33,8 @@ public final class Console {
   /// Exit status: bad arguments, or the input ended before a login.
   public static final int USAGE_ERROR = 2;
 
-  /// Exit status of a script: the name or password is wrong, or the account cannot sign in with it.
+  /// Exit status of a script: the name or password is wrong, the password has expired, or the
+  /// account is not allowed to sign in.
   public static final int LOGIN_FAILED = 3;
 
   /// Exit status of a script: at least one line was invalid, was rejected or timed out.
@@ -42,8 +43,8 @@ public final class Console {
   /// Maximum number of conversations suggested at the first start.
   private static final int SUGGESTED_MAX = 5;
 
-  /// How often the session list is polled. A new session appears in it about a second after
-  /// sign-in.
+  /// Maximum number of times that the session list is requested to find the current session. One
+  /// try may not be enough, because a session is listed only about a second after sign-in.
   private static final int SESSION_TRIES = 4;
 
   /// The room that every user is in.
@@ -173,7 +174,8 @@ public final class Console {
     login.announcements().stream()
         .flatMap(List::stream)
         .forEach(a -> events.onEvent(new ServerEvent.Announcement(a.text(), a.time(), "")));
-    // The terminal may be closed or the process stopped at any moment.
+    // Also save the session in a shutdown hook, because the terminal may be closed or the process
+    // stopped at any moment.
     Chat.End end;
     try (var _ = ProcessEnd.onShutdown("console-last-save", chat::save)) {
       end = chat.read(false);

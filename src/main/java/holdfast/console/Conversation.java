@@ -90,8 +90,8 @@ final class Conversation {
     return isNew;
   }
 
-  /// Adds a page of history. The newest page discards older messages, so that `/more` continues
-  /// from its start.
+  /// Adds a page of history. If it is the newest page, all messages before it are discarded, so
+  /// that `/more` continues directly before this page.
   void add(List<HistoryMessage> page, boolean isNewest) {
     loaded = true;
     if (isNewest && !page.isEmpty()) {
@@ -123,7 +123,9 @@ final class Conversation {
         .findFirst();
   }
 
-  /// Records that a message was printed, if it notified the account `me`.
+  /// Records a printed message for the next MARK_SEEN, if the message notified the user.
+  ///
+  /// @param me the user's account name
   void onPrinted(HistoryMessage message, String me) {
     if (!message.sender().equals(me) && (message.all() || message.notifies().contains(me))) {
       printedMentions.add(message.seq());
@@ -140,7 +142,7 @@ final class Conversation {
     return taken;
   }
 
-  /// Formats `14` or `14 (2 for you)`.
+  /// Formats the unread count and the number of mentions, like `14` or `14 (2 for you)`.
   String unreadText() {
     return unread() + (mentions == 0 ? "" : " (" + mentions + " for you)");
   }

@@ -55,7 +55,8 @@ final class FileCommands {
     if (files.isEmpty()) {
       return;
     }
-    // A script's output has only rows, and may omit the message, so each row names its message.
+    // A script's output shows only rows and may not show the message itself, so each row states
+    // which message its file belongs to.
     Output.Kind kind = chat.isScript() ? Output.Kind.ROW : Output.Kind.INFO;
     String prefix = chat.isScript() ? message.sender() + ", message " + message.seq() + ": " : "  ";
     List<String> withoutLinks =
@@ -64,7 +65,8 @@ final class FileCommands {
             .toList();
     ClientRequest request =
         new ClientRequest.Links(RequestHeader.PLAIN, files.stream().map(FileInfo::file).toList());
-    // `ask` blocks while many reads are in flight, and their responses need the caller's lock.
+    // Send the request from another thread to avoid a deadlock. `ask` blocks while too many reads
+    // are in flight, and handling their responses needs the `Chat` monitor, which the caller holds.
     CompletableFuture<List<String>> lines =
         CompletableFuture.completedFuture(request)
             .thenComposeAsync(

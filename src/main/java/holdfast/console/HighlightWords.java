@@ -28,7 +28,8 @@ final class HighlightWords {
     return false;
   }
 
-  /// Scripts with ideographs have no spaces between words.
+  /// Returns true if `c` continues a word. Ideographs do not count, because languages that use them
+  /// put no spaces between words, so a match may start or end next to any ideograph.
   private static boolean isLetter(char c) {
     return Character.isLetterOrDigit(c) && !Character.isIdeographic(c);
   }

@@ -17,8 +17,8 @@ import org.jline.utils.AttributedStyle;
 
 /// Formats messages and notes as lines. All text of other users is sanitized here.
 final class LineRenderer {
-  /// Minimum width of the text next to its header. If less is available, the text starts on the
-  /// next line.
+  /// Minimum width of a message's text when it is printed beside its header. If less space is left,
+  /// the text starts on the next line.
   private static final int TEXT_COLUMNS_MIN = 20;
 
   /// Indentation of a text that starts on the next line.
@@ -26,7 +26,7 @@ final class LineRenderer {
 
   private static final Pattern ENDS_WITH_LINK = Pattern.compile(".* https?://\\S+");
 
-  // These come from the terminal's own palette, so they suit its background.
+  // These colours come from the terminal's own palette, so they suit its background.
   private static final AttributedStyle DIM = AttributedStyle.DEFAULT.faint();
   private static final AttributedStyle BAD =
       AttributedStyle.DEFAULT.foreground(AttributedStyle.RED);
@@ -100,7 +100,8 @@ final class LineRenderer {
   /// Formats a message of the console itself.
   List<AttributedString> info(String text) {
     String safe = TerminalSanitizer.text(text);
-    // A link that the terminal wraps can still be clicked and copied.
+    // Leave it to the terminal to wrap a line that ends with a link. A link that this class split
+    // could not be clicked or copied.
     return ENDS_WITH_LINK.matcher(safe).matches()
         ? List.of(new AttributedString(safe, DIM))
         : wrapped(safe, DIM);

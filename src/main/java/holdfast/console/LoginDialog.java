@@ -164,8 +164,9 @@ final class LoginDialog {
     return signIn("password: ", _ -> {});
   }
 
-  /// Prompts for the password until it is correct. Returning to the name prompt instead would echo
-  /// the user's next attempt. An empty line cancels, and piped input gets one attempt.
+  /// Prompts for the password until it is correct. After a wrong password, the dialog does not
+  /// return to the name prompt, because the user might type the password again there, and it would
+  /// be visible. An empty line cancels. Piped input gets only one attempt.
   ///
   /// @param then receives the correct password
   private Optional<Result> signIn(String prompt, Consumer<String> then) {
@@ -375,7 +376,9 @@ final class LoginDialog {
     }
   }
 
-  /// @param initialPassword a name, optionally followed by an invite code
+  /// Runs the sign-up dialog. Returns empty if the sign-in dialog continues.
+  ///
+  /// @param given the arguments of `/register`: a name, optionally followed by an invite code
   private Optional<Result> register(String given) {
     Arguments.Words words = Arguments.Words.of(given);
     Optional<String> code = words.rest().isEmpty() ? Optional.empty() : Optional.of(words.rest());

@@ -36,13 +36,15 @@ final class NameLookups {
 
   private NameLookups() {}
 
-  /// Runs an action for `NAME TEXT`, unless the name and the start of the text together are the
-  /// real name of another account or the title of another room. Otherwise `Anna Schmidt hello`
-  /// would send "Schmidt hello" to the account `anna`.
+  /// Runs the action for a line of the form `NAME TEXT`, unless the recipient is ambiguous. It is
+  /// ambiguous if NAME and the first words of TEXT together form the real name of another account
+  /// or the title of another room. Without this check, `Anna Schmidt hello` would send "Schmidt
+  /// hello" to the account `anna`.
   static void unlessAmbiguous(Chat chat, String line, Runnable action) {
     Words words = Words.of(line);
     String name = NameSyntax.fold(words.first());
-    // Anyone can choose any real name or title, and that must not block a script's messages.
+    // Skip the check if a script gives an exact `@account` or `#room`. Otherwise any user could
+    // block the script's messages by choosing a real name or title that matches them.
     if (chat.isScript() && name.matches("[@#].*") && name.equals(words.first())) {
       action.run();
     } else if (name.startsWith("#")) {
@@ -97,8 +99,8 @@ final class NameLookups {
         });
   }
 
-  /// Closes a script's conversation, because its next lines may be meant for the recipient that was
-  /// just rejected.
+  /// Closes the open conversation if the input comes from a script. The script's next lines may be
+  /// meant for the recipient that was just rejected, and must not go to the previous one.
   private static void closeIfScript(Chat chat) {
     if (chat.isScript()) {
       chat.open("");
@@ -168,9 +170,9 @@ final class NameLookups {
         why -> chat.error(ConsoleTexts.failure(why)));
   }
 
-  /// Returns the only room.
+  /// Returns the single element of `rooms`.
   ///
-  /// @throws BadLineException listing the rooms if there are several
+  /// @throws BadLineException if there are several; its message lists them
   static String only(Chat chat, List<String> rooms) {
     if (rooms.size() > 1) {
       throw new BadLineException("Several rooms match. " + suggestions(chat, rooms));
@@ -187,7 +189,7 @@ final class NameLookups {
             .collect(Collectors.joining(", ", "Use one of these names: ", "."));
   }
 
-  /// Loads the titles of the visible rooms whose names match a pattern, by name.
+  /// Loads the visible rooms whose names match `pattern`. Returns a map from room name to title.
   static CompletableFuture<Map<String, String>> rooms(Chat chat, String pattern) {
     return rooms(chat, pattern, Optional.empty(), new HashMap<>());
   }

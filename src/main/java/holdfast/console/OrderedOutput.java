@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Keeps output in order when some of it has to wait for a server, as the links to a message's
-/// files do. Later output is queued behind it, so no caller blocks.
+/// Keeps output in order even if part of it must first be fetched from a server, such as the links
+/// to a message's files. Later output is queued behind the missing part, so no caller blocks.
 final class OrderedOutput implements Output {
   private final Output target;
 

@@ -42,7 +42,7 @@ final class Outbox {
   /// Maximum number of withdrawn messages that are remembered.
   private static final int WITHDRAWN_MAX = 100;
 
-  /// Maximum number of unread messages printed before a message is sent to their conversation.
+  /// Maximum number of unread messages that `showUnread` prints.
   private static final int UNREAD_MAX = 100;
 
   /// A queued message is reported as waiting once the client has been disconnected for this long.
@@ -126,8 +126,9 @@ final class Outbox {
     }
   }
 
-  /// Prints the unread messages of a conversation that is not open, because sending a message to it
-  /// marks them as read. Applies only to terminals.
+  /// Prints the unread messages of a conversation that is not open. It is called before sending to
+  /// that conversation, because sending marks its messages as read. Does nothing unless the console
+  /// is on a terminal.
   void showUnread(String name) {
     long read;
     int unread;
@@ -240,8 +241,9 @@ final class Outbox {
     }
   }
 
-  /// Withdraws the newest message to `conversation` if it is still in flight, or if it failed and
-  /// was written at or after `time`. Returns false if there is no such message.
+  /// Withdraws the user's newest unacknowledged message to `conversation`. Returns false if there
+  /// is none. A message in flight is withdrawn first. A failed message is withdrawn only if it was
+  /// written at or after `time`.
   boolean removeLast(String conversation, long time) {
     Optional<CompletableFuture<OkPayload.Sent>> reply;
     synchronized (chat) {
@@ -277,13 +279,14 @@ final class Outbox {
     }
   }
 
-  /// Records that the message with this request ID was delivered after all.
+  /// Removes the message with this request ID from the failed messages, because it turns out to
+  /// have been delivered.
   void confirm(String requestId) {
     failed.removeIf(one -> one.requestId().equals(requestId));
   }
 
-  /// Discards the rejected messages to `conversation` and returns true, unless the outcome of some
-  /// message to it is still unknown.
+  /// Discards the rejected messages to `conversation`, and returns true. If any message to it still
+  /// has an unknown outcome, discards nothing and returns false.
   boolean forget(String conversation) {
     boolean waits = all().stream().anyMatch(message -> message.conversation().equals(conversation));
     if (!waits) {

@@ -107,8 +107,9 @@ final class SavedSessions {
             .orElseGet(() -> Integer.toHexString(String.join(" ", this.servers).hashCode()));
   }
 
-  /// Returns the file name prefix of a saved cluster that shares a server with this one. One shared
-  /// server is enough, because servers are added and replaced one at a time.
+  /// Looks for a saved cluster that has a server in common with `servers`, and returns the prefix
+  /// of its file names. One common server is enough to identify the cluster, because its servers
+  /// are added and replaced one at a time.
   private Optional<String> knownCluster() {
     if (!Files.isDirectory(directory)) {
       return Optional.empty();
@@ -180,7 +181,7 @@ final class SavedSessions {
           ? Optional.of(JSON.readValue(TextFile.read(file), Saved.class))
           : Optional.empty();
     } catch (JacksonException | NullPointerException e) {
-      // Written by another version, or by hand.
+      // Ignore a file that cannot be parsed. It was written by another release, or edited by hand.
       return Optional.empty();
     }
   }

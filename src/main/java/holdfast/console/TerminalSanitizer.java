@@ -6,11 +6,12 @@ import java.util.regex.Pattern;
 public final class TerminalSanitizer {
   private static final int REPLACEMENT = 0xFFFD;
 
-  /// The replacement for a tab, because a terminal's tab stops ignore the indentation.
+  /// The spaces that replace a tab. A real tab would be misaligned in indented text, because the
+  /// terminal's tab stops are fixed.
   private static final String TAB = "    ";
 
-  /// Limits runs of combining marks, which can spill over neighbouring lines. No language needs
-  /// more than eight.
+  /// Matches a run of more than eight combining marks, which is cut to eight. Longer runs can spill
+  /// over neighbouring lines, and no language needs them.
   private static final Pattern MARKS = Pattern.compile("(\\p{M}{8})\\p{M}+");
 
   private static final Pattern LINE_END = Pattern.compile("\r\n?");

@@ -83,12 +83,13 @@ final class TerminalScreen implements Screen {
     this.colours = colours;
     this.before = terminal.getAttributes();
     Attributes keys = new Attributes(before);
-    // Ctrl-C and Ctrl-Z are ordinary keys here. Set Ctrl-D as end of input explicitly, because an
-    // unset value is 0, which is Ctrl-Space.
+    // Deliver Ctrl-C and Ctrl-Z as ordinary keys instead of signals. Also set the end-of-input key
+    // to Ctrl-D explicitly: if it is unset, its value is 0, and Ctrl-Space would end the input.
     keys.setLocalFlag(Attributes.LocalFlag.ISIG, false);
     keys.setControlChar(Attributes.ControlChar.VEOF, KeyMap.ctrl('D').charAt(0));
     terminal.setAttributes(keys);
-    // Input typed before a prompt appears may be a password, and must arrive unchanged.
+    // Enter raw mode before the first prompt. Input that is typed ahead may be a password, which
+    // the terminal must neither echo nor alter.
     terminal.enterRawMode();
     // Measure multi-code-point emoji as `Graphemes` and modern terminals do. Forcing the mode skips
     // probing the terminal, which would swallow any input typed in the meantime.
@@ -100,8 +101,8 @@ final class TerminalScreen implements Screen {
 
   /// Configures the line editor.
   ///
-  /// @param offer maps the last entered line to the line that the Up key inserts on an empty line,
-  ///   or to an empty string for none
+  /// @param offer is given the last entered line, and returns the text that the Up key inserts on
+  ///   an empty line. It returns an empty string to insert nothing.
   /// @param onKey is called for each key, and must not block
   void configure(Completer completer, Function<String, String> offer, Runnable onKey) {
     editor.onKey = onKey;
@@ -166,7 +167,8 @@ final class TerminalScreen implements Screen {
   @Override
   public void print(AttributedString line) {
     try {
-      // Print an empty line as a space, because the empty string only wakes the printer thread.
+      // Queue an empty line as a single space. An empty string in the queue is not printed; it only
+      // wakes the printer thread.
       lines.put(line.length() == 0 ? new AttributedString(" ") : line);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -263,10 +265,12 @@ final class TerminalScreen implements Screen {
       // The history keeps lines as typed, with their indentation.
       option(Option.HISTORY_IGNORE_SPACE, false);
       option(Option.HISTORY_REDUCE_BLANKS, false);
-      // JLine's completion list asks for confirmation if it is long, but its menu does not.
+      // Use the completion menu in place of JLine's completion list, which asks for confirmation if
+      // it is long.
       widgets.put(LineReader.LIST_CHOICES, widgets.get(LineReader.EXPAND_OR_COMPLETE));
-      // Only Enter sends. JLine's other accept keys, such as Ctrl-O, are too easy to hit by
-      // accident, and an external editor would write to the same screen.
+      // Disable JLine's other ways to submit a line, so that only Enter sends. Keys such as Ctrl-O
+      // are too easy to hit by accident, and an external editor would share the screen with
+      // incoming messages.
       for (String other :
           List.of(
               LineReader.ACCEPT_LINE_AND_DOWN_HISTORY,
@@ -298,7 +302,8 @@ final class TerminalScreen implements Screen {
       keys.bind(new Reference(LineReader.INTERRUPT), KeyMap.ctrl('C'));
       Commands.KEYS.forEach((key, command) -> keys.bind(entering(command), key));
       keys.bind((Widget) this::arrowUp, "\u001b[A", "\u001bOA");
-      // Terminals send these in addition to the sequences in their terminfo entries.
+      // Also bind these common key sequences, which terminals send even if their terminfo entry
+      // does not list them.
       keys.bind(new Reference(LineReader.BEGINNING_OF_LINE), "\u001b[H", "\u001bOH", "\u001b[1~");
       keys.bind(new Reference(LineReader.END_OF_LINE), "\u001b[F", "\u001bOF", "\u001b[4~");
       keys.bind(new Reference(LineReader.FORWARD_WORD), "\u001b[1;3C", "\u001b[1;5C");
@@ -349,8 +354,9 @@ final class TerminalScreen implements Screen {
       };
     }
 
-    /// Handles the Up key. On an empty line, inserts an edit command for the newest message if that
-    /// was the last input. A second press moves back through the input history.
+    /// Handles the Up key. If the line is empty and the user's last input sent a message, inserts a
+    /// command that edits this message. Otherwise, and on a second press, moves back through the
+    /// input history.
     private boolean arrowUp() {
       String line = buf.toString();
       if (!offered.isEmpty() && offered.equals(line)) {
@@ -368,8 +374,9 @@ final class TerminalScreen implements Screen {
 
     /// Reads a line. Returns empty at the end of the input and after `endInput`.
     ///
-    /// Ctrl-C yields a single space. In the sign-in dialog it yields an empty line, or ends the
-    /// input if nothing was typed.
+    /// Ctrl-C discards the typed text. While chatting, the result is then a single space, because
+    /// an empty line would confirm a large paste. In the sign-in dialog, the result is an empty
+    /// line, or the end of the input if nothing was typed.
     Optional<Entered> read(String prompt, Character mask, String begin) {
       pressed = "";
       draft = "";
@@ -422,8 +429,9 @@ final class TerminalScreen implements Screen {
       }
     }
 
-    /// Adds the status line below the input. JLine's own status bar is not used: it reserves the
-    /// terminal's last row, and loses it when a completion list or a resize moves the lines.
+    /// Adds the status line below the input. JLine's own status bar is not used, because it relies
+    /// on staying in the terminal's last row, and is displaced when a completion list or a resize
+    /// moves the lines.
     @Override
     public AttributedString getDisplayedBufferWithPrompts(List<AttributedString> secondaryPrompts) {
       AttributedString typedLines = super.getDisplayedBufferWithPrompts(secondaryPrompts);
@@ -494,8 +502,8 @@ final class TerminalScreen implements Screen {
     @Override
     protected void redisplay(boolean flush) {
       super.redisplay(flush);
-      // Finishing erases the line from the screen, but its text must be kept as a draft for the
-      // next start.
+      // Do not update `typed` while JLine finishes the line. JLine erases the line at that point,
+      // but its text must still be saved as a draft for the next start.
       if (!finishing) {
         typed = maskingCallback == null ? buf.toString() : "";
       }

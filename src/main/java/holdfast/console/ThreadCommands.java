@@ -23,7 +23,8 @@ import java.util.function.Consumer;
 /// The commands that show and mute threads and list the user's mentions. Also fetches the quoted
 /// parents of replies, and reports users that a mention did not reach.
 final class ThreadCommands {
-  /// How long a reply, and all output after it, waits for the message that it quotes.
+  /// How long to wait for the message that a reply quotes. The reply and all later output are held
+  /// back meanwhile.
   private static final Duration PARENT_TIMEOUT = Duration.ofSeconds(3);
 
   /// Maximum number of fetched parents cached per conversation.
@@ -104,11 +105,11 @@ final class ThreadCommands {
                 .exceptionally(_ -> Optional.empty()));
   }
 
-  /// Prints the recipients that the user's message did not reach. Servers older than 1.2 do not
-  /// report them.
+  /// Tells the user which recipients of a sent message were not notified. Servers older than
+  /// release 1.2 do not report them.
   static void reportUnreached(Chat chat, Unsent message, long seq) {
     String name = message.conversation();
-    // For consecutive direct messages, checking the last one is enough.
+    // If several direct messages are sent in a row, check only the last one.
     boolean mayMiss =
         name.startsWith("#")
             ? message.replyTo() > 0 || message.text().contains("@")
@@ -130,8 +131,9 @@ final class ThreadCommands {
         : "%s was not notified: the account is %s.".formatted(who, account.reason());
   }
 
-  /// Sends a request from another thread. `ask` blocks while many reads are in flight, and their
-  /// responses need the caller's lock.
+  /// Sends a request from another thread to avoid a deadlock. `ChatClient.ask` blocks while too
+  /// many reads are in flight, and handling their responses needs the `Chat` monitor, which the
+  /// caller may hold.
   private static <T extends OkPayload> CompletableFuture<T> askAsync(
       Chat chat, ClientRequest request, Class<T> type) {
     return CompletableFuture.completedFuture(request)
@@ -162,7 +164,8 @@ final class ThreadCommands {
     }
   }
 
-  /// Sends a request that version 1.0 servers do not support.
+  /// Sends a request that was added in release 1.1, and explains the failure if the server runs an
+  /// older release.
   private static <T extends OkPayload> void ask(
       Chat chat, ClientRequest request, Class<T> type, Consumer<T> done) {
     chat.ask(

@@ -8,11 +8,12 @@ import java.util.regex.Pattern;
 /// Wraps text to a number of terminal columns, between words where possible. A link is never split:
 /// it can be clicked and copied only if the terminal itself wraps it.
 public final class Wrapping {
-  /// Minimum width; text is not wrapped below it.
+  /// The narrowest width to which text is wrapped. With fewer columns, it is not wrapped at all.
   public static final int COLUMNS_MIN = 10;
 
-  /// Matches a word that is a link. Only ASCII is allowed, so that an overflowing link cannot
-  /// imitate a line from another sender.
+  /// Matches a word that is a link. A link is not split, so it can overflow into the next terminal
+  /// line. It may therefore contain only visible ASCII characters; otherwise it could use Unicode
+  /// spaces to imitate a line from another sender.
   private static final Pattern LINK = Pattern.compile("[(<]?https?://[!-~]++");
 
   private Wrapping() {}

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 public final class ClusterDrill implements AutoCloseable {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
-  /// Generous, because starting a JVM on a busy machine is slow.
+  /// Timeout for servers to start. It is generous, because starting a JVM on a busy machine is
+  /// slow.
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
   private final LocalCluster cluster;

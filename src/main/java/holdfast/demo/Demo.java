@@ -39,7 +39,9 @@ public final class Demo {
 
   /// Lets the viewer decide when the demo continues.
   public interface Cue {
-    /// Returns when the viewer wants `next` to happen.
+    /// Blocks until the viewer is ready for the next step.
+    ///
+    /// @param next describes that step, such as "restarts both"
     void await(String next) throws IOException;
   }
 

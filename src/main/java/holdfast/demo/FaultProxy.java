@@ -17,8 +17,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /// A TCP proxy that simulates network faults. It can block each direction without closing
-/// connections (like a cut cable), add latency, limit bandwidth, or close connections. Blocked data
-/// is only ever lost together with its connection, so a connection never has gaps.
+/// connections (like a cut cable), add latency, limit bandwidth, or close connections. It never
+/// drops data from the middle of a stream: blocked data is either delivered later, or lost when its
+/// connection is closed.
 public final class FaultProxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int CONNECT_MS = 5_000;
@@ -39,7 +40,7 @@ public final class FaultProxy implements AutoCloseable {
   private final InetSocketAddress address;
   private final InetSocketAddress target;
 
-  /// Closed while connections are refused.
+  /// The listening socket. It is closed while the proxy refuses connections.
   private ServerSocket listener;
 
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -181,13 +182,15 @@ public final class FaultProxy implements AutoCloseable {
     Socket far = new Socket();
     try {
       while (upstreamBlocked) {
-        // A partitioned network would not complete the TCP handshake either.
+        // Delay connecting to the target while blocked, because a TCP handshake would not complete
+        // across a real partition either.
         TimeUnit.MILLISECONDS.sleep(POLL_MS);
         if (near.isClosed()) {
           return;
         }
       }
-      // No data was lost, because only the connection setup was delayed.
+      // Exempt this connection from any earlier `stall`. It is only now being established, so it
+      // has no lost packets to retransmit.
       stalled.remove(near);
       near.setTcpNoDelay(true);
       far.setTcpNoDelay(true);

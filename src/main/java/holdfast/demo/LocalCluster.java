@@ -26,8 +26,9 @@ import java.util.stream.Stream;
 /// A cluster of real server processes on this machine, with a temporary directory and free ports.
 /// Closing it kills all servers and deletes the directory.
 public final class LocalCluster implements AutoCloseable {
-  /// Ports are chosen below the ephemeral range, in which an attempt to connect to a dead server
-  /// can connect to itself.
+  /// The lowest port for servers. All ports are below the ephemeral range, because a client that
+  /// connects to an unused local port in that range can be assigned the same port, and so connect
+  /// to itself.
   private static final int PORT_MIN = 20_000;
 
   private static final int PORT_MAX = 30_000;
@@ -123,7 +124,8 @@ public final class LocalCluster implements AutoCloseable {
     arguments.addAll(List.of("--config", file.toString()));
     sets.forEach(set -> arguments.addAll(List.of("--set", set)));
     ProcessBuilder builder = new ProcessBuilder(JavaCommand.with(flags, arguments));
-    // Settings for the caller's own servers must not apply here.
+    // Remove the environment variables that configure the user's real servers, so that they do not
+    // affect this temporary cluster.
     builder
         .environment()
         .keySet()

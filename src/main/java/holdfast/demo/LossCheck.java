@@ -94,8 +94,9 @@ public final class LossCheck {
     return readBack;
   }
 
-  /// Reads the messages back as their recipient, and starts over in each new term. Runs until the
-  /// thread is interrupted.
+  /// Keeps reading the acknowledged messages back as their recipient, to check that none is lost.
+  /// In each new term, it starts again from the first message. Runs until the thread is
+  /// interrupted.
   void keepReadingBack(ChatClient receiver, LongSupplier term) {
     Set<Acknowledged> missing = new HashSet<>();
     try {
@@ -116,7 +117,7 @@ public final class LossCheck {
     } catch (InterruptedException e) {
       // The demo is shutting down.
     } catch (ExecutionException e) {
-      throw new IllegalStateException("reading messages back", e);
+      throw new IllegalStateException("cannot read the acknowledged messages back", e);
     }
   }
 
@@ -177,8 +178,9 @@ public final class LossCheck {
   /// Compares the databases repeatedly until there are no faults or `timeout` expires. No writer
   /// may be active.
   ///
-  /// Retrying is needed because servers may still be catching up, and a database file shows applied
-  /// entries with a delay. It cannot hide a lost message.
+  /// The comparison is repeated because servers may still be catching up, and applied entries reach
+  /// the database file with a delay. Repeating it cannot hide a loss, because a lost message never
+  /// reappears.
   public static Report compareSettled(
       SortedMap<ServerId, Path> files, List<Acknowledged> acknowledged, Duration timeout)
       throws SQLException, InterruptedException {
@@ -219,9 +221,10 @@ public final class LossCheck {
     return new Report(first.size(), digests, faults);
   }
 
-  /// Opens a server's database for reading. On some file systems, a running server does not share
-  /// the index of its write-ahead log (see `Sqlite`). A copy is then read instead, which may be
-  /// inconsistent while the server is writing.
+  /// Opens a server's database for reading. On some file systems, a running server keeps the index
+  /// of its write-ahead log in private memory (see `Sqlite`), so other processes cannot open the
+  /// database. In that case, this method opens a copy of the files. The copy may be inconsistent if
+  /// the server is writing.
   public static Connection open(Path file) throws SQLException {
     Path log = file.resolveSibling(file.getFileName() + "-wal");
     boolean isShared = Files.exists(file.resolveSibling(file.getFileName() + "-shm"));
@@ -282,7 +285,7 @@ public final class LossCheck {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("this Java runtime does not support SHA-256", e);
     }
   }
 

@@ -25,10 +25,11 @@ import java.util.function.BooleanSupplier;
 /// A steady load of several writers. Each has its own account and client, and sends numbered
 /// messages to one account, one at a time.
 public final class SteadyLoad implements AutoCloseable {
-  /// Maximum time without an acknowledgement.
+  /// How long to wait for the cluster to recover before the drill fails.
   static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Clients keep retrying through any outage that a viewer of `demo --web` may cause.
+  /// The timeouts of the writers' clients. Requests are retried for a day, so that they outlast any
+  /// outage that a viewer of `demo --web` causes.
   private static final ClientTimeouts TIMEOUTS =
       ClientTimeouts.STANDARD.withRequestTimeout(Duration.ofDays(1));
 

@@ -36,7 +36,8 @@ public final class BackgroundProcess {
   /// Maximum number of bytes read from the end of a log to explain why a server exited.
   private static final int TAIL_BYTES_MAX = 16 << 10;
 
-  /// Longer than a server needs to hand over the primary role and complete pending requests.
+  /// How long to wait for a server to shut down before killing it. This is longer than a server
+  /// needs to hand over the primary role and complete pending requests.
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration KILL_TIMEOUT = Duration.ofSeconds(5);
@@ -67,8 +68,8 @@ public final class BackgroundProcess {
     }
   }
 
-  /// Checks that the ports of `member` are free. Otherwise another cluster could respond to the
-  /// status requests meant for it.
+  /// Checks that the ports of `member` are free before it is started. If a server of another
+  /// cluster were using them, its status responses would be mistaken for those of `member`.
   ///
   /// @throws java.net.BindException with a message for the operator
   public static void checkPorts(Member member) throws IOException {
@@ -104,8 +105,8 @@ public final class BackgroundProcess {
     if (problem.isPresent()) {
       throw new IOException(problem.get());
     }
-    // This must happen before the log is opened, because the log is in the directory that is
-    // renamed.
+    // Install a restored data directory, if one is waiting. This renames the old directory, so it
+    // must happen before the log file in that directory is opened.
     NewDirectories.install(config.directory(id), Instant.now());
     Path directory = OwnerOnly.createDirectories(config.directory(id));
     Path log = directory.resolve("server.log");
@@ -115,7 +116,8 @@ public final class BackgroundProcess {
       logStart = file.size();
     }
     List<String> command = new ArrayList<>();
-    // setsid starts a new session, which neither Ctrl-C nor closing the terminal ends.
+    // Run the server in a new session with `setsid`, so that neither Ctrl-C nor closing the
+    // terminal stops it.
     onPath("setsid").ifPresent(setsid -> command.add(setsid.toString()));
     command.addAll(JavaCommand.with(List.of(LogFile.flag(log)), arguments(config, words, sets)));
     Process process =

@@ -76,7 +76,8 @@ public record ClusterStatus(
 
   private static final int RETRY_TIMEOUT_FACTOR = 3;
 
-  /// A server that timed out is retried without TLS, with the timeout divided by this number.
+  /// If a query over TLS to a local server times out, it is retried in plain text with the timeout
+  /// divided by this number.
   private static final int PLAIN_TIMEOUT_DIVISOR = 5;
 
   public ClusterStatus {
@@ -149,7 +150,7 @@ public record ClusterStatus(
         response.get().ifPresent(responses::add);
       }
     } catch (ExecutionException e) {
-      throw new IllegalStateException("asking for STATUS", e.getCause());
+      throw new IllegalStateException("a STATUS query failed unexpectedly", e.getCause());
     }
     return of(responses, members, access, failures);
   }
@@ -175,7 +176,8 @@ public record ClusterStatus(
             OperatorClient.trust(config), config.encryption().plainClients(), config::dialed);
     Failures failures = new Failures();
     ClusterStatus first = query(members, access, timeout, failures);
-    // No reaction at all means that the servers are either unreachable or far away.
+    // If no server responded or refused the connection, the servers may just be far away. Try once
+    // more with a longer timeout.
     ClusterStatus status =
         first.responses().isEmpty()
                 && !failures.isConnectionRefused
@@ -221,8 +223,9 @@ public record ClusterStatus(
         // Nothing listens there, or it is not a Holdfast server.
         return Optional.empty();
       }
-      // A server without a configured secret mistakes a TLS handshake for a request line. Such a
-      // server is on this machine, so it responds quickly unless it is paused.
+      // Retry in plain text, because a server without a configured secret mistakes the TLS
+      // handshake for a request line. A short timeout is enough: a server without a secret is
+      // always on this machine, so it responds quickly unless it is paused.
       Duration plainTimeout =
           e instanceof SocketTimeoutException ? timeout.dividedBy(PLAIN_TIMEOUT_DIVISOR) : timeout;
       Access unencrypted = new Access(ServerTrust.unencrypted(), false, access.dialed());

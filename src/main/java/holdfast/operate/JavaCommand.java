@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Builds the command line that starts this program again with the same Java binary, JVM flags and
-/// jar. The launcher (src/main/launcher) is thus the only place that defines a server's JVM flags.
+/// Builds the command line for a new process of this program, with the same Java binary, JVM flags
+/// and jar as the current process. Because the flags are inherited, the launcher
+/// (src/main/launcher) is the only place that defines a server's JVM flags.
 public final class JavaCommand {
-  /// Flags that cannot be used by two JVMs, such as debugger ports.
+  /// Prefixes of the JVM flags that are not passed on, because two JVMs cannot share them. An
+  /// example is a debugger port.
   private static final List<String> NOT_INHERITED =
       List.of("-agentlib:", "-agentpath:", "-javaagent:", "-Xdebug", "-Xrunjdwp");
 

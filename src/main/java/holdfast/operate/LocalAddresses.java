@@ -18,9 +18,11 @@ public final class LocalAddresses {
     return config.servers().stream().filter(config::isLocal).toList();
   }
 
-  /// Returns those of the servers `ids` that run on this machine. An empty `ids` means all servers.
+  /// Returns the servers that are listed in `ids` and run on this machine. An empty list selects
+  /// all servers.
   ///
-  /// @throws ConfigException if there are none, or if an ID is not in the config file
+  /// @throws ConfigException if none of them runs on this machine, or if an ID is not in the config
+  ///   file
   public static List<Member> localServers(ServerConfig config, List<ServerId> ids)
       throws ConfigException {
     List<Member> wanted = selected(config, ids);
@@ -31,9 +33,10 @@ public final class LocalAddresses {
     return here;
   }
 
-  /// Returns the servers `ids` of `config`, or all if `ids` is empty.
+  /// Returns the configured servers that are listed in `ids`, or all configured servers if the list
+  /// is empty.
   ///
-  /// @throws ConfigException if an id is not in the file
+  /// @throws ConfigException if an ID is not in the config file
   public static List<Member> selected(ServerConfig config, List<ServerId> ids)
       throws ConfigException {
     for (ServerId id : ids) {

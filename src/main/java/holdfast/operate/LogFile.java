@@ -13,8 +13,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /// Limits the size of a background server's log: a full `server.log` is copied to `server.log.1`
-/// and truncated. It is truncated in place because the JVM also writes to it, through a descriptor
-/// in append mode.
+/// and truncated. The file is not renamed, because the JVM keeps it open in append mode as its
+/// standard output and error, and would go on writing to the renamed file.
 public final class LogFile extends OutputStream {
   /// Maximum size of the log in bytes.
   static final long BYTES_MAX = 64L << 20;

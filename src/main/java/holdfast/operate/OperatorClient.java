@@ -34,12 +34,13 @@ public final class OperatorClient implements Closeable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration AUTHENTICATION_TIMEOUT = Duration.ofSeconds(5);
 
-  /// Timeout for a second STATUS request if no server responded to the first. On a busy machine, a
-  /// TLS handshake takes seconds. A stopped server causes no delay, because its port refuses the
-  /// connection.
+  /// Timeout for a second round of STATUS requests, which is made if no server responded to the
+  /// first. It is long because a TLS handshake can take seconds on a busy machine. Stopped servers
+  /// do not make the command wait this long, because their ports refuse connections at once.
   private static final Duration BUSY_STATUS_TIMEOUT = Duration.ofSeconds(8);
 
-  /// Longer than the server's own timeout for a request.
+  /// How long to wait for a response. It exceeds the server's own timeout, so that the server's
+  /// error message arrives first.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
   /// How long a request is retried. Longer than a failover takes.
@@ -61,8 +62,9 @@ public final class OperatorClient implements Closeable {
     this.retryListener = retryListener;
   }
 
-  /// Returns a trust policy for the key derived from the configured secret and the salt that the
-  /// server presents. Without a secret, all servers are on this machine and do not encrypt.
+  /// Returns the policy with which commands verify servers: a server's key must be the one derived
+  /// from the configured secret and the salt that the server presents. If no secret is configured,
+  /// all servers are on this machine, and connections are not encrypted.
   public static ServerTrust trust(ServerConfig config) {
     return config
         .secret()
@@ -184,8 +186,11 @@ public final class OperatorClient implements Closeable {
     }
   }
 
-  /// Queues the reachable servers. The primary comes first, because it has a quorum. `leaving`
-  /// comes last, because it may exit before it learns the outcome.
+  /// Finds the reachable servers, and queues them in the order in which to try them. The primary
+  /// comes first, because it is known to be in contact with a quorum.
+  ///
+  /// @param leaving the server that the request removes, if any. It comes last, because it may exit
+  ///   before it learns the outcome.
   private void discoverServers(Optional<ServerId> leaving)
       throws InterruptedException, IOException {
     ClusterStatus status = ClusterStatus.queryCluster(config);
@@ -212,9 +217,9 @@ public final class OperatorClient implements Closeable {
     };
   }
 
-  /// Returns true if the request may succeed later or on another server. A server administration
-  /// request that timed out is not retried, because its error tells the operator what it is waiting
-  /// for.
+  /// Returns true if the request may succeed later or on another server. A `ServerAdmin` request
+  /// that timed out is never retried, because the operator should see its error message, which says
+  /// what the cluster is waiting for.
   private static boolean mayRetry(ClientRequest request, ErrorCode code) {
     return code.retry() && !(request instanceof ServerAdmin && code == ErrorCode.TIMEOUT);
   }

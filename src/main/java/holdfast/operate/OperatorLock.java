@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /// Prevents two commands like `up` or `restore` from using a data directory at the same time.
-/// Otherwise the second `up` would overwrite the pid files with those of servers that fail to
-/// start.
+/// Without it, two concurrent `up` commands could both start a server, and the pid file could end
+/// up naming the process that lost and exited.
 public final class OperatorLock implements Closeable {
   private final FileChannel channel;
 

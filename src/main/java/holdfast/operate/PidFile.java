@@ -51,8 +51,8 @@ public final class PidFile {
     Files.deleteIfExists(path);
   }
 
-  /// Returns the recorded process if it is alive and is this server. No other process may be
-  /// signalled.
+  /// Returns the recorded process if it is alive and really is this server. The check ensures that
+  /// callers never send a signal to an unrelated process that has reused the pid.
   public Optional<ProcessHandle> running() throws IOException {
     OptionalLong pid = recorded();
     if (pid.isEmpty()) {
@@ -80,8 +80,9 @@ public final class PidFile {
     }
   }
 
-  /// Checks the command line for this server's number, and the lock on the data directory. A server
-  /// that has not taken the lock yet is recognised by its command line alone.
+  /// Returns true if `process` is this server. Its command line must name the server's number. It
+  /// must also hold the lock on the data directory or, if it has not taken the lock yet, name the
+  /// same config file.
   private boolean isThisServer(ProcessHandle process) throws IOException {
     Optional<LockHolder> user = LockHolder.of(config.directory(id));
     boolean hasLock = user.isPresent() && user.get().isProcess(process.pid());
@@ -100,8 +101,9 @@ public final class PidFile {
         && words.subList(0, at).stream().anyMatch(word -> word.contains("oldfast"));
   }
 
-  /// Checks the configuration file, because another cluster may have a server of the same number.
-  /// `up` always passes `--config`.
+  /// Returns true unless the command line names a different config file. The server's number alone
+  /// is not enough, because another cluster may have a server with the same number. Servers started
+  /// by `up` always have `--config` on their command line.
   private boolean namesThisFile(List<String> words) throws IOException {
     int at = words.indexOf("--config");
     if (at < 0 || at + 1 >= words.size()) {

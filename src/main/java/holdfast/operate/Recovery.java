@@ -83,9 +83,10 @@ public record Recovery(
     return membership.voters().size() - votersMissing.size() >= membership.quorum();
   }
 
-  /// Returns true if all survivors may lack some acknowledged writes. That is the case if the
-  /// voters that are missing or have a corrupt last log record form a majority, or if one of them
-  /// may have continued alone.
+  /// Returns true if there may be acknowledged writes that none of the surviving servers has. A
+  /// voter's copy of a write may be gone if the voter is missing or its last log record is corrupt.
+  /// Normally, a write is lost only if these voters form a majority. With `survivor.takeover`, one
+  /// of them is enough, because it may have acknowledged writes alone.
   ///
   /// @param survives whether a server may continue alone (`survivor.takeover`)
   public boolean mayHaveLost(boolean survives) {

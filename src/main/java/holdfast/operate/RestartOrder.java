@@ -35,7 +35,9 @@ public final class RestartOrder {
     return spare.or(() -> status.primary().flatMap(primary -> inSync(remaining, primary)));
   }
 
-  /// Returns true if the cluster already works without `member`, or has no primary because of it.
+  /// Returns true if stopping `member` makes nothing worse. That is the case if the cluster has a
+  /// quorum and does not count `member` as an in-sync voter. It is also the case if there is no
+  /// primary and another server reports that it has no link to `member`.
   private static boolean isSpare(Member member, ClusterStatus status) {
     if (status.primary().isEmpty()) {
       return status.responses().stream()
@@ -52,10 +54,11 @@ public final class RestartOrder {
     return !isNeeded && others >= view.quorum();
   }
 
-  /// Returns why a rolling restart must still wait after `restarted` was started, or empty if it
+  /// Returns why a rolling restart must wait before it moves on to the next server, or empty if it
   /// can proceed.
   ///
-  /// @param committed the log index that `restarted` must have applied
+  /// @param restarted the server that was restarted last
+  /// @param committed the log index that this server must have applied
   public static Optional<String> unfinished(
       Member restarted, long committed, ClusterStatus status) {
     if (status.outdated().contains(restarted.id())) {
@@ -85,8 +88,8 @@ public final class RestartOrder {
         : Optional.empty();
   }
 
-  /// Returns the servers that know only the old secret while the config file has only the new one.
-  /// They would lose their link to every server that restarts.
+  /// Returns the servers that know only the old secret, although this machine's configuration has
+  /// only the new one. A server that is restarted here could not link with them.
   public static Set<ServerId> lockedOut(ClusterStatus status) {
     Set<ServerId> lockedOut = new TreeSet<>(status.outdated());
     lockedOut.retainAll(status.mismatched());

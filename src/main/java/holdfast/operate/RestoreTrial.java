@@ -28,7 +28,7 @@ import java.util.Optional;
 public final class RestoreTrial {
   private static final Duration PRIMARY_TIMEOUT = Duration.ofMinutes(1);
 
-  /// Enough for the largest database on a slow disk.
+  /// Timeout for the table check. It is long enough for the largest database on a slow disk.
   private static final Duration CHECK_TIMEOUT = Duration.ofHours(6);
 
   private RestoreTrial() {}

@@ -64,15 +64,18 @@ public final class Supervisor {
   private static final class Supervised {
     private final Member member;
 
-    /// The member through which a replacement server joins, because it is not in the config file.
+    /// For a replacement server, the existing member that it contacts to join the cluster. A
+    /// replacement needs this because it is not in the config file.
     private final Optional<Member> seed;
 
     private Optional<ProcessHandle> process = Optional.empty();
 
-    /// Empty if the server was already running when it was adopted.
+    /// The process as started by this supervisor, or empty if the server was already running when
+    /// the supervisor found it.
     private Optional<BackgroundProcess.Started> started = Optional.empty();
 
-    /// When the process was started, or when it may be restarted.
+    /// While the server runs, when its process was started. While it is down, when it may be
+    /// restarted.
     private long nanos = System.nanoTime();
 
     /// Number of consecutive failures.
@@ -80,7 +83,7 @@ public final class Supervisor {
 
     private boolean isRejected;
 
-    /// Since when the server has been down, or empty if it came back after its last failure.
+    /// When the server failed, or empty if it has recovered since its last failure.
     private Optional<Long> deadNanos = Optional.empty();
 
     private Supervised(Member member, Optional<Member> seed) {
@@ -98,8 +101,9 @@ public final class Supervisor {
     this.replaceAfter = replaceAfter;
   }
 
-  /// Keeps those of `members` that belong to this machine running, until all of them have been shut
-  /// down or `stop` is called. Returns true if none was rejected.
+  /// Keeps the given servers running, ignoring those that belong to other machines. Returns when
+  /// all of them have been shut down or `stop` is called. The result is false if any of them exited
+  /// with one of the `PERMANENT_FAILURES`.
   public boolean run(List<Member> members)
       throws ExecutionException, IOException, InterruptedException {
     List<Member> pending = new ArrayList<>(members);
@@ -185,8 +189,8 @@ public final class Supervisor {
   private void onExit(Supervised server) throws IOException {
     ServerId id = server.member.id();
     PidFile file = PidFile.of(config, id);
-    // The exit status of an adopted process is unknown. A missing pid file means that `down`
-    // stopped it.
+    // The exit status is unknown if this supervisor did not start the process. In that case, a
+    // missing pid file means that `down` stopped the server, and anything else counts as a crash.
     int status =
         server.started.map(one -> one.process().exitValue()).orElseGet(() -> file.exists() ? 1 : 0);
     server.process = Optional.empty();
@@ -224,7 +228,7 @@ public final class Supervisor {
     return Duration.ofSeconds(Math.min(seconds, BACKOFF_MAX.toSeconds()));
   }
 
-  /// Replaces servers that have been down for `after` since they failed.
+  /// Replaces the servers that have failed and have stayed down for at least the given time.
   private void replaceDead(Duration after) throws InterruptedException {
     for (Supervised server : List.copyOf(servers)) {
       if (server.deadNanos.isEmpty()) {

@@ -20,8 +20,8 @@ public final class Systemd {
   /// The package's configuration directory.
   private static final Path PACKAGED = Path.of("/etc/holdfast");
 
-  /// Readiness is reported after this long even without a primary, because the other servers may
-  /// start later.
+  /// How long to wait for a primary before telling systemd that the server is ready anyway. The
+  /// server cannot wait forever, because the other servers may be started much later.
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(20);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -93,8 +93,8 @@ public final class Systemd {
   }
 
   /// Notifies systemd in the background once the server is ready (`Type=notify`). `systemctl
-  /// restart` returns only then, so a rolling restart never stops two servers at once. Does nothing
-  /// unless systemd is waiting for the notification.
+  /// restart` waits for this notification, so a rolling restart does not stop the next server
+  /// before this one is back. Does nothing unless systemd is waiting for the notification.
   ///
   /// Uses `systemd-notify`, because Java cannot write to systemd's datagram socket.
   public static void notifyWhenReady(Server server) {

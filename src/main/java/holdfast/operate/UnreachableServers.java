@@ -23,15 +23,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Diagnoses why servers are unreachable. It can do so for servers with a different secret or
-/// version, and for servers on this machine. A running server may be unreachable for minutes after
-/// a restore, because it opens its client port only when its data is ready.
+/// Diagnoses why servers are unreachable. A cause can be found if a server has a different secret
+/// or runs an incompatible release, or if it is on this machine.
+///
+/// A server can be unreachable although its process is running. After a restore, this may last for
+/// minutes, because the server opens its client port only when its data is ready.
 public final class UnreachableServers {
-  /// Number of final log lines searched for a fatal error. Two shutdown lines follow the error;
-  /// lines about peer links are not counted.
+  /// How many lines at the end of a log are searched for a fatal error. The error is followed by
+  /// two lines about the shutdown. Lines about peer links are skipped and do not count.
   private static final int LAST_LINES = 3;
 
-  /// Number of systemd journal lines to read. A stack trace may follow the error.
+  /// How many lines to read from the end of the systemd journal. The number is large because a
+  /// stack trace may follow the error.
   private static final int JOURNAL_LINES = 100;
 
   /// Matches a log line that is not part of a stack trace.
@@ -110,8 +113,8 @@ public final class UnreachableServers {
     }
   }
 
-  /// Explains the servers that present an unexpected key. Either their secret differs, or they run
-  /// a version that derives a different key from the same secret.
+  /// Explains why some servers present an unexpected key. Either their secret differs, or they run
+  /// a release that derives a different key from the same secret.
   private static List<Cause> mismatched(ServerConfig config, ClusterStatus status) {
     Map<String, Collection<ServerId>> causes = new LinkedHashMap<>();
     for (ServerId id : new TreeSet<>(status.mismatched())) {

@@ -15,10 +15,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Opens one TCP connection with overlapping attempts, as in RFC 8305, and keeps the first that
-/// succeeds. TCP retransmits a lost SYN only after a second, so a single attempt would be slow to
-/// notice the end of an outage. Each attempt has a platform thread; the timeout bounds their
-/// number.
+/// Opens one TCP connection by making overlapping attempts, as in RFC 8305, and keeps the first
+/// that succeeds. TCP retransmits a lost SYN only after a second, so a single attempt would be slow
+/// to notice the end of an outage. Each attempt runs on its own platform thread. Attempts end at
+/// their timeout, so only a bounded number of these threads exist at once.
 final class ConnectRace {
   /// The interval between the starts of two attempts.
   private static final Duration INTERVAL = Duration.ofMillis(100);

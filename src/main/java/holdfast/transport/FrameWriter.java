@@ -21,8 +21,8 @@ public final class FrameWriter implements AutoCloseable {
   /// Small frames are joined into writes of about this size.
   private static final int WRITE_BYTES = 64 << 10;
 
-  /// A client's queue may exceed its limit by this factor if this server, not the client, causes
-  /// the delay.
+  /// The burst allowance of a client's queue. The queue may grow to this multiple of its limit if
+  /// frames pile up because this server is busy, and not because the client reads slowly.
   private static final int BURST_FACTOR = 8;
 
   private final Sink sink;
@@ -37,12 +37,13 @@ public final class FrameWriter implements AutoCloseable {
   /// The bytes in `queue`, and those being written.
   private long bytes;
 
-  /// The part of `bytes` that the receiver is responsible for: the bytes queued during a write,
-  /// minus the bytes written since. Frames that are queued while the task waits for a CPU do not
-  /// count.
+  /// The part of `bytes` that has piled up because the receiver reads slowly. It grows by each
+  /// frame that is queued while a write is in progress, and shrinks by each completed write. A
+  /// frame that is queued while the writing task waits for a CPU does not count, because that delay
+  /// is not the receiver's fault.
   private long unreadBytes;
 
-  /// Whether the writing task exists.
+  /// Whether the writing task has been started and has not ended yet.
   private boolean isWriting;
 
   /// When the current write began, or empty between writes. Written under the lock.
@@ -139,7 +140,8 @@ public final class FrameWriter implements AutoCloseable {
         && writeNanos() < ConnectionBudget.STALLED_WRITE_NANOS;
   }
 
-  /// Queues a frame like `send`, but without the burst allowance.
+  /// Queues a frame like `send`, but never lets the queue grow beyond `unreadBytesMax`:
+  /// `BURST_FACTOR` does not apply.
   public boolean offer(byte[] frame) {
     return queuedBytes() + frame.length <= unreadBytesMax && send(frame);
   }
@@ -251,7 +253,8 @@ public final class FrameWriter implements AutoCloseable {
     }
   }
 
-  /// Removes the frames for one write from the queue. If the result is empty, the task must end.
+  /// Removes the frames for one write from the queue, and returns them. If there are none, the
+  /// writing task must end.
   private synchronized List<byte[]> take() {
     List<byte[]> batch = new ArrayList<>();
     for (int size = 0; size < WRITE_BYTES && !queue.isEmpty(); size += batch.getLast().length) {
@@ -292,7 +295,8 @@ public final class FrameWriter implements AutoCloseable {
       }
     }
     if (size >= WRITE_BYTES && Thread.currentThread().isVirtual()) {
-      // Lets other connections run: a socket's buffer takes megabytes before a write blocks.
+      // Pause so that other virtual threads can run. A socket's buffer accepts megabytes before a
+      // write blocks, so this thread could otherwise occupy its carrier for a long time.
       LockSupport.parkNanos(1);
     }
   }

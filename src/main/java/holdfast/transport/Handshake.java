@@ -38,7 +38,8 @@ final class Handshake {
 
   /// The authenticated server that dialed this one.
   ///
-  /// @param join present if the server asks to become a member; `respond` then ends the handshake
+  /// @param join the server's request to become a member, if it sent one. In that case, the caller
+  ///   must end the handshake by calling `respond`.
   record Accepted(int peer, PeerIdentity identity, Optional<HandshakeFrame.Join> join) {}
 
   static final int FRAME_BYTES_MAX = 4_096;
@@ -121,8 +122,9 @@ final class Handshake {
     send(result);
   }
 
-  /// Authenticates with `peer` without opening a link. Returns any incompatibility other than the
-  /// secret, such as a different version or `cluster.name`.
+  /// Checks whether this server is compatible with `peer`, by authenticating without opening a
+  /// link. Returns the incompatibility, such as a different protocol version or `cluster.name`.
+  /// Returns empty if there is none, or if only the secret differs.
   Optional<String> findIncompatibility(int peer) throws IOException {
     try {
       authenticate(OptionalInt.of(peer));
@@ -130,7 +132,7 @@ final class Handshake {
     } catch (HandshakeException e) {
       return switch (e.kind()) {
         case SECRET_MISMATCH -> Optional.empty();
-        // Versions with a different handshake just close the connection.
+        // A release that uses a different handshake closes the connection without a response.
         case POSSIBLY_STARTING -> Optional.of(OTHER_PROTOCOL_REASON);
         case OTHER -> Optional.of(e.getMessage());
       };
@@ -143,9 +145,11 @@ final class Handshake {
     return dial(peer, () -> true).orElseThrow();
   }
 
-  /// Performs the dialing side of the handshake. Returns empty if the link is no longer wanted once
-  /// the peer has authenticated itself: at that point the peer has not yet dropped an older link
-  /// for this one.
+  /// Performs the dialing side of the handshake, and returns the peer's identity.
+  ///
+  /// Once the peer has authenticated itself, `isWanted` is checked. If it is false, the handshake
+  /// is abandoned and the result is empty. Abandoning is harmless at that point, because the peer
+  /// has not closed its existing link from this server yet.
   Optional<PeerIdentity> dial(int peer, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
     authenticate(OptionalInt.of(peer));
@@ -279,8 +283,8 @@ final class Handshake {
     return new HandshakeException(reason);
   }
 
-  /// Returns the exception for a rejection by an unauthenticated server. The message never includes
-  /// that server's text.
+  /// Returns the exception for a rejection that came from a server that has not authenticated
+  /// itself. Text from that server cannot be trusted, so the exception's message never includes it.
   private static HandshakeException rejectedByUnauthenticated(HandshakeFrame response) {
     if (!(response instanceof HandshakeFrame.Rejected rejected)) {
       return unexpected();
@@ -293,8 +297,8 @@ final class Handshake {
     };
   }
 
-  /// Returns the reader for the frames that follow the handshake. It may have buffered some
-  /// already.
+  /// Returns the reader for the frames that follow the handshake. The reader may already have
+  /// buffered some of them.
   LineReader frames() {
     lines.enlarge(settings.frameBytesMax());
     return lines;
@@ -373,7 +377,7 @@ final class Handshake {
       mac.init(new SecretKeySpec(key, ALGORITHM));
       return HEX.formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+      throw new IllegalStateException("this Java runtime does not support " + ALGORITHM, e);
     }
   }
 

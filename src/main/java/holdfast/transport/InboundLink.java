@@ -13,12 +13,15 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A link that a peer dialed, and on which this server only receives frames. The accepting thread
-/// reads the frames. A second thread sends liveness signals (empty lines) back, even while the
-/// first one waits for the replica thread. The signals stop while expected bytes fail to arrive, so
-/// the peer replaces the link whichever direction stalls. Thread-safe.
+/// A link that a peer dialed, and on which this server only receives frames. Thread-safe.
+///
+/// The thread that accepted the link reads the frames. A second thread sends liveness signals
+/// (empty lines) back to the peer, so the signals continue while the reading thread waits for the
+/// replica thread. If the peer should be sending but nothing arrives, the second thread stops the
+/// signals. The peer then replaces the link, just as it does when the signals are lost on the way.
 final class InboundLink {
-  /// Interval between liveness signals. Several may be late before the peer suspects the link.
+  /// Interval between liveness signals. The peer tolerates several late signals before it dials a
+  /// replacement link.
   private static final Duration LIVENESS_INTERVAL = Duration.ofMillis(200);
 
   private static final Logger log = LoggerFactory.getLogger(InboundLink.class);
@@ -30,7 +33,8 @@ final class InboundLink {
   private final BooleanSupplier expectsBytes;
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  /// When the last line arrived. `responseNanos` is when the last response frame arrived.
+  /// When the last line of any kind arrived. The next field, `responseNanos`, counts only response
+  /// frames.
   private volatile long lineNanos = System.nanoTime();
 
   private volatile long responseNanos = lineNanos;
@@ -88,9 +92,9 @@ final class InboundLink {
     }
   }
 
-  /// Returns when the peer last responded, for `ProbeTimer`. Gives the peer the benefit of the
-  /// doubt: a response may be queued behind a frame that is still arriving, or in the socket while
-  /// this server is not reading.
+  /// Returns when the peer last responded, for `ProbeTimer`. If a response may be waiting unseen,
+  /// it counts as received. That is the case while a frame is still arriving, because the response
+  /// may be behind it, and while this server is not reading from the socket.
   long respondedNanos() {
     if (progress.waitedNanos() == 0 && !socket.isClosed()) {
       return System.nanoTime();
@@ -127,7 +131,8 @@ final class InboundLink {
     socket.close();
   }
 
-  /// Records that the last frame and the end of the link have been reported.
+  /// Records that the link has ended, and that the handler has been given all its frames and told
+  /// of its end.
   void onEnded() {
     ended.countDown();
   }

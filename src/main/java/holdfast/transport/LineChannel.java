@@ -23,7 +23,8 @@ final class LineChannel implements ClientChannel {
   /// Time allowed for delivering the last frame of an evicted connection.
   private static final Duration EVICTED_DRAIN = Duration.ofSeconds(1);
 
-  /// Replaces `EVICTED_DRAIN` for unauthenticated connections, of which there may be thousands.
+  /// Time allowed for delivering the last frame of an evicted connection that is unauthenticated.
+  /// It is shorter than `EVICTED_DRAIN`, because there may be thousands of these connections.
   private static final Duration EVICTED_UNAUTHENTICATED_DRAIN = Duration.ofMillis(50);
 
   /// Buffer size for reading input that is discarded.

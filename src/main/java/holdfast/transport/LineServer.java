@@ -27,7 +27,8 @@ public final class LineServer implements AutoCloseable {
   /// Estimated memory of a connection's blocked thread and its transport objects.
   private static final int THREAD_BYTES = 4 << 10;
 
-  /// Interval between sweeps. An eighth of `idleMax` is used instead if that is shorter.
+  /// Interval between two checks for connections whose deadline has passed. If an eighth of
+  /// `idleMax` is shorter, that is the interval.
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
   private static final int SWEEPS_PER_IDLE = 8;

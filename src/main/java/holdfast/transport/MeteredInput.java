@@ -28,8 +28,8 @@ final class MeteredInput {
 
   private boolean hasLine;
 
-  /// Whether the thread is blocked in a read. Only that time counts as idle time: while this server
-  /// is not reading, it cannot know whether the client is silent.
+  /// Whether the connection's thread is blocked in a read. Only time spent in a read counts toward
+  /// the idle timeout, because at other times this server cannot know whether the client is silent.
   private volatile boolean isReading;
 
   private volatile long readingSinceNanos;

@@ -22,7 +22,8 @@ final class OutboundLink {
   private final SecuredSocket socket;
   private final byte[] keepalive;
 
-  /// Present if the peer does not support keepalives and is sent probes instead.
+  /// The timer for responses to probes. Present only if the peer does not support keepalives, in
+  /// which case it is sent probes.
   private final Optional<ProbeTimer> probes;
 
   private final ThreadPoolExecutor writerThread;
@@ -33,7 +34,7 @@ final class OutboundLink {
   private final long backOffNanos;
   private volatile long lastSignalNanos = System.nanoTime();
 
-  /// When the last silence of at least `backOffNanos` ended.
+  /// When liveness signals last resumed after a gap of at least `backOffNanos`.
   private volatile long resumedNanos;
 
   /// @param socket a connection whose other end is authenticated as `peer`
@@ -83,9 +84,9 @@ final class OutboundLink {
     return lastSignalNanos;
   }
 
-  /// Returns whether a long silence has just ended. The link may still be unusable: each direction
-  /// resumes at its own next TCP retransmission, which can be seconds later for the sending
-  /// direction.
+  /// Returns whether liveness signals have just resumed after a long gap. If so, frames from this
+  /// server may still be stuck: each direction of a TCP connection recovers only at its own next
+  /// retransmission, and that of the sending direction can come seconds later.
   boolean mayBeBackedOff() {
     return System.nanoTime() - resumedNanos < backOffNanos;
   }

@@ -48,7 +48,8 @@ final class PeerConnector {
     address = next;
   }
 
-  /// Returns how long the last TCP connect of `connect` took.
+  /// Returns how long `connect` last took to establish the TCP connection, as an estimate of the
+  /// round-trip time.
   Duration roundTrip() {
     return roundTrip;
   }

@@ -20,8 +20,9 @@ import org.slf4j.event.Level;
 /// dials again. Runs on a platform thread, because a DNS lookup would block the carrier of a
 /// virtual thread.
 ///
-/// A lost link alone does not prove that the peer's process has died. A refused connection after
-/// the loss does, and so does a different boot id; a timeout does not (DESIGN, rule 9).
+/// A lost link alone does not prove that the peer's process has exited, and neither does a
+/// connection timeout. There are two proofs: a new connection is refused, or it reaches a process
+/// with a different boot id (DESIGN, rule 9).
 final class PeerDialer {
   private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
 
@@ -29,15 +30,18 @@ final class PeerDialer {
   /// each.
   private static final Duration REDIAL_INTERVAL = Duration.ofMillis(200);
 
-  /// The longest time that a starting server is expected to drop handshakes.
+  /// How long a server that is starting may keep closing connections during the handshake. If a
+  /// peer does so for longer, a warning is logged.
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Round-trip times added to the connect timeout when replacing a silent link. The timeout is
-  /// short, because the network may recover at any moment.
+  /// The number of round-trip times that are added to `REDIAL_INTERVAL` to get the connect timeout
+  /// for replacing a silent link. That timeout is kept short, because the network may recover at
+  /// any moment.
   private static final int CONNECT_ROUND_TRIPS = 3;
 
-  /// How long to wait for a dead peer's inbound link to end. It normally ends at once, and a link
-  /// that stays open does not prove that the peer is alive.
+  /// How long to wait for the inbound link to end after the peer's process has exited. The link
+  /// normally ends at once. If it stays open, the exit is reported anyway, because an open link
+  /// does not prove that the peer is alive.
   private static final Duration INBOUND_END_TIMEOUT = Duration.ofMillis(200);
 
   private final PeerLinks.Settings settings;
@@ -71,7 +75,8 @@ final class PeerDialer {
   /// The alternate address that was tried last.
   private Optional<PeerLinks.PeerAddress> lastAlternate = Optional.empty();
 
-  /// The boot id of the peer whose link was lost, until that process is known to be alive or dead.
+  /// The boot id that the peer had on the link that was lost. Cleared once it is known whether that
+  /// process is still running.
   private Optional<String> lostBootId = Optional.empty();
 
   /// Looks up the link that a peer has dialed.
@@ -183,16 +188,16 @@ final class PeerDialer {
       return;
     } catch (ConnectException e) {
       startingSinceNanos = OptionalLong.empty();
-      // Our connect timeout is far below the kernel's, so this exception means "connection
-      // refused".
+      // A `ConnectException` can also mean that the kernel timed out. Our connect timeout expires
+      // long before the kernel's, so here it always means "connection refused".
       report(
           Level.INFO,
           "connection refused: its process is not running",
           new PeerLinks.NoLink(false, ServerStatus.DOWN));
       backoff = nextBackoff(backoff);
       if (lostBootId.isPresent()) {
-        // Deliver the peer's remaining frames first. If they came later, the peer would appear
-        // alive.
+        // Deliver the peer's remaining frames before reporting its exit. A frame delivered
+        // afterwards would make the peer appear alive again.
         awaitInboundEnd();
         reportDeath();
       }
@@ -326,8 +331,8 @@ final class PeerDialer {
     }
   }
 
-  /// Returns the peer's identity, without its advertised address unless this server reached it
-  /// there.
+  /// Returns the peer's identity. The address that the peer advertises in it is removed, unless
+  /// this server has just reached the peer at that address.
   private PeerIdentity withVerifiedAddress(PeerIdentity other) {
     PeerLinks.PeerAddress candidate = connector.address();
     boolean isThere =
@@ -339,9 +344,9 @@ final class PeerDialer {
     return isThere ? other : other.at(Optional.empty());
   }
 
-  /// Waits until the link ends or is replaced. While the link is silent, also dials a new
-  /// connection, because TCP's exponential back-off can double the length of an outage. The
-  /// connection that works first is kept.
+  /// Waits until the link ends or is replaced, and returns the replacement if there is one. While
+  /// the link is silent, this method dials a new connection, because waiting for TCP's exponential
+  /// back-off can double the length of an outage. Whichever connection works first is kept.
   private Optional<PeerConnector.Connection> awaitEnd(OutboundLink opened)
       throws InterruptedException {
     while (true) {
@@ -370,7 +375,8 @@ final class PeerDialer {
   }
 
   /// Returns whether the link may have stopped delivering frames although liveness signals arrive.
-  /// Probes count only while there is an inbound link on which the peer can respond.
+  /// The peer responds to probes on the link that it dialed, so a missing response counts only
+  /// while that link exists.
   private boolean mayBeStalled(OutboundLink open) {
     return open.mayBeBackedOff()
         || open.isProbeOverdue(
@@ -397,7 +403,8 @@ final class PeerDialer {
                   && alternates.alternate(address.id(), true).equals(lastAlternate),
           () -> silent.lastSignalNanos() - startNanos < 0 || mayBeStalled(silent));
     } catch (ConnectException e) {
-      // The peer's process is gone, and the outage kept its machine from closing the link.
+      // The peer's process has exited. The old link still looks open, because the packet that
+      // closed it was lost in a network outage.
       silent.close("it stopped responding, and new connections are refused");
     } catch (HandshakeException | IOException e) {
       log.debug("cannot replace the link to server {} yet: {}", address.id(), e.getMessage());

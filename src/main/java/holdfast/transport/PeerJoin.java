@@ -15,9 +15,9 @@ import java.util.Optional;
 public final class PeerJoin {
   private PeerJoin() {}
 
-  /// Asks `member` to add this server to the cluster at the address `own`. Blocks until the cluster
-  /// has decided.
+  /// Asks `member` to add this server to the cluster. Blocks until the cluster has decided.
   ///
+  /// @param own the address at which the members can reach this server
   /// @return the member's response: acceptance or rejection
   /// @throws IOException if the member does not respond or fails to authenticate; the message is
   ///   meant for the operator
@@ -38,8 +38,8 @@ public final class PeerJoin {
     }
   }
 
-  /// Returns why this server cannot link with `member`, such as a different version. Returns empty
-  /// if they are compatible or differ only in the secret.
+  /// Returns why this server cannot link with `member`, such as a different protocol version.
+  /// Returns empty if they are compatible or differ only in the secret.
   ///
   /// @throws IOException if the member does not respond
   public static Optional<String> findIncompatibility(

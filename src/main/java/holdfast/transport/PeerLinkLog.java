@@ -12,7 +12,7 @@ import org.slf4j.event.Level;
 /// Logs the start, the cause and the end of a peer's outage, without logging every failed attempt.
 /// Owned by the dialer's thread.
 final class PeerLinkLog {
-  /// An outage longer than this is more than a restart, and is logged as a warning.
+  /// The longest outage that a normal restart can explain. A longer outage is logged as a warning.
   static final long RESTART_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
   /// Maximum number of distinct reasons, and of short-lived links, that are logged per outage.

@@ -96,8 +96,8 @@ public final class PeerLinks implements AutoCloseable {
       return percentOfSilenceMax(KEEPALIVE_PERCENT);
     }
 
-    /// Returns the silence after which a new connection is faster than TCP's next retransmission.
-    /// The default is 2 s.
+    /// Returns how long a link must have been silent for TCP to have backed off so far that a new
+    /// connection is faster than the next retransmission. The default is 2 s.
     Duration backedOffAfter() {
       return percentOfSilenceMax(BACKED_OFF_PERCENT);
     }
@@ -162,9 +162,10 @@ public final class PeerLinks implements AutoCloseable {
 
   /// The reason why there is no link to a server.
   ///
-  /// @param answers whether a process responds at the peer port, or did until it was rejected; if
-  ///   so, starting the server will not help
-  /// @param text the rest of a sentence that starts with the server's name, including what to do
+  /// @param answers whether a process responded at the peer port, even if the handshake then
+  ///   failed. If one did, advising the operator to start the server would not help.
+  /// @param text the explanation and what to do, worded to follow the server's name, such as "is
+  ///   starting"
   public record NoLink(boolean answers, String text) {}
 
   /// Receives the events of the links, on the links' threads.
@@ -173,22 +174,24 @@ public final class PeerLinks implements AutoCloseable {
     /// both sides of a link.
     Optional<Rejection> admit(int peer, PeerIdentity identity);
 
-    /// Handles frames that arrived together on `peer`'s authenticated link, regardless of their
-    /// `server_id`. The frames of one peer arrive in order. While this method blocks, the link is
-    /// not read.
+    /// Handles frames that arrived together on the authenticated link from `peer`. The `server_id`
+    /// inside the frames has not been checked against `peer`. The frames of one peer arrive in
+    /// order. While this method blocks, the link is not read.
     ///
     /// @throws FrameException to close the link
     void onFrames(int peer, String memberKey, List<byte[]> lines) throws FrameException;
 
-    /// Called when `send` starts to work. Frames that were sent earlier may have been lost. Called
-    /// again without `onLinkDown` when a new connection replaces a silent one.
+    /// Called when a link to `peer` is established, so that `send` works. Frames that were sent
+    /// earlier may have been lost. When a new connection replaces a silent one, this method is
+    /// called again without a call to `onLinkDown` in between.
     void onLinkUp(int peer, PeerIdentity identity);
 
     /// Called when `send` stops working, until the next `onLinkUp`.
     void onLinkDown(int peer);
 
-    /// Called when the peer's process is known to have exited: after its link ended, a connection
-    /// was refused or reached a different boot id. In the latter case `onLinkUp` follows.
+    /// Called when the peer's process is known to have exited: its link ended, and then a new
+    /// connection was refused or reached a process with a different boot id. If it reached a new
+    /// process, a call to `onLinkUp` follows.
     void onPeerDied(int peer);
 
     /// Called when a link that the peer dialed starts or ends.
@@ -217,8 +220,9 @@ public final class PeerLinks implements AutoCloseable {
   /// Estimated memory of an unauthenticated connection, including TLS.
   private static final int HANDSHAKE_BYTES = 64 << 10;
 
-  /// Unauthenticated connections may use 1/n of the heap and three quarters of `CONNECTIONS_MAX`.
-  /// Beyond that, some are evicted to admit new ones.
+  /// Unauthenticated connections may use at most the heap size divided by this number. They are
+  /// also limited to `HANDSHAKES_MAX` connections. Beyond either limit, some of them are evicted to
+  /// admit new ones.
   private static final int HANDSHAKE_HEAP_DIVISOR = 16;
 
   private static final int HANDSHAKES_MAX = CONNECTIONS_MAX / 4 * 3;
@@ -238,7 +242,7 @@ public final class PeerLinks implements AutoCloseable {
   /// Logs each distinct warning about unauthenticated connections at most once per hour.
   private final LogThrottle repeatedWarnings = new LogThrottle(Duration.ofHours(1), 1, 64);
 
-  /// Limits all of these warnings together to one per second.
+  /// Limits the warnings about unauthenticated connections to one per second in total.
   private final LogThrottle allWarnings = new LogThrottle(Duration.ofSeconds(1));
 
   private volatile Optional<Listener> listener = Optional.empty();
@@ -403,7 +407,8 @@ public final class PeerLinks implements AutoCloseable {
               accepted.peer(), peerSocket.secured(), input, settings, () -> expectsBytes(accepted));
       receive(accepted, link, handshake.frames(), host);
     } catch (HandshakeException e) {
-      // Omit the port: it differs on each attempt, which would defeat the log throttle.
+      // Omit the remote port from the warning. It differs on each attempt, so the log throttle
+      // would treat every warning as new.
       warn("no link from %s: %s".formatted(host, e.getMessage()));
     } catch (IOException e) {
       log.debug("the link from {} ended: {}", remote, e.getMessage());
@@ -414,8 +419,9 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// Rejects a process other than the one that responds at the peer's address. Otherwise a stale
-  /// copy of the peer's data directory on another machine could take over the peer's links.
+  /// Rejects a process that claims to be `peer` while a different process is responding at the
+  /// peer's known address. Otherwise a server started from a stale copy of the peer's data
+  /// directory could take over the peer's links.
   private Optional<Rejection> rejectIfCopy(int peer, PeerIdentity other) {
     PeerDialer dialer = dialers.get(peer);
     return dialer == null
@@ -467,9 +473,9 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// Returns whether a peer is expected to send something in every keepalive interval. A peer
-  /// without keepalive support responds to probes, but only if this server has a link to send them
-  /// on.
+  /// Returns whether a peer is expected to send something in every keepalive interval. A peer that
+  /// supports keepalives always is. An older peer can be relied on only to respond to probes, so it
+  /// is expected to send only while this server has a link on which to probe it.
   private boolean expectsBytes(Handshake.Accepted from) {
     return from.identity().usesKeepalives() || frameVersion(from.peer()) > 0;
   }
@@ -489,11 +495,11 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// The keys with which servers authenticate each other, derived from the cluster secret. The
-  /// first call for a salt may take a few hundred milliseconds.
+  /// The keys with which servers authenticate each other. They are derived from the cluster secret
+  /// and a salt. Deriving the keys for a new salt may take a few hundred milliseconds.
   ///
-  /// @param salt supplies this server's current salt, which dialers receive and derive their proofs
-  ///   from
+  /// @param salt supplies this server's current salt. It is sent to each server that dials this
+  ///   one, and both sides derive their keys from it.
   /// @param proofs returns the HMAC keys for a salt, one for each valid secret
   /// @param authorities returns the fingerprints of the certificate authorities for a salt
   public record PeerKeys(

@@ -3,14 +3,18 @@ package holdfast.transport;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// Detects a stalled link to a server older than version 1.2, which keeps sending liveness signals
-/// even if it receives nothing. Such a server is sent probes (`PeerCodec.probe`), and the link is
-/// stalled if no response arrives on the link that the server dialed. Thread-safe.
+/// Detects a stalled link to a peer that runs a release older than 1.2. Thread-safe.
 ///
-/// A probe may wait behind a large frame, whose progress this end cannot see. So the timeout grows
-/// by the time that the largest recent frame takes on a very slow link.
+/// Those releases keep sending liveness signals even if they receive nothing, so the signals do not
+/// prove that frames arrive. This server therefore sends probes (`PeerCodec.probe`). The link
+/// counts as stalled if no response arrives on the opposite link, which the peer dialed.
+///
+/// A probe may be queued behind a large frame, and this server cannot see how much of that frame
+/// has arrived. The timeout is therefore extended by the time that the largest recent frame would
+/// take on a very slow link.
 final class ProbeTimer {
-  /// The bandwidth of the slowest link that is never mistaken for a stalled one: 64 kbit/s.
+  /// The lowest bandwidth that the timeout allows for: 64 kbit/s. A link that is at least this fast
+  /// is never mistaken for a stalled one.
   private static final long BYTES_PER_SECOND_MIN = 8_000;
 
   private final long timeoutNanos;

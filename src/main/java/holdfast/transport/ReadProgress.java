@@ -34,8 +34,9 @@ final class ReadProgress extends FilterInputStream {
     }
   }
 
-  /// Returns how long the current read has been blocked, or 0 if no read is in progress.
-  /// Back-pressure at this end must not count against the link.
+  /// Returns how long the current read has been blocked, or 0 if no read is in progress. Time
+  /// between reads does not count, because this server may have stopped reading to apply
+  /// back-pressure, which is no fault of the link.
   long waitedNanos() {
     return isWaiting ? System.nanoTime() - waitingSinceNanos : 0;
   }

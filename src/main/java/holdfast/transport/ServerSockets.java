@@ -66,7 +66,8 @@ public final class ServerSockets {
   /// Explains why a port on a local address cannot be opened.
   static String explainBindFailure(String host, int port, IOException cause) {
     String name = "port " + port + " on " + host;
-    // Java throws BindException for both causes, and only the system's message distinguishes them.
+    // Java throws `BindException` both for a missing permission and for a port that is in use. Only
+    // the operating system's message tells them apart.
     if (String.valueOf(cause.getMessage()).startsWith("Permission denied")) {
       return name
           + " requires permission: grant the server CAP_NET_BIND_SERVICE, as the packaged systemd unit does, or use a port above 1023";

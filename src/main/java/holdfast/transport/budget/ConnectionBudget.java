@@ -17,11 +17,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// A shared memory budget for all connections of a port. It covers partial lines, requests in
-/// flight, TLS state and queued frames. Each connection has a reservation, whatever its protocol.
-/// When the budget is exhausted, unauthenticated clients are evicted first, down to a reserve that
-/// keeps signing in possible. Slow readers are next, then the connections of the user who holds the
-/// most memory. Thread-safe.
+/// A memory budget that all connections of a port share. It covers partial lines, requests in
+/// flight, TLS state and queued frames. Each connection, whatever its protocol, has a `Reservation`
+/// that tracks its part. Thread-safe.
+///
+/// When the budget is exhausted, connections are evicted in this order: unauthenticated clients,
+/// slow readers, and then the connections of the user who holds the most memory. Unauthenticated
+/// clients always keep a small reserve, so that users can still sign in.
 public final class ConnectionBudget {
   /// The bytes that each connection may hold even when memory is low.
   public static final int GUARANTEED_BYTES = 64 << 10;
@@ -40,7 +42,7 @@ public final class ConnectionBudget {
   /// The bytes of one line that an unauthenticated client may send even when memory is low.
   static final int UNAUTHENTICATED_LINE_BYTES = 16 << 10;
 
-  /// Reservations are counted in steps of this size.
+  /// A reservation is charged to the budget in multiples of this size, rounded up.
   static final int STEP_BYTES = 4 << 10;
 
   /// The memory of a connection that has sent nothing yet.
@@ -49,21 +51,25 @@ public final class ConnectionBudget {
   /// The memory of a queue's reference to a frame that is shared with other queues.
   private static final int REFERENCE_BYTES = 16;
 
-  /// Each round of evictions frees 1/n at once, because it has to scan all reservations.
+  /// The fraction (1/n) of the budget, or of the eligible connections, that one round of evictions
+  /// frees. Evicting in bulk keeps rounds rare, which matters because each round scans all
+  /// reservations.
   private static final int EVICTION_DIVISOR = 8;
 
-  /// Unauthenticated clients keep 1/n of their quota, no matter how much signed-in users hold.
+  /// The fraction (1/n) of `unauthenticatedBytesMax` that stays reserved for unauthenticated
+  /// clients, no matter how much memory signed-in users hold.
   private static final int RESERVE_DIVISOR = 8;
 
-  /// Maximum number of connections evicted at once to admit new ones. Evicted connections take a
-  /// moment to close, and meanwhile the new ones need file descriptors too.
+  /// Maximum number of connections evicted at once to admit new ones. An evicted connection takes a
+  /// moment to close, so it and its replacement briefly hold a file descriptor each. This limit
+  /// bounds that excess.
   private static final int EVICTION_BATCH_MAX = 256;
 
   /// The number of connections that one user may keep even when the connection limit is reached.
   static final int USER_CONNECTIONS = 64;
 
-  /// The minimum time that an unauthenticated client has to sign in before a new connection from
-  /// the same address may evict it.
+  /// How long an unauthenticated client is given to sign in before a new connection from the same
+  /// address may evict it.
   private static final long SIGN_IN_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final long bytesMax;
@@ -116,10 +122,12 @@ public final class ConnectionBudget {
     return used.get() - beyondReserve() > bytesMax - bytesMax / EVICTION_DIVISOR;
   }
 
-  /// Makes room for a new connection from `origin` by evicting an eighth of the unauthenticated
-  /// connections. If none of those can be evicted yet, evicts an eighth of the connections of the
-  /// user who has the most. Returns false if that is impossible too, because no user has more than
-  /// `USER_CONNECTIONS`.
+  /// Evicts connections to make room for a new one from `origin`. Returns false if none can be
+  /// evicted.
+  ///
+  /// An eighth of the unauthenticated connections is evicted first. If none of them may be evicted
+  /// yet, an eighth of the connections of the user with the most connections is evicted, provided
+  /// that this user has more than `USER_CONNECTIONS`.
   public boolean makeRoom(String origin) {
     if (!evicting.tryLock()) {
       return true;
@@ -196,10 +204,11 @@ public final class ConnectionBudget {
     }
   }
 
-  /// A reservation's values at the start of an eviction. Sorting needs values that do not change.
+  /// A copy of a reservation's sizes, taken when an eviction starts, because the sort keys must not
+  /// change during the sort.
   ///
-  /// @param ownerBytes the total held by the same user or, for an unauthenticated client, by the
-  ///   same address
+  /// @param ownerBytes the total held by all connections of the same user or, if the client is
+  ///   unauthenticated, of the same address
   private record Candidate(Reservation reservation, long bytes, long ownerBytes) {
     static final Comparator<Candidate> ORDER =
         Comparator.comparingLong(Candidate::ownerBytes)
@@ -218,14 +227,14 @@ public final class ConnectionBudget {
         reservation -> reservation.hasBacklog(SLOW_WRITE_NANOS), reservation -> reservation);
   }
 
-  /// Returns the unauthenticated connections, ordered by the total of their address, then largest
-  /// first, then oldest first.
+  /// Returns the unauthenticated connections in eviction order. Those of the address that holds the
+  /// most memory come first. Ties go to the largest connection, and then to the oldest.
   private List<Candidate> unauthenticated() {
     return candidates(reservation -> !reservation.isTrusted, reservation -> reservation.origin);
   }
 
-  /// Returns the signed-in connections, ordered by the total of their user, then largest first,
-  /// then oldest first.
+  /// Returns the signed-in connections in eviction order. Those of the user who holds the most
+  /// memory come first. Ties go to the largest connection, and then to the oldest.
   private List<Candidate> authenticated() {
     return candidates(reservation -> reservation.isTrusted, reservation -> reservation.user);
   }
@@ -276,8 +285,10 @@ public final class ConnectionBudget {
       this.origin = origin;
     }
 
-    /// Allows the budget to evict the connection by calling `close`. The callback is called at most
-    /// once, on any thread, and must not block.
+    /// Makes the connection eligible for eviction.
+    ///
+    /// @param close the callback that closes the connection when it is evicted. It is called at
+    ///   most once, on any thread, and must not block.
     public void onEvict(Runnable close) {
       evict = close;
       reservations.add(this);
@@ -297,7 +308,8 @@ public final class ConnectionBudget {
       return held.get() > GUARANTEED_BYTES && writeNanos.getAsLong() >= nanos;
     }
 
-    /// Charges an increase at once. A decrease reaches the budget only at the next `releaseUnused`.
+    /// Changes the memory that this connection holds by `bytes`, which may be negative. An increase
+    /// is charged to the budget at once. A decrease is credited only at the next `releaseUnused`.
     @Override
     public void add(long bytes) {
       long now = held.addAndGet(bytes);
@@ -306,8 +318,9 @@ public final class ConnectionBudget {
       }
     }
 
-    /// Registers a frame before it is queued and passed to `add`. All receivers of an event share
-    /// one array, which counts in each reservation but only once in the budget.
+    /// Registers a frame, so that the budget is charged only once if several connections queue it.
+    /// All receivers of an event share one array, but each reservation counts its full size. Call
+    /// this before queuing the frame and passing its size to `add`.
     public void onQueued(byte[] frame) {
       if (used.get() <= bytesMax / 2 || !isTrusted) {
         return;
@@ -405,9 +418,9 @@ public final class ConnectionBudget {
       return bytes <= GUARANTEED_BYTES || !isLow();
     }
 
-    /// Returns whether the connection may read more of a line of which it already holds `bytes`.
-    /// Unauthenticated clients may send long lines only while they use less than half of their
-    /// quota.
+    /// Returns whether the connection may read more of a line, given that it already holds `bytes`
+    /// of that line. An unauthenticated client may exceed `UNAUTHENTICATED_LINE_BYTES` only while
+    /// all unauthenticated clients together use less than half of their quota.
     public boolean allowsInput(long bytes) {
       return isTrusted
           ? allows(bytes)
@@ -415,9 +428,11 @@ public final class ConnectionBudget {
               || usedByUnauthenticated.get() < unauthenticatedBytesMax / 2;
     }
 
-    /// Returns freed memory to the budget. While memory is low, also evicts this connection if it
-    /// is stalled, because all other connections are limited to `GUARANTEED_BYTES` meanwhile. Call
-    /// this about once a second.
+    /// Returns freed memory to the budget. Call this about once a second.
+    ///
+    /// If memory is low and this connection's client has stopped reading, the connection is also
+    /// evicted. Otherwise its backlog would keep memory low, which limits every other connection to
+    /// `GUARANTEED_BYTES`.
     public void releaseUnused() {
       if (held.get() < steps) {
         count();

@@ -6,9 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 
-/// A bounded queue that serves addresses round-robin, so that an address with many items delays
-/// only itself. When the queue is full, the address with the most items loses one. Items must be
-/// distinct. Not thread-safe.
+/// A bounded queue that groups its items by the client address they came from (see `Origin`). It
+/// serves the addresses round-robin, so an address with many items delays only itself. When the
+/// queue is full, an item of the address with the most items is dropped. Items must be distinct.
+/// Not thread-safe.
 public final class FairQueue<T> {
   private final int sizeMax;
 

@@ -3,28 +3,33 @@ package holdfast.transport.budget;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Keeps connections that send continuously from starving the others. Virtual threads are not
-/// preempted, so a connection's thread sleeps after each turn, a fixed number of lines. It sleeps
-/// instead of yielding, because yielding threads can monopolize a carrier. Unauthenticated clients
-/// get their first turn at once, and share one rate limit for further turns. Thread-safe.
+/// Keeps connections that send continuously from starving the others. Thread-safe.
+///
+/// Virtual threads are not preempted. A connection's thread therefore handles a fixed number of
+/// lines, called a turn, and then sleeps briefly. Yielding would not be enough, because threads
+/// that yield can still monopolize a carrier thread.
+///
+/// An unauthenticated client gets its first turn at once. Its later turns are subject to a rate
+/// limit that all unauthenticated clients share.
 public final class LinePacer {
   /// The number of lines per turn of a signed-in connection.
   static final int TURN_LINES = 256;
 
   static final int UNAUTHENTICATED_TURN_LINES = 16;
 
-  /// A line counts as one extra line per this many bytes.
+  /// Weights long lines: a line counts once, plus once more for each full multiple of this size.
   private static final int LINE_BYTES = 1 << 10;
 
-  /// The cost of one line under the rate limit that unauthenticated clients share: 20,000 lines per
-  /// second.
+  /// The time that one line uses up under the rate limit that all unauthenticated clients share. It
+  /// corresponds to 20,000 lines per second.
   private static final long UNAUTHENTICATED_LINE_NANOS = 50_000;
 
   /// Maximum time that a thread spends handling lines before it lets others run, even in the middle
   /// of a turn.
   static final long WORK_NANOS_MAX = 5_000_000;
 
-  /// When the last turn reserved by an unauthenticated client ends.
+  /// The state of the shared rate limit: the time until which unauthenticated clients have used up
+  /// their allowance.
   private final AtomicLong reservedNanos = new AtomicLong(System.nanoTime());
 
   /// Creates the pacing state for a new connection.

@@ -1,3 +1,4 @@
-/// Fair sharing of resources among connections, for all ports and protocols: memory
-/// ([ConnectionBudget]) and turns ([FairQueue]), accounted by address ([Origin]).
+/// Shares resources fairly among the connections of all ports and protocols. [ConnectionBudget]
+/// limits their memory, and [FairQueue] serves waiting clients round-robin. Both group connections
+/// by remote address ([Origin]).
 package holdfast.transport.budget;

@@ -75,8 +75,8 @@ public final class ClusterAuthority {
   /// client's clock is wrong. `status` reports servers with a wrong clock.
   static final Duration CLOCK_SKEW = Duration.ofDays(30);
 
-  /// How far the certificate for browsers is backdated. Must never change: all servers must derive
-  /// the same dates.
+  /// How far the certificate for browsers is backdated. This value must never change, because
+  /// servers that run different releases must still derive the same certificate.
   private static final Duration BROWSER_CLOCK_SKEW = Duration.ofDays(1);
 
   /// How long browsers are served the same certificate. Some browsers reject a certificate that is
@@ -107,8 +107,8 @@ public final class ClusterAuthority {
   /// The self-signed root certificate.
   private final X509Certificate root;
 
-  /// The certificates that follow a server's own in its chain: this authority's, and the previous
-  /// authority's if it has cross-signed this one.
+  /// The certificates that a server sends after its own: this authority's certificate and, during a
+  /// secret rotation, that of the previous authority, which has cross-signed it.
   private final List<X509Certificate> chain;
 
   /// A private key and its certificate chain.
@@ -146,7 +146,7 @@ public final class ClusterAuthority {
     try {
       return keys(scalar(random));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has P-256", e);
+      throw new IllegalStateException("this Java runtime does not support P-256", e);
     }
   }
 
@@ -198,7 +198,7 @@ public final class ClusterAuthority {
       return new ClusterAuthority(cluster, salt, scalar(secretKey));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(
-          "Java 25 supports all algorithms that the authority needs", e);
+          "this Java runtime lacks an algorithm that the certificate authority needs", e);
     }
   }
 
@@ -233,7 +233,7 @@ public final class ClusterAuthority {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
       return "SHA256:" + Base64.getEncoder().withoutPadding().encodeToString(hash);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("this Java runtime does not support SHA-256", e);
     }
   }
 
@@ -265,8 +265,9 @@ public final class ClusterAuthority {
   }
 
   /// Issues the certificate that all servers present to browsers. Its key, dates and signature
-  /// depend only on the authority, `hosts` and the current period, so a security exception that a
-  /// user adds in a browser applies to every server.
+  /// depend only on the authority, `hosts` and the current `BROWSER_PERIOD`, so every server issues
+  /// an identical certificate. A user who accepts it in a browser once is therefore not warned
+  /// again on another server.
   ///
   /// @param hosts the sorted host names and IP addresses of all servers
   Identity issueForBrowsers(List<String> hosts, Instant now) {
@@ -406,8 +407,8 @@ public final class ClusterAuthority {
     }
   }
 
-  /// Returns this authority, cross-signed by the authority that it replaces. A client that trusts
-  /// the old authority then trusts this one too, and can pin it.
+  /// Returns a copy of this authority that is cross-signed by its predecessor, `before`. A client
+  /// that trusts the predecessor then trusts the new authority too, and can pin it.
   public ClusterAuthority replacing(ClusterAuthority before) {
     try {
       X509Certificate crossSigned =

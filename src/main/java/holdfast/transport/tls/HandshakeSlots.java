@@ -3,11 +3,12 @@ package holdfast.transport.tls;
 import holdfast.transport.budget.FairQueue;
 import java.util.concurrent.TimeUnit;
 
-/// Limits the number of concurrent TLS handshakes, each of which needs as much memory as a hundred
-/// requests. Further handshakes wait before they allocate anything, and are served round-robin by
-/// address. Thread-safe.
+/// Limits the number of concurrent TLS handshakes, because each needs as much memory as a hundred
+/// requests. A handshake beyond the limit waits for a slot before it allocates anything. Slots are
+/// granted round-robin by client address. Thread-safe.
 public final class HandshakeSlots {
-  /// About as many handshakes as the CPUs can compute in a fraction of a second.
+  /// Maximum number of concurrent handshakes: about as many as the CPUs can compute in a fraction
+  /// of a second.
   static final int SLOTS = 256;
 
   /// The timeout of a whole handshake.
@@ -28,8 +29,8 @@ public final class HandshakeSlots {
     private boolean isReleased;
     private long sinceNanos;
 
-    /// When the server started waiting for the client. The server's own computing time does not
-    /// count against the client.
+    /// When the server started waiting for the client. The client's timeout is measured from here,
+    /// so it excludes the time that the server spends computing.
     private long awaitedNanos;
 
     private Slot(String origin, Runnable onGranted) {
@@ -44,7 +45,8 @@ public final class HandshakeSlots {
       }
     }
 
-    /// Starts the client's timeout, once the server has computed its part.
+    /// Records that the server has computed its part of the handshake and now waits for the client.
+    /// This starts the client's timeout.
     public void awaitClient(long nowNanos) {
       synchronized (HandshakeSlots.this) {
         awaitedNanos = nowNanos;

@@ -4,13 +4,15 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 
-/// The random salt from which all keys are derived, together with the cluster secret. Each cluster
-/// has its own salt, and so does each server that has no cluster yet. The salt is public: it is the
-/// serial number of the authority's certificate, and a server sends it first in the handshake.
+/// The random salt that is combined with the cluster secret to derive all keys. Each cluster has
+/// its own salt. A server that belongs to no cluster yet has a temporary salt.
+///
+/// The salt is public. It is the serial number of the authority's certificate, and a server sends
+/// it to each peer at the start of the handshake.
 ///
 /// @param text 32 hex digits
-/// @param isOfCluster whether this is a cluster's permanent salt; the serial number encodes this
-///   too
+/// @param isOfCluster whether this is a cluster's permanent salt. This flag is also encoded in the
+///   serial number.
 public record KeySalt(String text, boolean isOfCluster) {
   private static final int BITS = 128;
   private static final int HEX = 16;

@@ -13,9 +13,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 
-/// TLS between servers. Certificate dates are ignored, so neither a wrong clock nor a renewal can
-/// break a link. Instead, each side proves that it knows the secret, bound to the TLS connection.
-/// The dialer sends its proof only to a server whose certificate is from the cluster's authority.
+/// TLS between servers.
+///
+/// Servers do not rely on certificates alone to authenticate each other. Each side proves that it
+/// knows the cluster secret, with a proof that is valid only on this TLS connection. The dialer
+/// sends its proof only to a server whose certificate is from the cluster's authority. Certificate
+/// dates are ignored, so neither a wrong clock nor a renewal can break a link.
 ///
 /// @param certificates this server's certificates, or empty if it cannot be dialed from another
 ///   machine
@@ -29,7 +32,8 @@ public record PeerEncryption(
     this(certificates, ServerTrust::isLocal);
   }
 
-  /// Performs the dialing side of the TLS handshake. Accepts any certificate; see `isIssuedBy`.
+  /// Performs the dialing side of the TLS handshake. Any certificate is accepted here, so the
+  /// caller must check it afterwards with `isIssuedBy`.
   public SecuredSocket dial(Socket socket) throws IOException {
     return SecuredSocket.handshake(socket, TlsSettings.client(socket, new ChainCheck(_ -> {})));
   }

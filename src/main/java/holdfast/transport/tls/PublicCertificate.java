@@ -36,12 +36,13 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 ///
 /// @param certificate the file with the server's certificate, followed by the rest of its chain
 public record PublicCertificate(Path certificate, Path key) {
-  /// The server warns this long before the certificate expires: it should have been renewed by
-  /// then.
+  /// How long before the certificate expires the server starts to warn. The certificate should have
+  /// been renewed by then.
   private static final Duration EXPIRY_WARNING = Duration.ofDays(21);
 
-  /// A short-lived certificate causes a warning in the last quarter of its lifetime. Renewal is due
-  /// in the last third.
+  /// Shortens the warning period for a short-lived certificate to the last 1/n of its lifetime.
+  /// Certificates are normally renewed when a third of their lifetime remains, so with a quarter
+  /// left, the renewal is overdue.
   private static final int LIFE_PARTS = 4;
 
   private static final Pattern KEY =

@@ -24,10 +24,12 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificates that a server presents to new connections. Its own certificate is issued by the
-/// cluster's authority and renewed automatically. An optional public certificate comes from files
-/// or from `usePublic`. Without a public certificate, browsers get a certificate that is the same
-/// on all servers. Thread-safe.
+/// The certificates that a server presents to new connections. Thread-safe.
+///
+/// The server's own certificate is issued by the cluster's authority and renewed automatically. The
+/// server may also have a publicly trusted certificate, which comes from files or from `usePublic`.
+/// If it has none, browsers get a third certificate, which the cluster's authority issues
+/// identically on all servers.
 public final class ServerCertificates {
   private static final Logger log = LoggerFactory.getLogger(ServerCertificates.class);
 
@@ -243,9 +245,9 @@ public final class ServerCertificates {
         new KeyManager[] {new Keys(own, publicIdentity, () -> challenge.get())});
   }
 
-  /// Reports the end of the stream with an `EOFException`, which `SSLSocket` also treats as end of
-  /// input. On a normal end of stream, `SSLSocket` would close the socket, and a client that has
-  /// half-closed would get no responses.
+  /// A socket's input stream that signals its end by throwing `EOFException` instead of returning
+  /// -1. `SSLSocket` treats both as the end of the input, but after -1 it also closes the socket. A
+  /// client that has half-closed its connection would then get no responses.
   private static final class EndlessInput extends FilterInputStream {
     EndlessInput(InputStream in) {
       super(in);
@@ -305,7 +307,7 @@ public final class ServerCertificates {
             case TlsSettings.ACME_PROTOCOL -> CHALLENGE;
             case null, default -> publicIdentity.isEmpty() ? OWN : PUBLIC;
           };
-      // The JDK tries one key type after another until it gets an alias.
+      // Return null if the key is of another type. The JDK then asks again with the next key type.
       return identity(alias).key().getAlgorithm().equals(keyType) ? alias : null;
     }
 

@@ -46,7 +46,8 @@ public final class ServerTrust {
   /// The newest key that each address has presented.
   private final Map<String, String> newest = new ConcurrentHashMap<>();
 
-  /// Keys that a server, or this client, is known to have replaced.
+  /// The authority keys that are known to be outdated by a secret rotation: either a server has
+  /// presented their successor, or this client has the new secret.
   private final Set<String> replaced = ConcurrentHashMap.newKeySet();
 
   /// Local addresses that are forwarded to a remote server, such as a container's published port or
@@ -80,8 +81,8 @@ public final class ServerTrust {
     }
   }
 
-  /// Thrown if a server has no cluster yet. Its key is temporary, so only a client that knows the
-  /// secret can verify it.
+  /// Thrown if a server does not belong to a cluster yet. Its key is temporary and must not be
+  /// pinned, so only a client that knows the secret can verify it.
   public static final class NoClusterException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -141,8 +142,9 @@ public final class ServerTrust {
     return !(source instanceof Source.Unencrypted);
   }
 
-  /// Returns whether to connect in plain text. If a key is known, TLS is used even on this machine:
-  /// a local port may be forwarded, or another user may listen on it while the server is down.
+  /// Returns whether to connect in plain text. If the cluster's key is known, TLS is used even for
+  /// a loopback address. The port may be forwarded to another machine, or another local user may
+  /// listen on it while the server is down.
   private boolean isPlain(InetAddress remote, String address) throws UntrustedException {
     return switch (source) {
       case Source.Unencrypted() -> true;
@@ -172,9 +174,10 @@ public final class ServerTrust {
     return presented().stream().findFirst();
   }
 
-  /// Returns whether the server at `address` knows only the old secret of a rotation, judging by
-  /// the servers reached so far. Servers that know the new secret present a key that is
-  /// cross-signed with the old one.
+  /// Returns whether the server at `address` knows only the old secret during a secret rotation.
+  /// That is the case if it presented a key that is known to have been replaced. A replacement
+  /// becomes known when this client has the new secret, or when another server presents a new key
+  /// that is cross-signed with the old one.
   public boolean isOutdated(String address) {
     return Optional.ofNullable(newest.get(address)).filter(replaced::contains).isPresent();
   }
@@ -299,7 +302,8 @@ public final class ServerTrust {
         Instant until = chain[0].getNotAfter().toInstant();
         Instant now = Instant.now();
         if (now.isBefore(since) || now.isAfter(until)) {
-          // Clients report each distinct message, so include only the date, not the time.
+          // Give today's date without the time. A client reports each distinct message once, so a
+          // message that included the time would be reported at every attempt.
           throw new UntrustedException(
               "%s shows a certificate valid from %s to %s, but today is %s: check this machine's clock and the server's clock"
                   .formatted(address, since, until, LocalDate.ofInstant(now, ZoneOffset.UTC)));

@@ -30,8 +30,8 @@ public final class TlsPort {
   /// The measured memory of an `SSLSocket`, with the buffers for `RECORD_BYTES`.
   private static final int SOCKET_BYTES = 20 << 10;
 
-  /// The size of the largest TLS record that is sent. An `SSLSocket` permanently keeps buffers for
-  /// its largest record.
+  /// The size of the largest TLS record that this server sends. It is small because an `SSLSocket`
+  /// never releases the buffers that it allocated for its largest record.
   private static final int RECORD_BYTES = 4 << 10;
 
   /// How often a waiting handshake checks whether it has timed out or its socket is closed.
@@ -115,7 +115,8 @@ public final class TlsPort {
     try {
       while (!slot.isTaken() && !taken.await(CHECK_MS, TimeUnit.MILLISECONDS)) {
         if (socket.isClosed()) {
-          throw new SocketException("closed while waiting for its TLS handshake");
+          throw new SocketException(
+              "the connection was closed while waiting for its TLS handshake");
         }
       }
       reservation.addOverhead(SOCKET_BYTES);
@@ -144,14 +145,16 @@ public final class TlsPort {
     }
   }
 
-  /// The encrypted input of a connection. Charges the reservation for the buffers of the largest
-  /// record. During the handshake, it enforces the deadlines and releases its CPU permit while it
-  /// waits.
+  /// The input of a connection below TLS, before decryption. It charges the connection's
+  /// reservation for the buffers that the largest record needs. During the handshake, it also
+  /// enforces the timeouts, and releases the thread's permit from `cpuPermits` while waiting for
+  /// the client.
   private final class RecordInput extends FilterInputStream {
     private final ConnectionBudget.Reservation reservation;
 
-    /// Paces each read like a line. Key updates, empty records and records of one byte keep the
-    /// thread busy without ever completing a line.
+    /// Rate-limits the reads from the socket, counting each as one line. Counting real lines is not
+    /// enough, because a client can keep the thread busy with key updates, empty records or
+    /// one-byte records that never complete a line.
     private final LinePacer.Pace pace = pacer.newPace();
 
     private Optional<HandshakeSlots.Slot> handshake;
@@ -195,7 +198,8 @@ public final class TlsPort {
         try {
           return in.read(bytes, offset, length);
         } catch (SocketTimeoutException _) {
-          // Check again: other handshakes may have started to wait for a slot.
+          // Check the timeouts again. A shorter one applies as soon as other handshakes wait for a
+          // slot.
         }
       }
       throw new SocketException("the TLS handshake timed out");

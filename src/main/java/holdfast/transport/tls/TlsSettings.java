@@ -70,7 +70,7 @@ public final class TlsSettings {
       context.init(keys, trust, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has TLS 1.3", e);
+      throw new IllegalStateException("this Java runtime does not support TLS 1.3", e);
     }
   }
 
