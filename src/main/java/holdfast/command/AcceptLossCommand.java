@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
     description = "Let server N vote again after the end of its log was corrupted.",
     footer = {
       "",
-      "Such a server may have lost writes that it acknowledged, so it does not vote until it has "
+      "Such a server may have lost writes that it acknowledged, so it cannot become primary, or vote for a log that may lack them, until it has "
           + "caught up with a primary elected by the others. Use this command only if `status` "
           + "suggests it and the other servers cannot elect a primary, because their disks are lost "
           + "or there are no other servers.",

@@ -108,24 +108,24 @@ public final class ClusterDrill implements AutoCloseable {
   ///
   /// @param term the term in which it was primary
   /// @param instant time just before the kill (System.nanoTime)
-  public record Death(ServerId id, long term, long instant) {}
+  public record Crash(ServerId id, long term, long instant) {}
 
   /// Kills the current primary.
-  public Death killPrimary() throws InterruptedException, DrillException {
+  public Crash killPrimary() throws InterruptedException, DrillException {
     ClusterStatus.Response primary = awaitPrimary(0, SteadyLoad.RECOVERY_TIMEOUT);
     ServerId id = primary.member().id();
-    return new Death(id, primary.status().term(), cluster.kill(id));
+    return new Crash(id, primary.status().term(), cluster.kill(id));
   }
 
   /// Waits until every writer has an acknowledgement from the next primary.
-  public Failover awaitFailover(Death death) throws InterruptedException, DrillException {
-    ClusterStatus.Response successor = awaitPrimary(death.term() + 1, SteadyLoad.RECOVERY_TIMEOUT);
+  public Failover awaitFailover(Crash crash) throws InterruptedException, DrillException {
+    ClusterStatus.Response successor = awaitPrimary(crash.term() + 1, SteadyLoad.RECOVERY_TIMEOUT);
     load().awaitProgressSince(System.nanoTime());
     return new Failover(
-        death.id(),
+        crash.id(),
         successor.member().id(),
-        load().longestWaitsSince(death.instant()),
-        successor.status().term() - death.term());
+        load().longestWaitsSince(crash.instant()),
+        successor.status().term() - crash.term());
   }
 
   private ClusterStatus.Response awaitPrimary(long termMin, Duration timeout)

@@ -150,10 +150,10 @@ public final class Demo {
       throws IOException, InterruptedException, DrillException {
     cue.await("kills the primary, server " + drill.primary().id());
     narrator.say("Killing the primary with kill -9 in the middle of the traffic.");
-    ClusterDrill.Death death = drill.killPrimary();
-    narrator.say("Server " + death.id() + " is dead.");
+    ClusterDrill.Crash crash = drill.killPrimary();
+    narrator.say("Server " + crash.id() + " is dead.");
     speaker.send(listener, words);
-    Failover failover = drill.awaitFailover(death);
+    Failover failover = drill.awaitFailover(crash);
     narrator.good(
         String.format(
             Locale.ROOT,

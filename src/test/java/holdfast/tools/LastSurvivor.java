@@ -94,7 +94,7 @@ public final class LastSurvivor {
         round % 2 == 1 ? pair.member().id() : backup(pair.member().id(), one.killed());
     Failover two =
         drill.awaitFailover(
-            new ClusterDrill.Death(victim, pair.status().term(), drill.cluster().kill(victim)));
+            new ClusterDrill.Crash(victim, pair.status().term(), drill.cluster().kill(victim)));
     Member survivor = member(two.successor());
     rounds.awaitSolo(survivor);
     rounds.awaitMessages(MESSAGES_BEFORE_KILL);

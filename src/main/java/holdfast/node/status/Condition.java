@@ -110,7 +110,7 @@ public sealed interface Condition {
   record LogTailCorrupt(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "the end of the log of server %s was corrupt and may have held acknowledged writes: the server does not vote until it has caught up with a primary that the other servers elect. Start all servers. If they cannot elect a primary without it, run `check accept-loss %s` to give up those writes"
+      return "the end of the log of server %s was corrupt and may have held acknowledged writes: the server cannot become primary, or vote for a log that may lack them, until it has caught up with a primary that the other servers elect. Start all servers. If they cannot elect a primary without it, run `check accept-loss %s` to give up those writes"
           .formatted(server, server);
     }
   }
@@ -605,7 +605,7 @@ public sealed interface Condition {
   record Abstaining(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s does not vote, because its log is corrupt; start all servers, or see `check accept-loss %s`"
+      return "no primary: server %s does not vote for the available candidates, because its log is corrupt; start all servers, or see `check accept-loss %s`"
           .formatted(server, server);
     }
   }
