@@ -32,7 +32,7 @@ final class FloodIT {
 
   private static final int LONG_MESSAGES = 60;
   private static final long PAUSE_MS = 20;
-  private static final int PEOPLE = 10_000;
+  private static final int CLIENTS = 10_000;
 
   @TempDir private Path folder;
   private LaunchedServer server;
@@ -122,7 +122,7 @@ final class FloodIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Timeout(value = 11, unit = TimeUnit.MINUTES)
-  void tenThousandPeopleBehindOneRouterSignInAtOnce(boolean isForWeb) throws Exception {
+  void tenThousandClientsBehindOneRouterSignInAtOnce(boolean isForWeb) throws Exception {
     // What the launcher gives the only server of a machine with 4 GiB.
     server = new LaunchedServer(folder, "-Xmx2g");
     assumeTrue(server.encrypts(), "no TLS here");
@@ -138,7 +138,7 @@ final class FloodIT {
             isForWeb ? "127.0.0.1" : server.host(),
             Integer.toString(isForWeb ? server.webPort() : server.clientPort()),
             token,
-            Integer.toString(PEOPLE),
+            Integer.toString(CLIENTS),
             Boolean.toString(isForWeb));
     assertTrue(crowd.waitFor(10, TimeUnit.MINUTES), "not all are in");
     assertEquals(0, crowd.exitValue());

@@ -13,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -21,26 +22,25 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// People behind one router who all sign in at the same moment, over TLS, as a process of its own.
-/// They use the client port, or WebSockets. Ends with status 0 once all are signed in at the same
-/// time.
+/// A process with many clients that sign in simultaneously from one address, over TLS. They use the
+/// client port or WebSockets. Exits with status 0 once all are signed in at the same time.
 public final class Crowd {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private final InetSocketAddress server;
   private final SSLContext tls = SSLContext.getInstance("TLSv1.3");
   private final byte[] login;
-  private final int people;
+  private final int clients;
   private final boolean isForWeb;
   private final AtomicInteger signedIn = new AtomicInteger();
   private final AtomicInteger attempts = new AtomicInteger();
   private final CountDownLatch allSignedIn = new CountDownLatch(1);
 
-  private Crowd(InetSocketAddress server, String token, int people, boolean isForWeb)
+  private Crowd(InetSocketAddress server, String token, int clients, boolean isForWeb)
       throws GeneralSecurityException {
     tls.init(null, new TrustManager[] {new AnyCertificate()}, null);
     this.server = server;
-    this.people = people;
+    this.clients = clients;
     this.isForWeb = isForWeb;
     login =
         "{\"type\":\"LOGIN\",\"id\":1,\"payload\":{\"token\":\"%s\"}}\n"
@@ -48,7 +48,7 @@ public final class Crowd {
             .getBytes(UTF_8);
   }
 
-  /// Arguments: host, port, token, number of people, whether it is the web port.
+  /// Arguments: host, port, token, number of clients, whether it is the web port.
   public static void main(String[] args) throws InterruptedException, GeneralSecurityException {
     Crowd crowd =
         new Crowd(
@@ -56,21 +56,29 @@ public final class Crowd {
             args[2],
             Integer.parseInt(args[3]),
             Boolean.parseBoolean(args[4]));
-    for (int i = 0; i < crowd.people; i++) {
-      Thread.ofVirtual().start(crowd::comeAndStay);
+    for (int i = 0; i < crowd.clients; i++) {
+      Thread.ofVirtual().start(crowd::connectUntilSignedIn);
     }
-    crowd.allSignedIn.await();
-    System.out.println(crowd.people + " signed in with " + crowd.attempts + " connections");
+    long startNanos = System.nanoTime();
+    boolean isDone;
+    do {
+      isDone = crowd.allSignedIn.await(10, TimeUnit.SECONDS);
+      System.out.printf(
+          "%d s: %s signed in with %s connections%n",
+          TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
+          crowd.signedIn,
+          crowd.attempts);
+    } while (!isDone);
     System.exit(0);
   }
 
-  private void comeAndStay() {
+  private void connectUntilSignedIn() {
     while (true) {
-      // A name of its own, so that no session is resumed.
+      // A unique host name prevents the resumption of TLS sessions.
       String name = "attempt" + attempts.incrementAndGet();
       try (Socket socket = new Socket()) {
-        socket.connect(server, (int) PATIENCE.toMillis());
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.connect(server, (int) TIMEOUT.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         SSLSocket secured =
             (SSLSocket) tls.getSocketFactory().createSocket(socket, name, server.getPort(), true);
         SSLParameters parameters = secured.getSSLParameters();
@@ -86,7 +94,7 @@ public final class Crowd {
         socket.setSoTimeout(0);
         stay(in);
       } catch (IOException e) {
-        // The server has closed it: once more.
+        // The server closed the connection, so reconnect.
       }
     }
   }
@@ -118,7 +126,7 @@ public final class Crowd {
     if (!reply.contains("\"OK\"")) {
       return;
     }
-    if (signedIn.incrementAndGet() == people) {
+    if (signedIn.incrementAndGet() == clients) {
       allSignedIn.countDown();
     }
     try {
@@ -128,8 +136,8 @@ public final class Crowd {
     }
   }
 
-  /// Verifies nothing. This process computes for thousands of machines, and the server cuts a
-  /// handshake whose other side is slow.
+  /// Skips verification to save CPU time: this process simulates thousands of machines, and the
+  /// server aborts slow handshakes.
   static final class AnyCertificate extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) {}

@@ -305,8 +305,8 @@ public final class Flood {
   static byte[] upgrade(int port) {
     return """
     GET /ws HTTP/1.1
-    Host: 127.0.0.1
-    Origin: http://127.0.0.1:%d
+    Host: 127.0.0.1:%1$d
+    Origin: http://127.0.0.1:%1$d
     Upgrade: websocket
     Connection: Upgrade
     Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==
