@@ -43,8 +43,8 @@ public final class Crowd {
     this.clients = clients;
     this.isForWeb = isForWeb;
     login =
-        "{\"type\":\"LOGIN\",\"id\":1,\"payload\":{\"token\":\"%s\"}}\n"
-            .formatted(token)
+        "{\"type\":\"LOGIN\",\"id\":1,\"payload\":{\"token\":\"%s\"}}%s"
+            .formatted(token, isForWeb ? "" : "\n")
             .getBytes(UTF_8);
   }
 
