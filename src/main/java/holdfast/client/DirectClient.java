@@ -183,7 +183,8 @@ public final class DirectClient implements Closeable {
     while (!takeLine()) {
       long left = Duration.ofNanos(deadline - System.nanoTime()).toMillis();
       if (left <= 0) {
-        throw new SocketTimeoutException("no line within " + timeout.toMillis() + " ms");
+        throw new SocketTimeoutException(
+            "no complete response line arrived within " + timeout.toMillis() + " ms");
       }
       connection.socket().setSoTimeout(Math.toIntExact(left));
       int count = connection.in().read(buffer);

@@ -41,8 +41,8 @@ final class StatusTable {
 
   private StatusTable() {}
 
-  /// Returns the table from the most reliable response, or the configured servers if none
-  /// responded.
+  /// Formats the table from the most reliable response. It lists the configured servers if no
+  /// server responded.
   ///
   /// @param causes why servers are unreachable
   /// @param nowMs current time, in milliseconds since the epoch

@@ -192,7 +192,7 @@ public final class ClusterSecret {
               .getEncoded(),
           "Generic");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has PBKDF2", e);
+      throw new IllegalStateException("this Java runtime does not support PBKDF2", e);
     }
   }
 

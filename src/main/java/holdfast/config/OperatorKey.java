@@ -32,7 +32,7 @@ public final class OperatorKey {
       String text = "admin" + nonce + id;
       return HexFormat.of().formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+      throw new IllegalStateException("this Java runtime does not support " + ALGORITHM, e);
     }
   }
 }

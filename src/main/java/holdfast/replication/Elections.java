@@ -651,7 +651,7 @@ final class Elections {
   ///
   /// @param own the timeline of this server's term
   /// @param latest the latest membership in its log
-  /// @param appliedIndex the index up to which this server durably knows entries to be committed
+  /// @param appliedIndex the highest index that this server has durably recorded as committed
   /// @param silent tests whether a server has been silent for `ReplicaSettings.survivorTicks`
   private record SoloRules(
       ServerId self,

@@ -456,7 +456,8 @@ public final class SessionRegistry implements LocalClients {
     guests.onTime(nowNanos, propose);
     if (!seen.isEmpty() && nowNanos - seenLoggedNanos >= SEEN_INTERVAL_NANOS) {
       for (List<Long> part : parts(seen)) {
-        // The primary sets the time. If there is no primary, the next tick tries again.
+        // The time 0 is a placeholder that the primary fills in. If there is no primary, the
+        // accounts stay in `seen` and are proposed again after the next interval.
         if (!propose.test(CommandCodec.body(new Command.Seen(0, part)))) {
           break;
         }

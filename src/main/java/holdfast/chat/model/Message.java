@@ -102,8 +102,8 @@ public record Message(
     return IMPORTED_ID_PREFIX + nonce;
   }
 
-  /// Returns the request id for a message that is imported before command version 3. There is no
-  /// column for its original time yet, so the id contains it.
+  /// Returns the request id for an imported message, in the format used before command version 3.
+  /// Those versions have no column for the original time, so the time is embedded in the id.
   public static String importedRequestId(long originalTime, String nonce) {
     return importedRequestId(originalTime + "\t" + nonce);
   }

@@ -277,7 +277,7 @@ public record AcmeState(
       byte[] content = cipher(Cipher.ENCRYPT_MODE, secret, nonce).doFinal(key.getEncoded());
       return ByteBuffer.allocate(NONCE_BYTES + content.length).put(nonce).put(content).array();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has AES-GCM", e);
+      throw new IllegalStateException("this Java runtime does not support AES-GCM", e);
     }
   }
 

@@ -159,7 +159,7 @@ public final class AccountWrites {
     }
   }
 
-  /// Returns a login for the account that an unauthenticated request names. The caller must still
+  /// Returns a login for the account named in an unauthenticated request. The caller must still
   /// check the password.
   private Login named(String username, ClientRequest.SetPassword set, String origin)
       throws RequestRejectedException, InterruptedException {

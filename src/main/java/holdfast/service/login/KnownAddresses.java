@@ -173,7 +173,7 @@ public final class KnownAddresses {
       byte[] hash = mac.doFinal((username + "\n" + origin).getBytes(StandardCharsets.UTF_8));
       return ByteBuffer.wrap(hash).getLong();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has HmacSHA256", e);
+      throw new IllegalStateException("this Java runtime does not support HmacSHA256", e);
     }
   }
 

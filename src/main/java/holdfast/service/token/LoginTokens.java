@@ -131,7 +131,7 @@ public final class LoginTokens {
       mac.init(new SecretKeySpec(key, "HmacSHA256"));
       return mac.doFinal(data);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java platform has HmacSHA256", e);
+      throw new IllegalStateException("this Java runtime does not support HmacSHA256", e);
     }
   }
 }

@@ -79,9 +79,10 @@ final class SnapshotFiles {
     data.sync();
   }
 
-  /// Deletes the previous process's leftover files. An incoming snapshot is kept if there is enough
-  /// disk space. A complete one is always kept, because the log may already depend on it. Must run
-  /// before anything is written to the directory, because these files may have filled the disk.
+  /// Deletes files left over from the previous process. A partly received snapshot is deleted only
+  /// if disk space is low. A fully received snapshot is always kept, because the log may already
+  /// depend on it. Call this before writing to the directory, because the leftover files may have
+  /// filled the disk.
   static void cleanUp(DataDirectory data, SpareSpace space) throws IOException {
     SnapshotFiles files = new SnapshotFiles(data);
     files.deleteAll(TAIL);
