@@ -15,8 +15,7 @@ import java.util.function.Supplier;
 /// Sends the core's messages to the other servers, and attaches status reports to heartbeats and
 /// heartbeat acks. Owned by the replica thread.
 final class CoreMessageSender {
-  /// The primary attaches its STATUS table to the heartbeats of every Nth round, where N is this
-  /// value.
+  /// The primary attaches its STATUS table to a heartbeat once in this many heartbeat rounds.
   private static final long STATUS_INTERVAL_ROUNDS = 5;
 
   private final Peers peers;
@@ -24,9 +23,9 @@ final class CoreMessageSender {
   private final Supplier<PeerFrame.Report> report;
   private final ClusterViews views;
 
-  /// The COMMIT messages that are delayed until the end of the current pass of the event loop, by
-  /// receiver. A COMMIT is dropped if a REPLICATE is sent to the same backup first, because a
-  /// REPLICATE also carries the commit index.
+  /// The COMMIT messages that are delayed until the end of the current pass of the event loop,
+  /// keyed by receiver. A REPLICATE also carries the commit index, so a delayed COMMIT is dropped
+  /// if a REPLICATE is sent to the same backup in the meantime.
   private final Map<ServerId, PeerMessage.Commit> commits = new TreeMap<>();
 
   /// @param report supplies this server's report for heartbeat acks

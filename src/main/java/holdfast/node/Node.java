@@ -108,7 +108,7 @@ public final class Node {
 
   // ---- for operators
 
-  /// Returns the servers whose databases are corrupt, or less likely to be correct than the others.
+  /// Returns the servers whose databases are known or suspected to be corrupt.
   public List<ServerId> suspects() {
     return driver.snapshots().suspects();
   }
@@ -156,8 +156,9 @@ public final class Node {
   }
 
   /// Handles a failed database read. If the database is corrupt and the cluster can tolerate the
-  /// loss of this server, marks the database for replacement and restarts. If the cluster needs
-  /// this server, it keeps running, because a partly readable database is better than none.
+  /// loss of this server, marks the database for replacement and restarts the server. If the
+  /// cluster needs this server, the server keeps running, because a partly readable database is
+  /// better than no database.
   private void onReadFailure(DiskFailedException failure) {
     if (views().current().failuresTolerated() > 0 && DatabaseFile.markIfCorrupt(failure)) {
       host.restart();

@@ -23,8 +23,8 @@ public final class NodeMetrics {
     return driver.views().primaryChanges();
   }
 
-  /// Returns the number of servers whose databases differ from this one's, or 0 if this server is
-  /// not primary.
+  /// Returns the number of servers whose databases differ from the local database, or 0 if this
+  /// server is not primary.
   public int differing() {
     return driver.snapshots().differing();
   }

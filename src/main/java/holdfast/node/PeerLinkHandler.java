@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Handles the events of peer links, and decides which servers may connect. Runs on the links'
 /// threads. It decodes frames there, and then passes them to the replica thread.
 public final class PeerLinkHandler implements PeerLinks.Handler {
-  /// The rejection codes below are sent to the other server.
+  /// A code for rejecting another server. Like the codes below, it is sent to the rejected server.
   static final String OTHER_CLUSTER = "OTHER_CLUSTER";
 
   public static final String LOST_DISK = "LOST_DISK";
@@ -81,9 +81,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     return rejection;
   }
 
-  /// Returns a rejection if either server is too old to read the command version that the other
-  /// server's log uses. The older server would stop applying the log at the first command that it
-  /// cannot read.
+  /// Returns a rejection if one of the two servers is too old to read the commands in the other's
+  /// log. The older server would stop applying the log at the first command that it cannot read.
   private Optional<PeerLinks.Rejection> checkVersion(int peer, PeerIdentity presented) {
     Versions own = views.commandVersions();
     Versions other = presented.commandVersions();
@@ -142,11 +141,13 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     return Optional.empty();
   }
 
-  /// Returns advice for the operator about a member that connects with a different data directory.
-  /// Usually that member has lost its disk. But if the cluster was restored from a backup, that
-  /// member is healthy, and this server is the one with outdated data. The advice therefore
-  /// recommends `replace` only if this cluster has a primary and no other member is known to have
-  /// moved to another cluster.
+  /// Returns advice for the operator when a member connects with a data directory other than the
+  /// one it joined with.
+  ///
+  /// Usually the member has lost its disk and must be replaced. However, the cluster may have been
+  /// restored from a backup. The member is then healthy, and it is this server that has outdated
+  /// data. To rule that out, the advice recommends `replace` only if this server's cluster has a
+  /// primary and no other member is known to have moved to a different cluster.
   private String lostDiskAdvice(ServerId peer, ClusterView view) {
     String restored =
         "If the cluster was restored from a backup, server %s still has the old data: stop it, rename its data directory, and restart it"

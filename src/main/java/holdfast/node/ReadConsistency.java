@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Waits until the local database is recent enough to serve a read. Also double-checks rejections
-/// such as "not found", which replication lag could have caused. Thread-safe. Most methods block
-/// the calling (virtual) thread.
+/// Waits until the local database is recent enough to serve a read. If a read fails with an error
+/// that replication lag could explain, such as "not found", catches up and runs the read again.
+/// Thread-safe. Most methods block the calling (virtual) thread.
 public final class ReadConsistency {
   /// How long a request waits for this server to catch up with a cursor, a log index or a read
   /// index. The time includes waiting for the primary to confirm the read index.
@@ -84,9 +84,9 @@ public final class ReadConsistency {
     }
   }
 
-  /// Waits until the write that the token `index` identifies is applied locally; see
-  /// `awaitApplied`. Returns immediately if the token was issued by another cluster, as happens
-  /// after a restore, because that write will never arrive.
+  /// Waits until the write identified by the token `index` is applied locally; see `awaitApplied`.
+  /// Returns immediately if the token was issued by another cluster, as happens after a restore,
+  /// because that write will never arrive.
   public void awaitMinIndex(String index) throws RequestRejectedException, InterruptedException {
     Optional<Long> id = idOf(index);
     if (id.isPresent()) {
@@ -94,14 +94,14 @@ public final class ReadConsistency {
     }
   }
 
-  /// Waits until the command `id` is applied locally, or fails with BEHIND after the timeout. A
-  /// last-survivor take-over adds two special cases:
+  /// Waits until the command `id` is applied locally, or fails with BEHIND after the timeout. There
+  /// are two special cases if a last survivor has taken over and started a new timeline:
   ///
-  /// - The command was lost with its timeline. This method then waits for the start of the timeline
-  ///   that replaced it.
-  /// - The command belongs to a later timeline that has not reached this server by the timeout. The
-  ///   servers of that timeline may never return, so this method succeeds if a primary confirms
-  ///   that this server is up to date.
+  /// - If the command was lost in the take-over, this method waits for the start of the new
+  ///   timeline.
+  /// - If the command belongs to a later timeline that has not reached this server by the timeout,
+  ///   it may never arrive, because the servers of that timeline may be gone for good. This method
+  ///   then succeeds as long as a primary confirms that this server is up to date.
   public void awaitApplied(long id, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     try {
@@ -138,8 +138,8 @@ public final class ReadConsistency {
     return IndexToken.idIn(reads.clusterId(), index);
   }
 
-  /// Waits until database reads include every command whose effects the client of `connection` may
-  /// already have seen.
+  /// Waits until database reads reflect everything that this connection's client may already have
+  /// seen in responses and events.
   public void awaitVisible(ClientConnection connection) {
     reads.awaitVisible(connection.visibleId());
   }

@@ -99,10 +99,10 @@ public final class ReplicaDriver {
   /// Whether the core has been notified that applying has stopped.
   private boolean applyStopped;
 
-  /// The log index that must be applied before the next rescued write (a write of a lost timeline)
-  /// is replayed. It is the commit index at which the previous rescued write was marked as done.
-  /// The next write may refer to something that the previous one created, and after a restart or a
-  /// rollback the database may not contain that yet.
+  /// The log index that must be applied before the next rescued write (a write from a lost
+  /// timeline) is replayed. This is the commit index at the time the previous rescued write was
+  /// marked as done. The next write may depend on the previous write, whose effects can be
+  /// temporarily missing from the database after a restart or a rollback.
   private long rescuedIndex;
 
   /// Ticks until the periodic work is due.
@@ -266,8 +266,8 @@ public final class ReplicaDriver {
     bootstrap.request(result);
   }
 
-  /// Tells the core that an operator accepts the loss of any entries that a corrupt log record
-  /// contained. This server then takes part in elections again.
+  /// Tells the core that an operator accepts the loss of any entries that were stored in the
+  /// corrupt end of the log. This server then takes part in elections again.
   public void acceptLoss() {
     events.add(new Event.LossAccepted());
   }

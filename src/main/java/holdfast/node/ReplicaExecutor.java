@@ -28,9 +28,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
-/// Runs the replica thread, and is the only way for other threads to reach the objects that it
-/// owns. Each task receives the `ReplicaDriver` and the `SessionRegistry`. Tasks run in the order
-/// in which they were queued. Only `call` and `await` block. Thread-safe.
+/// Runs the replica thread. Other threads can use the objects owned by the replica thread only by
+/// queueing tasks here. Each task receives the `ReplicaDriver` and the `SessionRegistry`. Tasks run
+/// in the order in which they were queued. Only `call` and `await` block. Thread-safe.
 public final class ReplicaExecutor {
   /// Extra time that a caller waits for the replica thread after the caller's own deadline. If the
   /// replica thread has still not responded, it is probably blocked on the disk.
@@ -94,7 +94,7 @@ public final class ReplicaExecutor {
       if (e.getCause() instanceof RequestRejectedException rejected) {
         throw rejected;
       }
-      throw new IllegalStateException("task of the replica thread failed", e.getCause());
+      throw new IllegalStateException("a task failed on the replica thread", e.getCause());
     } catch (TimeoutException e) {
       throw timedOut();
     }
@@ -116,9 +116,9 @@ public final class ReplicaExecutor {
     }
   }
 
-  /// Fails a write that was never submitted. The failure goes through the task queue, so that it
-  /// stays in order with the connection's other writes. These tasks bypass the queue's limit, but
-  /// the connection's request window bounds their number.
+  /// Fails a write that was never submitted. The failure is queued as a task, so that it stays in
+  /// order with the connection's other writes. The task is accepted even if the queue is full,
+  /// which is safe because each connection can have only a limited number of open requests.
   public void failEarly(
       WriteSession session,
       Optional<String> requestId,
@@ -183,8 +183,8 @@ public final class ReplicaExecutor {
     return !thread.isAlive();
   }
 
-  /// Runs the loop. If it fails on a corrupt file that can be discarded, restarts the server
-  /// without that file.
+  /// Runs the event loop. If the loop fails because of a corrupt file that can be discarded,
+  /// restarts the server without that file.
   private void runUntilCorruption(SqliteStore store, Host host) {
     try {
       runLoop(store.reads());

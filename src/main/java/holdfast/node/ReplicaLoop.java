@@ -81,8 +81,8 @@ public final class ReplicaLoop {
           "Time to apply a batch of committed entries to the database");
   private long ticks;
 
-  /// How many ticks the thread planned to sleep after the last pass; at least 1. Any further ticks
-  /// that elapse mean that the next pass is late.
+  /// How many ticks the thread planned to sleep after the last pass; at least 1. If more ticks than
+  /// this have elapsed, the next pass is late.
   private int idleTicks = 1;
 
   private final UnsavedState unsaved = new UnsavedState();
@@ -90,8 +90,8 @@ public final class ReplicaLoop {
   private long diskTriedNanos;
   private long diskRetryNanos = DISK_FULL_RETRY_NANOS;
 
-  /// True if the previous step postponed applying committed entries. The current step must not
-  /// postpone it again.
+  /// True if the previous step postponed applying committed entries. The current step then applies
+  /// them, unless it first has to save the commit index.
   private boolean applyPending;
 
   /// The index of the last entry whose outcome and events were sent to clients.
@@ -176,9 +176,8 @@ public final class ReplicaLoop {
     compact();
   }
 
-  /// Logs a warning if this server has stalled. It is called before the ticks are processed, so
-  /// that the warning precedes the log lines about the consequences, such as the loss of the
-  /// primary role.
+  /// Logs a warning if this server has stalled. Called before the ticks are processed, so that the
+  /// stall appears in the server log before its consequences, such as the loss of the primary role.
   private void logIfLate(int lateTicks) {
     long lateNanos = lateTicks * tickNanos;
     if (lateNanos >= LATE_NANOS) {
@@ -266,16 +265,16 @@ public final class ReplicaLoop {
   /// Saves a step's hard state and entries. Also applies committed entries, unless that is
   /// postponed to the next step.
   ///
-  /// Returns false if the disk is full. The caller then skips the messages that it has not sent
-  /// yet, even those that depend on no disk write. The other servers therefore treat this server as
-  /// down and continue without it.
+  /// Returns false if the disk is full. The caller then drops all of the step's unsent messages,
+  /// including those that do not depend on a disk write. As a result, the other servers treat this
+  /// server as down and continue without it.
   private boolean persist(Effects effects, List<AppliedEntry> applied) {
     unsaved.add(effects);
     if (diskFull && !retrySaving()) {
       return false;
     }
-    // The commit index must be on disk before removed members are disconnected, and before a
-    // rescued write is marked as done.
+    // Decide whether the commit index must be saved now. It must be on disk before removed members
+    // are disconnected, and before a rescued write is marked as done.
     boolean hasRows = driver.hasRows();
     boolean savesCommit =
         hasRows || replica.committedMembership().index() > store.savedCommitIndex();
@@ -326,9 +325,10 @@ public final class ReplicaLoop {
     }
   }
 
-  /// Sends the outcomes and events of applied entries before the SQL transaction commits. The
-  /// cluster has committed the entries, so they are final even if this disk fails. Skips entries
-  /// that are being applied again after a rollback.
+  /// Sends clients the outcomes and events of applied entries, without waiting for the SQL
+  /// transaction to commit. This is safe because a quorum has the entries, so they are final even
+  /// if the local disk fails. Entries that are applied a second time after a rollback are not sent
+  /// again.
   private void announce(List<AppliedEntry> applied) {
     store.announceApplied();
     for (AppliedEntry entry : applied) {

@@ -83,8 +83,8 @@ final class StatusPublisher {
             driver.takeover().advice(),
             fault,
             isAvoided());
-    // The host's warnings are sent to the other members, but are not stored in the view. This
-    // server adds them separately to each STATUS response.
+    // Send the host's warnings to the other members too. They are not stored in the view, because
+    // this server adds them to each of its STATUS responses separately.
     List<Condition> all = new ArrayList<>(host.warnings());
     all.addAll(views.publish(replica, applier, store, driver.rescue().counts(), diagnosis));
     List<String> lines = all.stream().map(WarningText::forPeers).toList();
@@ -129,9 +129,9 @@ final class StatusPublisher {
     return warnings;
   }
 
-  /// Returns true if clients should use another server. A server that has stopped applying its log
-  /// sends its clients away only if another server has applied more. Otherwise the clients stay,
-  /// because they can still read here.
+  /// Returns true if clients should use another server. If this server has stopped applying its
+  /// log, they should leave only when another server has applied more entries. Until then, no other
+  /// server has newer data, and they can still read here.
   private boolean isAvoided() {
     return !store.hasState()
         || (driver.isDiskFull() && replica.membership().members().size() > 1)

@@ -82,9 +82,9 @@ final class TaskQueue {
     }
   }
 
-  /// Runs `task` and returns its result. Cancels the task if it has not started before the timeout.
-  /// A task that has started is always awaited, because it may already have responded to its
-  /// request.
+  /// Runs `task` on the replica thread and returns its result. Cancels the task if it has not
+  /// started before the timeout. Once the task has started, waits for it regardless of the timeout,
+  /// because the task may already have responded to its request.
   <T> T call(Supplier<T> task, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     AtomicBoolean claimed = new AtomicBoolean();

@@ -38,8 +38,8 @@ public final class ClientConnection {
   private static final int HELD_EVENTS_MAX = 4_096;
 
   /// Time allowed for sending the queued frames before the connection closes. Input that arrives
-  /// meanwhile is read and discarded: unread input would make the kernel reset the connection, and
-  /// the last ERROR would be lost.
+  /// during this time is read and discarded. If it were left unread, the kernel would reset the
+  /// connection, and the client would not receive the final ERROR.
   public static final Duration DRAIN = Duration.ofSeconds(1);
 
   /// The drain timeout for a client that is disconnected for reading too slowly. It is longer than
@@ -94,8 +94,8 @@ public final class ClientConnection {
 
   private final Set<String> pendingRevocations = ConcurrentHashMap.newKeySet();
 
-  /// The ack=all writes that are applied but have no response yet. While there are any, events are
-  /// collected in `heldEvents`. Replica thread only.
+  /// The ack=all writes that are applied but have no response yet. While this set is not empty,
+  /// events are collected in `heldEvents`. Replica thread only.
   private final Set<WriteReply> writesAwaitingAcks = new HashSet<>();
 
   private final List<byte[]> heldEvents = new ArrayList<>();
@@ -198,7 +198,7 @@ public final class ClientConnection {
   }
 
   /// Marks the client as an authenticated operator. When memory is short, unauthenticated clients
-  /// are then evicted before this one.
+  /// are evicted before operators.
   public void markOperator() {
     channel.memory().markAuthenticated(0);
   }
@@ -300,10 +300,11 @@ public final class ClientConnection {
     window.endRead();
   }
 
-  /// Waits until this connection runs fewer than `CONCURRENT_READS_MAX` reads and the client has
-  /// received most of its queued responses. If this returns true, the caller must call
-  /// `releaseReadSlot`. Returns false if the connection is closed, or if the client has stopped
-  /// reading, in which case this method closes it.
+  /// Waits until another read may start on this connection. Fewer than `CONCURRENT_READS_MAX` reads
+  /// must be running, and the client must have received most of its queued responses.
+  ///
+  /// If this returns true, the caller must call `releaseReadSlot`. Returns false if the connection
+  /// is closed. If the client has stopped reading, closes the connection and returns false.
   public boolean acquireReadSlot() throws InterruptedException {
     readSlots.acquire();
     if (channel.isClosed() || !channel.awaitBelow(READ_QUEUED_BYTES_MAX, STALL_TIMEOUT)) {
@@ -374,15 +375,15 @@ public final class ClientConnection {
     return eventsFrom;
   }
 
-  /// Holds back this connection's events until the ack=all write that `reply` belongs to has been
-  /// responded to. The write is already applied, but its OK must precede its events. Replica thread
-  /// only.
+  /// Holds back this connection's events until `reply`, the response to an ack=all write, has been
+  /// sent. The write is already applied, but the client must receive its OK before its events.
+  /// Replica thread only.
   public void holdEvents(WriteReply reply) {
     writesAwaitingAcks.add(reply);
   }
 
-  /// Records that the write that `reply` belongs to has been responded to. Sends the held events,
-  /// unless another ack=all write is still waiting for its response. Replica thread only.
+  /// Records that `reply` has been sent. Then sends the held events, unless another ack=all write
+  /// is still waiting for its response. Replica thread only.
   public void releaseEvents(WriteReply reply) {
     if (writesAwaitingAcks.remove(reply) && writesAwaitingAcks.isEmpty()) {
       List<byte[]> frames = List.copyOf(heldEvents);

@@ -8,8 +8,8 @@ import holdfast.storage.SqliteStore;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// The state about this server's clients that any thread may use: connections, presence and limits.
-/// Logins are managed by the replica thread, in `SessionRegistry`. Thread-safe.
+/// The client-related state that is shared by all threads: connections, presence and limits. Logins
+/// are managed by the replica thread, in `SessionRegistry`. Thread-safe.
 public final class Clients {
   private final FlushQueue flushQueue = new FlushQueue();
   private final ClientConnections connections = new ClientConnections(flushQueue);

@@ -24,8 +24,9 @@ import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-/// Maps chat events to the events that one receiver sees. The result depends on the receiver: a
-/// direct conversation is named after the other account, and only the sender sees a request_id.
+/// Converts chat events to the form in which they are sent to a client. The result depends on the
+/// receiving account: a direct conversation is named after the other participant, and only the
+/// sender of a message sees its request_id.
 public final class EventEncoder {
   private final Supplier<String> clusterId;
   private final LongFunction<String> accountName;

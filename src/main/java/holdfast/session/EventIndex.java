@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Finds recent events by the accounts and rooms they concern. The events of each account or room
+/// Finds the recent events that concern a given account or room. The events of each account or room
 /// form a linked list, newest first. An event is in at most two lists.
 final class EventIndex {
   private static final int CHAINS_PER_EVENT = 2;
@@ -30,10 +30,10 @@ final class EventIndex {
 
   private final int eventsMax;
 
-  /// `parties` and `before` are parallel ring buffers with two slots per event, starting at `2 * (n
-  /// % eventsMax)` for event `n`. A slot in `parties` holds an account or room that the event
-  /// concerns. The same slot in `before` holds the number of the previous event for that account or
-  /// room.
+  /// The linked lists, stored in the parallel ring buffers `parties` and `before`. Event `n` has
+  /// two slots in each, starting at `2 * (n % eventsMax)`. A slot in `parties` holds an account or
+  /// room affected by the event. The same slot in `before` holds the number of the previous event
+  /// for that account or room.
   private final Party[] parties;
 
   private final long[] before;
@@ -50,8 +50,8 @@ final class EventIndex {
     Arrays.fill(parties, null);
   }
 
-  /// Adds event `number` to the list of each party that it concerns. If the index is full, the
-  /// oldest event is dropped.
+  /// Adds event `number` to the list of each party in `concerned`. If the index is full, the oldest
+  /// event is dropped.
   void add(long number, List<Party> concerned) {
     int slot = slot(number);
     for (int i = slot; i < slot + CHAINS_PER_EVENT; i++) {
@@ -85,7 +85,7 @@ final class EventIndex {
     return CHAINS_PER_EVENT * (int) (number % eventsMax);
   }
 
-  /// Returns the one or two parties that an event concerns.
+  /// Returns the one or two parties affected by an event.
   static List<Party> parties(ChatEvent event) {
     return switch (event) {
       case ChatEvent.MessageSent m -> parties(m.conversation());
@@ -104,7 +104,7 @@ final class EventIndex {
     };
   }
 
-  /// Returns the parties that an event in `conversation` concerns.
+  /// Returns the parties affected by an event in `conversation`.
   static List<Party> parties(ConversationId conversation) {
     if (conversation.isRoom()) {
       return List.of(Party.room(conversation.roomId()));

@@ -131,8 +131,8 @@ final class EventPublisher {
     return parties;
   }
 
-  /// Maps each of the account's rooms to the id of the command that added the account to that room.
-  /// The id is 0 if that command is older than the events in `missed`.
+  /// Maps each of the account's rooms to the id of the command with which the account joined the
+  /// room. The id is 0 if the account joined before the first event in `missed`.
   private static Map<Long, Long> joined(long account, List<Long> rooms, List<ChatEvent> missed) {
     Map<Long, Long> joined = new HashMap<>();
     rooms.forEach(room -> joined.put(room, 0L));
@@ -173,8 +173,9 @@ final class EventPublisher {
     return newestFirst.reversed();
   }
 
-  /// Returns the ids of the messages that `account` has deleted for itself only, according to the
-  /// events in `missed`. These messages must not be sent to it.
+  /// Returns the ids of the messages that the user has hidden, that is, deleted for their own
+  /// account only. Only the events in `missed` are searched. Hidden messages must not be sent to
+  /// `account`.
   private static Set<Long> hiddenBy(long account, List<ChatEvent> missed) {
     Set<Long> hidden = new TreeSet<>();
     for (ChatEvent event : missed) {
@@ -272,8 +273,8 @@ final class EventPublisher {
       long receiver = connection.accountOrZero();
       if (connection.isLive() && receiver != account) {
         if (shared.isEmpty()) {
-          // One encoding serves all receivers. Only the name of a direct conversation depends on
-          // the receiver, and there only one account is notified.
+          // The same event can be sent to all receivers. A room has the same name for everyone, and
+          // in a direct conversation only one account is notified.
           shared = Optional.of(encoder.typing(account, conversation, receiver));
         }
         connection.offer(shared.get());
@@ -327,8 +328,8 @@ final class EventPublisher {
     }
   }
 
-  /// Pushes an event to a room's live connections. It is encoded twice: for the actor's own
-  /// connections, and for all others.
+  /// Pushes an event to a room's live connections. The event is encoded once for `actor`, the
+  /// account that caused it, and once for all other accounts.
   private void toRoom(ChatEvent event, long room, long actor) {
     Optional<SharedEvent> others = Optional.empty();
     for (OnlineAccount account : subscribers.in(room)) {

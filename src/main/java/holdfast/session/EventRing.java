@@ -104,7 +104,7 @@ final class EventRing {
     return new EventCursor.Position(id(number), part(number));
   }
 
-  /// Returns the parties that the event concerns.
+  /// Returns the parties affected by event `number`.
   List<Party> parties(long number) {
     int slot = slot(number);
     return objects[slot] == null

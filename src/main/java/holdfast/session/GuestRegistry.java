@@ -17,18 +17,19 @@ import java.util.function.Predicate;
 
 /// Deletes the accounts of guests who have left. Owned by the replica thread.
 ///
-/// The primary decides who has left, based on the presence that all servers report. A new primary
-/// restarts all timeouts, so that guests have time to reconnect after a server failure. A server
-/// that continues alone deletes only the guests who entered after it went solo, because earlier
-/// guests may be connected to a server that it cannot reach (survivor rule 9).
+/// The primary decides who has left, based on the presence reported by all servers. A new primary
+/// restarts all timeouts, so that guests have time to reconnect after a server failure.
+///
+/// A server that continues alone deletes only the guests who entered while it was alone. Earlier
+/// guests may still be connected to a server that it cannot reach (survivor rule 9).
 final class GuestRegistry {
   /// A guest without a connection is deleted after this time. Until then, the guest can resume with
   /// their token, for example after a page reload or a server failure.
   static final long AWAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-  /// The shorter timeout that applies when another login requests the name of a disconnected guest.
-  /// That login is often the same user reconnecting: an IRC client cannot keep a token, so it has
-  /// to enter as a new guest.
+  /// A shorter timeout, used if someone tries to enter under the name of a disconnected guest. This
+  /// is often the same user reconnecting: an IRC client cannot keep a token, so it has to enter as
+  /// a new guest.
   static final long AWAY_NANOS_MAX_IF_WANTED = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -42,7 +43,8 @@ final class GuestRegistry {
   private final ChatState state;
   private final Presence presence;
 
-  /// Guests whose last connection to this server has closed and cannot be resumed.
+  /// Guests who have closed their last connection to this server, and have no token with which to
+  /// resume.
   private final Set<Long> left = new HashSet<>();
 
   // The following fields are used only on the primary.
@@ -50,14 +52,14 @@ final class GuestRegistry {
   /// Maps each guest without a connection to the time when that was first noticed.
   private final Map<Long, Long> away = new HashMap<>();
 
-  /// Guests whose names other logins have requested.
+  /// Guests whose name was requested by someone else trying to enter as a guest.
   private final Set<Long> wanted = new HashSet<>();
 
   /// Maps each guest whose deletion was proposed to the time of the proposal. The core may drop a
   /// proposal silently.
   private final Map<Long, Long> leaving = new HashMap<>();
 
-  /// Guests who already existed when this server went solo.
+  /// Guests who already existed when this server began to continue alone.
   private final Set<Long> guestsBeforeSolo = new HashSet<>();
 
   private boolean isPrimary;

@@ -6,9 +6,9 @@ import holdfast.session.EventIndex.Party;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Maps each account and each room to the position of the last event that concerns it. When a
-/// client resumes with an old cursor, this can prove without a database read that the client has
-/// missed nothing. Owned by the replica thread.
+/// Maps each account and each room to the position of its most recent event. When a client resumes
+/// with an old cursor, this index can show that the client has missed nothing, which saves a
+/// database read. Owned by the replica thread.
 final class LastEventIndex {
   /// Maximum number of accounts and rooms. When it is exceeded, the map is cleared and `floor`
   /// advances.

@@ -2,9 +2,10 @@ package holdfast.session;
 
 /// The account that is logged in on a connection.
 ///
-/// @param generation the account's token generation at login; the login is revoked once the account
-///   has a higher one
-/// @param session the id of the login session, which ends with its token, or 0 if there is none
+/// @param generation the account's token generation at login; the login is revoked when the
+///   account's generation increases
+/// @param session the id of the login session, or 0 if there is none; a session lasts as long as
+///   its token
 /// @param begin when the session began, in ms since the epoch
 public record Login(long account, String username, long generation, long session, long begin) {
   /// How long a sign-in counts as recent. Sensitive requests require a recent sign-in.

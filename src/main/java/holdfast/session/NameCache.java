@@ -23,8 +23,9 @@ public final class NameCache {
   private final ConcurrentHashMap<String, Long> roomIds = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Long, String> roomNames = new ConcurrentHashMap<>();
 
-  /// Whether each account is deleted. `true` entries are never evicted. Otherwise a database read
-  /// that began before the deletion could store a stale `false` afterwards.
+  /// Whether each account is deleted. Entries with the value `true` are never evicted. If they
+  /// were, a database read that began before the deletion could finish later and cache a stale
+  /// `false`.
   private final ConcurrentHashMap<Long, Boolean> deleted = new ConcurrentHashMap<>();
 
   /// The guests as of the last applied command, at most `ChatLimits.GUESTS_MAX`.
@@ -41,8 +42,8 @@ public final class NameCache {
   }
 
   /// Returns the id of the public room with this name (including `#`), if it is cached. Private
-  /// rooms are not cached by name, because looking one up requires a membership check. Never reads
-  /// the database.
+  /// rooms are not cached by name, because the lookup of a private room requires a membership
+  /// check. Never reads the database.
   public Optional<Long> cachedRoomId(String room) {
     return Optional.ofNullable(roomIds.get(room));
   }
@@ -65,7 +66,8 @@ public final class NameCache {
     return account.map(Account::id);
   }
 
-  /// Returns the account's name. Every account id found in the database has one.
+  /// Returns the account's name, from the cache or the database. Every account id that occurs in
+  /// the database has a name.
   public String accountName(long id) {
     String cached = accountNames.get(id);
     if (cached != null) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class PendingWrite {
   public final RequestKey key;
 
-  /// The encoded command without its time, which the primary adds.
+  /// The encoded command without its timestamp. The primary adds the timestamp.
   public final byte[] body;
 
   public final AckLevel ack;
@@ -37,12 +37,12 @@ public final class PendingWrite {
 
   public long sentNanos;
 
-  /// The number that flow control assigned when this write was last forwarded to a remote primary,
-  /// or 0 if no forward is awaiting a response.
+  /// The sequence number that flow control assigned when this write was last forwarded to a remote
+  /// primary. It is 0 if the write was not forwarded, or if the primary has responded.
   public long forwardId;
 
-  /// The number of times the write was sent to a primary and not rejected. `sends` counts all
-  /// attempts, and `numberedSends` only those since the session was last renumbered.
+  /// The number of times the write was sent to a primary and not rejected. `numberedSends` counts
+  /// the same, but only since the session was last renumbered.
   private int sends;
 
   private int numberedSends;
@@ -96,9 +96,9 @@ public final class PendingWrite {
     numberedSends++;
   }
 
-  /// Records that the primary rejected one attempt to send this write, and did not log it. The
-  /// write may nevertheless be in a log because of an earlier attempt: another primary may have
-  /// logged it, or the same primary before its disk filled up.
+  /// Records that the primary rejected one attempt to send this write, and did not log it. An
+  /// earlier attempt may nevertheless be in a log. It may have been logged by a previous primary,
+  /// or by the current primary before its disk filled up.
   public void onRejected() {
     if (numberedSends > 0) {
       sends--;

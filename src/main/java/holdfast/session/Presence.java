@@ -16,8 +16,8 @@ public final class Presence {
 
   private final ConcurrentHashMap<Integer, Set<Long>> onlineByServer = new ConcurrentHashMap<>();
 
-  /// Maps each connected peer to the cluster time at which its link came up. The time is that of
-  /// the last applied command.
+  /// Maps each connected peer to the cluster time at which its link came up. The cluster time is
+  /// taken from the last command applied at that moment.
   private final ConcurrentHashMap<Integer, Long> linkedAt = new ConcurrentHashMap<>();
 
   void serverLinked(int server, long time) {
@@ -53,8 +53,8 @@ public final class Presence {
     return change(server, online, gone);
   }
 
-  /// A cluster-wide change of presence: the accounts that got their first connection, and those
-  /// that lost their last one.
+  /// A cluster-wide change of presence: the accounts that came online, and the accounts that are no
+  /// longer connected to any server.
   record Change(List<Long> cameOnline, List<Long> wentOffline) {}
 
   Change change(int server, Collection<Long> online, Collection<Long> offline) {

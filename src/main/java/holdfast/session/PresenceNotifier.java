@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notifies an account's contacts when it comes online, goes offline or changes its profile. Its
-/// contacts are the accounts with which it has a direct conversation. Owned by the replica thread,
-/// except for the lookup of contacts.
+/// Notifies an account's contacts when the account comes online, goes offline or changes its
+/// profile. Two accounts are contacts if they have a direct conversation. Owned by the replica
+/// thread, except that contacts are looked up on another thread.
 ///
 /// Delivery is best effort: notifications are dropped under load. An account that reconnects within
 /// two seconds, as after a server failure, is never shown as offline.

@@ -76,8 +76,8 @@ final class RecentEvents {
     return isEnd ? position : events.position(events.next() - 1);
   }
 
-  /// Updates the stored event of message `id`, if it is still here, so that clients that resume get
-  /// the message's current text.
+  /// Updates the event for message `id`, if that event is still in memory. Resuming clients then
+  /// get the message's current text.
   void revise(long id, UnaryOperator<ChatEvent.MessageSent> change) {
     long number = numberAfter(id, -1);
     if (number < events.next()

@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 
 /// Limits the open requests of one connection, by number and by memory. Thread-safe.
 final class RequestWindow {
-  /// The connection stops reading when its open requests have this total weight. Most requests
-  /// weigh 1.
+  /// The connection stops reading input when its open requests reach this total weight. Most
+  /// requests weigh 1.
   static final int REQUESTS_MAX = 1_024;
 
   /// Additional weight of a read, because each read has its own thread.
@@ -41,7 +41,7 @@ final class RequestWindow {
     this.isClosed = isClosed;
   }
 
-  /// Adds a request whose line had this length.
+  /// Adds a request that was received as a line of `lineBytes` bytes.
   void beginRequest(int lineBytes) {
     begin(1, REQUEST_BYTES + (long) BYTES_PER_BYTE * lineBytes);
   }

@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// The accounts on this server that receive each room's events. Owned by the replica thread.
+/// Tracks which accounts on this server receive each room's events. Owned by the replica thread.
 ///
-/// The room members in the database cannot be used for this, because the database may already
-/// reflect joins and leaves that come after the event being pushed. Subscriptions are per account
-/// rather than per connection, because one account may have thousands of connections and a thousand
-/// rooms.
+/// The database's list of room members cannot be used for this purpose. By the time an event is
+/// pushed, the database may already reflect later joins and leaves.
+///
+/// Subscriptions are per account rather than per connection, because one account may have thousands
+/// of connections and a thousand rooms.
 final class RoomSubscribers {
   private final Map<Long, Set<OnlineAccount>> accounts = new HashMap<>();
   private final Map<OnlineAccount, Set<Long>> rooms = new HashMap<>();

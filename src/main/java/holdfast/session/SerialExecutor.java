@@ -70,7 +70,7 @@ final class SerialExecutor {
       try {
         step.run();
       } catch (RuntimeException | Error e) {
-        log.error("task of {} failed", name, e);
+        log.error("a request failed on thread {}; closing the connection", name, e);
         onFailure.run();
       }
       pace.onWork(System.nanoTime() - startNanos);

@@ -41,8 +41,8 @@ public final class SessionRegistry implements LocalClients {
   /// Maximum number of login sessions in one `Command.Sessions`.
   private static final int SESSIONS_PER_COMMAND = 1_024;
 
-  /// Maximum number of last-seen times that wait to be written to the replicated log. Further ones
-  /// are dropped.
+  /// Maximum number of last-seen times that wait to be written to the replicated log. Any beyond
+  /// this limit are dropped.
   private static final int SEEN_MAX = 65_536;
 
   /// Minimum interval between two proposals of last-seen times.
@@ -70,8 +70,8 @@ public final class SessionRegistry implements LocalClients {
   /// by id.
   private final Map<Long, Command.SeenSession> sessions = new LinkedHashMap<>();
 
-  /// Futures that complete when a session in `sessions` has been applied from the replicated log,
-  /// by session id.
+  /// Futures for the login sessions in `sessions`, keyed by session id. Each future completes when
+  /// the command that records its session has been applied.
   private final Map<Long, CompletableFuture<Void>> awaitedSessions = new HashMap<>();
 
   private long seenLoggedNanos = System.nanoTime();
@@ -173,8 +173,8 @@ public final class SessionRegistry implements LocalClients {
   }
 
   private void sessionSeen(ClientConnection connection, Login login) {
-    // Guests' sessions are not recorded: a guest has only one, and it ends when the account is
-    // deleted.
+    // Guests' login sessions are not recorded. A guest has only one session, which ends when the
+    // account is deleted.
     if (login.session() != 0 && sessions.size() < SEEN_MAX && !guests.isGuest(login.account())) {
       sessions.put(
           login.session(),
@@ -258,8 +258,8 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Returns the account whose disk budget a write counts against. A webhook's post counts against
-  /// the webhook's creator. Returns 0 for an import, which counts against no account.
+  /// Returns the account that is charged for a write's disk usage. A webhook's post is charged to
+  /// the webhook's creator. Returns 0 for an import, which is not charged to any account.
   private long payerOf(Command.Write write) {
     if (write instanceof Command.ImportWrite) {
       return 0;
@@ -280,9 +280,9 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Returns a future that completes when the login's session is in the replicated state. If the
-  /// session is missing, it is proposed without the usual delay. Even an old session can be
-  /// missing, because the account's newer sessions may have evicted it.
+  /// Returns a future that completes once the login's session is recorded in the replicated state.
+  /// If the session is not recorded, proposes it without the usual delay. This can happen even to
+  /// an old session, because the account's newer sessions may have evicted its record.
   public CompletableFuture<Void> whenLogged(ClientConnection connection, Login login) {
     boolean isLogged = state.loginSession(login.account(), login.session()).isPresent();
     if (!isLogged && !sessions.containsKey(login.session())) {
@@ -379,8 +379,8 @@ public final class SessionRegistry implements LocalClients {
     linked.remove(peer);
     Presence.Change gone = presence.serverGone(peer.value());
     notifyContacts(gone);
-    // The lost peer cannot record when its clients were last seen. Of the remaining servers, the
-    // one with the lowest id does that for it.
+    // The disconnected peer can no longer record its clients' last-seen times. The remaining server
+    // with the lowest id records them on its behalf.
     if (linked.stream().allMatch(other -> other.compareTo(self) > 0)) {
       Set<Long> all = Set.copyOf(state.guests());
       gone.wentOffline().stream()
@@ -456,8 +456,9 @@ public final class SessionRegistry implements LocalClients {
     guests.onTime(nowNanos, propose);
     if (!seen.isEmpty() && nowNanos - seenLoggedNanos >= SEEN_INTERVAL_NANOS) {
       for (List<Long> part : parts(seen)) {
-        // The time 0 is a placeholder that the primary fills in. If there is no primary, the
-        // accounts stay in `seen` and are proposed again after the next interval.
+        // The argument 0 is a placeholder for the command's timestamp, which the primary fills in.
+        // If there is no primary, the accounts stay in `seen` and are proposed again after the next
+        // interval.
         if (!propose.test(CommandCodec.body(new Command.Seen(0, part)))) {
           break;
         }

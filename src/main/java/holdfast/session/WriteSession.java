@@ -19,12 +19,12 @@ public final class WriteSession {
   /// The sequence number of the next write, starting at 1.
   public long nextNumber = 1;
 
-  /// The first sequence number of the last resend that was triggered by a gap at the primary, or 0
-  /// if there was none. It prevents several resends for the same gap.
+  /// The sequence number from which writes were last resent because the primary reported a gap, or
+  /// 0 if there was no such resend. It is stored so that each gap causes only one resend.
   public long resentFrom;
 
-  /// The request_id of a write that failed with a retryable error. Later writes fail until the
-  /// client retries that one.
+  /// The request_id of a write that failed with a retryable error. Later writes are rejected until
+  /// the client retries the failed write.
   public Optional<String> blockedBy = Optional.empty();
 
   /// Whether the connection is closed.

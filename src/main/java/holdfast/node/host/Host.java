@@ -19,8 +19,8 @@ public interface Host extends StatusSource, Workers {
   /// thread.
   void restart();
 
-  /// Stops this server permanently, because it has lost its database and no other member can send
-  /// one.
+  /// Stops this server permanently, because it has lost its database and no other member can send a
+  /// snapshot.
   void onDatabaseLost();
 
   /// Stops this server, because the cluster rejects it.

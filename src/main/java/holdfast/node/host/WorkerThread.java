@@ -55,7 +55,7 @@ public final class WorkerThread implements Workers.Worker {
     thread.interrupt();
     try {
       if (thread.isAlive() && !thread.join(timeout)) {
-        log.warn("{} has not stopped after {} ms", thread.getName(), timeout.toMillis());
+        log.warn("thread {} has not stopped after {} ms", thread.getName(), timeout.toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

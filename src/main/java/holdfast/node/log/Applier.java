@@ -36,25 +36,26 @@ public final class Applier {
   /// The number of periodic digests kept for comparison with backups that lag a little.
   private static final int DIGESTS_KEPT = 256;
 
-  /// The number of most recent entries whose digests are also kept. A new primary can resume
-  /// another primary's snapshot transfer only if it has the same digest at the snapshot's last
-  /// entry.
+  /// The digests of this many of the most recent entries are kept too. They are needed to resume a
+  /// snapshot transfer that an earlier primary began: this server must first check that both
+  /// servers had the same digest at the snapshot's last entry.
   private static final int RECENT_DIGESTS = 1 << 14;
 
   /// Maximum total size of the commands in `decoded`.
   private static final long DECODED_BYTES_MAX = 2L << 20;
 
-  /// A committed entry that this server cannot decode. It is never skipped, because this replica
-  /// would diverge from the others.
+  /// A committed entry that this server cannot decode. The entry is never skipped, because this
+  /// replica would then diverge from the others.
   ///
   /// The server stops applying, rejects its clients' writes and fails its health check, but still
   /// votes and acknowledges entries. Once another member has applied the entry, the server no
-  /// longer counts as in sync, and sends its clients to other servers. If the server is primary, it
-  /// transfers the role only to a voter that has applied the entry, so that the role cannot
-  /// circulate among servers that are all stuck.
+  /// longer counts as in sync, and sends its clients to other servers.
+  ///
+  /// A primary in this state transfers its role only to a voter that has applied the entry.
+  /// Otherwise the role would be passed around endlessly among servers that are all stuck.
   ///
   /// @param isNewer true if the entry has a newer command version than this server can read, false
-  ///   if it is corrupt
+  ///   if the entry is corrupt
   public record UnreadableEntry(long index, String cause, boolean isNewer) {
     public String text() {
       return "log entry %d is %s".formatted(index, cause);
@@ -68,8 +69,8 @@ public final class Applier {
   /// A ring buffer, indexed by log index modulo its length.
   private final byte[][] recentDigests = new byte[RECENT_DIGESTS][];
 
-  /// Entries that were decoded on arrival and are not applied yet, by index. This is only a cache:
-  /// the log may have rejected or replaced any of them.
+  /// A cache of entries that were decoded on arrival and are not applied yet, keyed by log index. A
+  /// cached entry is not necessarily in the log: the core may have rejected or overwritten it.
   private final Map<Long, DecodedEntry> decoded = new HashMap<>();
 
   private long decodedBytes;
@@ -112,7 +113,8 @@ public final class Applier {
     return store.chat().dedupFreeze().outside() && replica.membership().index() <= appliedIndex;
   }
 
-  /// Returns the last multiple of `DIGEST_INTERVAL` with a known digest, or 0 if there is none.
+  /// Returns the highest log index that is a multiple of `DIGEST_INTERVAL` and has a known digest,
+  /// or 0 if there is no such index.
   public long digestIndex() {
     return digestIndex;
   }
@@ -124,7 +126,7 @@ public final class Applier {
         .or(() -> Optional.ofNullable(digests.get(index)));
   }
 
-  /// Returns the timestamp of the newest log entry that has one, whether or not it is applied.
+  /// Returns the most recent timestamp in the log, including entries that are not applied yet.
   public long newestTime(Replica replica) {
     long known = Math.max(appliedIndex, replica.compactedPosition().index());
     for (long index = replica.last().index(); index > known; index--) {
@@ -142,7 +144,8 @@ public final class Applier {
     return stopped;
   }
 
-  /// Applies nothing after `index` until the next call, so that the state at `index` can be read.
+  /// Pauses applying at `index`, so that the state as of that index can be read. The limit holds
+  /// until this method is called again.
   public void stopAt(long index) {
     stopIndex = index;
   }

@@ -14,8 +14,8 @@ final class CatchUpGracePeriod {
   /// Interval between two samples of the commit index.
   private static final long SAMPLE_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
 
-  /// The most time that is counted between two `onTime` calls. Calls are normally less than a
-  /// second apart, so a longer gap means that the process was not running.
+  /// The maximum time that one `onTime` call adds to the grace period's elapsed time. Calls are
+  /// normally less than a second apart, so a longer gap means that the process was not running.
   private static final long GAP_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
   /// A sample: the commit index after the cluster had run for `ranNanos`.

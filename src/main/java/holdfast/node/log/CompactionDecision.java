@@ -2,8 +2,8 @@ package holdfast.node.log;
 
 /// Decides which log entries may be deleted.
 ///
-/// @param upTo the last index that may be deleted. If there is nothing to delete, this index is
-///   already deleted.
+/// @param upTo the last index that may be deleted. If there is nothing to delete, this is an index
+///   that has already been deleted.
 record CompactionDecision(long upTo, Reason reason) {
   enum Reason {
     /// The log is not longer than `log.keep`, and has no old entries.
@@ -43,10 +43,10 @@ record CompactionDecision(long upTo, Reason reason) {
   /// While a member is receiving a snapshot, the log may grow to this multiple of `log.keep`.
   static final int PINNED_FACTOR = 4;
 
-  /// How many bytes the log may exceed `log.keep` by, to retain entries that responsive voters
-  /// still lack. The next commit may need one of those voters, and must not have to wait for it to
-  /// receive a snapshot. The value is a few seconds of writes at full speed, which is more than an
-  /// in-sync voter lags.
+  /// The log may exceed `log.keep` by this many bytes to retain entries that responsive voters
+  /// still lack. Deleting those entries would force such a voter to receive a snapshot, and commits
+  /// would stall if the quorum needs that voter. The value is a few seconds of writes at full
+  /// speed, which is more than the lag of an in-sync voter.
   static final long FOR_VOTERS_BYTES_MAX = 32L << 20;
 
   static CompactionDecision of(Inputs inputs) {

@@ -18,8 +18,8 @@ public final class LogCompaction {
   /// Interval between checks for old entries.
   static final long AGE_CHECK_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// Entries older than this, in cluster time, are deleted even from a short log, because the log
-  /// still contains the text of deleted messages (docs/OPERATING.md).
+  /// Entries older than this, in cluster time, are deleted even if the log is short. Otherwise the
+  /// text of deleted messages would stay in the log indefinitely (docs/OPERATING.md).
   static final long AGE_MS_MAX = Duration.ofDays(3).toMillis();
 
   private final Store store;
@@ -64,20 +64,19 @@ public final class LogCompaction {
     gracePeriod.onTime(nowNanos, replica.primary().isPresent(), replica.commitIndex());
   }
 
-  /// Returns true if the log retained for a member that has lost its vote has reached its limit,
-  /// which is `log.keep` bytes. Entries written since the member lost its vote cannot be deleted,
-  /// because it may return with a divergent log that has to be compared with them (survivor rule
-  /// 8).
+  /// Returns true if more than `log.keep` bytes have been written to the log since a member lost
+  /// its vote. Those entries cannot be deleted, because the member may return with a divergent log
+  /// that has to be compared with them (survivor rule 8).
   ///
   /// The result must not be cached. While writes are rejected because of this limit, the core runs
-  /// no step that could refresh a cached value.
+  /// no steps, so a cached value would never be refreshed.
   public boolean isFull() {
     return store.logBytesSinceFreeze() > keepBytes;
   }
 
-  /// Compacts the log if a length check or an age check is due. The age check runs even if the log
-  /// is too long: only whole files are deleted, so the log may stay slightly longer than `log.keep`
-  /// indefinitely.
+  /// Compacts the log if a length check or an age check is due. The age check also runs while the
+  /// log is too long. Otherwise it might never run: only whole files are deleted, so the log can
+  /// stay slightly longer than `log.keep` indefinitely.
   public void run(Replica replica) {
     store.corruptUpTo().ifPresent(last -> dropCorrupt(replica, last));
     long now = nanoTime.getAsLong();
@@ -94,9 +93,11 @@ public final class LogCompaction {
   }
 
   /// Discards the corrupt start of the log, up to `last` or to the applied index if that is lower.
+  ///
   /// The core is told to drop these entries even if their file cannot be deleted yet, so that a
-  /// member that needs them gets a snapshot. Waiting for the deletion could deadlock, because the
-  /// file's last entries may not commit until that member has caught up.
+  /// member that needs them is sent a snapshot. Waiting for the deletion could deadlock: the file
+  /// can be deleted only after all of its entries are committed, and committing them may require
+  /// that member to catch up first.
   private void dropCorrupt(Replica replica, long last) {
     long upTo = Math.min(last, applied(replica));
     var _ = store.compact(upTo, 0);
@@ -148,9 +149,9 @@ public final class LogCompaction {
     return old;
   }
 
-  /// Returns true if the entry is older than `AGE_MS_MAX`. If the entry has no timestamp, the next
-  /// timestamp in the log is used. A corrupt entry counts as old: this server has already applied
-  /// it, and cannot send it to any member.
+  /// Returns true if the entry at `index` is older than `AGE_MS_MAX`. If the entry has no
+  /// timestamp, the next timestamp in the log is used. A corrupt entry counts as old because it is
+  /// no longer useful: this server has already applied it, and cannot send it to any member.
   private boolean isOld(long index, long last) {
     try {
       for (long next = index; next <= last; next++) {

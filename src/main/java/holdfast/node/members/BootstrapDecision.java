@@ -20,8 +20,8 @@ sealed interface BootstrapDecision {
   /// `peer` belongs to a cluster, or did when it was last seen. An operator cannot override this.
   record ClusterExists(ServerId peer, ClusterPeer state) implements BootstrapDecision {}
 
-  /// `server` has an empty data directory, but quarantined data or an unfinished restore lies next
-  /// to it.
+  /// The data directory of `server` is empty, but there is quarantined data or an unfinished
+  /// restore next to that directory.
   record OldDataPresent(ServerId server, String what) implements BootstrapDecision {}
 
   /// These servers are not connected, so it is unknown whether they already belong to a cluster.

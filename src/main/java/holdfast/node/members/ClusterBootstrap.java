@@ -29,8 +29,8 @@ import org.slf4j.event.Level;
 /// Tracks which other servers have data, and keeps this server from bootstrapping a cluster until
 /// [BootstrapDecision] allows it. Owned by the replica thread.
 ///
-/// A server without data starts an election only if it may bootstrap a cluster. It votes for
-/// another server without data unless it knows of an existing cluster. The first primary then
+/// A server without data starts an election only if it may bootstrap a cluster. It grants its vote
+/// to another server without data only if it knows of no existing cluster. The first primary then
 /// writes the bootstrap entry.
 public final class ClusterBootstrap {
   /// How long an operator's bootstrap request stays in effect.
@@ -267,7 +267,8 @@ public final class ClusterBootstrap {
     return exists.condition(self, replica.membership(), conditions).orElseThrow().text();
   }
 
-  /// Returns why this server has no cluster, or empty if it has one or may bootstrap one.
+  /// Returns why this server is still waiting for a cluster. Returns empty if it already belongs to
+  /// a cluster or may bootstrap now.
   public Optional<Condition> whyWaiting() {
     return isEmpty()
         ? decision().condition(self, replica.membership(), conditions)

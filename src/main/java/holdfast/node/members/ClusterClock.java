@@ -17,10 +17,11 @@ import java.util.function.LongSupplier;
 /// Owned by the replica thread.
 ///
 /// The time starts at the last entry's timestamp, advances with the monotonic clock, and is
-/// corrected towards the median of the voters' wall clocks. If some of those clocks are unknown,
-/// several medians are possible. The one nearest to the cluster time is then used, so that a single
-/// wrong clock has no effect. The time never goes backwards: if it is ahead of the median, it runs
-/// slower.
+/// corrected towards the median of the voters' wall clocks. The time never goes backwards: if it is
+/// ahead of the median, it runs slower.
+///
+/// If some voters' clocks are unknown, several of the known clocks could be the median. Of those,
+/// the clock nearest to the cluster time is used, so that a single wrong clock has no effect.
 public final class ClusterClock {
   /// A voter's clock reading is valid for this long.
   private static final long READING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
@@ -35,9 +36,9 @@ public final class ClusterClock {
   /// `ChatLimits.requestAgeMs`.
   private static final long JUMP_MIN_MS = Duration.ofHours(12).toMillis();
 
-  /// The largest forward jump that a server makes while it continues alone. It has no other clock
-  /// to check its own against. A jump of days is plausible if it was switched off, but a jump of
-  /// months suggests a wrong clock.
+  /// The largest forward jump of the cluster time while this server continues alone. The server
+  /// then has no other clock to compare with. A jump of days is plausible if the server was
+  /// switched off, but a jump of months suggests that its clock is wrong.
   private static final long JUMP_ALONE_MAX_MS = Duration.ofDays(30).toMillis();
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -56,8 +57,8 @@ public final class ClusterClock {
   /// The time of the last entry that this server created or saw in its log.
   private long entryMs;
 
-  /// The median of the voters' clocks. While fewer than a majority of the clocks are known, this is
-  /// the cluster time.
+  /// The median of the voters' clocks. Falls back to the cluster time while fewer than a majority
+  /// of the clocks are known.
   private volatile long medianMs;
 
   /// See `waitsToJump()`.
@@ -142,9 +143,9 @@ public final class ClusterClock {
     return (now - timeNanos) / (slowdown * NANOS_PER_MS);
   }
 
-  /// Returns the median of the voters' clocks. If some are unknown, returns the possible median
-  /// that is nearest to the cluster time. If fewer than a majority are known, returns the cluster
-  /// time.
+  /// Returns the median of the voters' clocks. If some clocks are unknown, several values could be
+  /// the median, and the value nearest to the cluster time is returned. If fewer than a majority of
+  /// the clocks are known, returns the cluster time.
   private long median(List<ServerId> voters, long now) {
     List<Long> clocks = new ArrayList<>();
     for (ServerId voter : voters) {

@@ -47,8 +47,8 @@ public final class CommandVersions {
   }
 
   /// Returns the newest command version that all of `members` can read. The result is never lower
-  /// than the command version already in use. Members without a key are ignored, because they have
-  /// never connected. If one of them is too old, it is rejected when it connects.
+  /// than the command version already in use. Members without a member key have never connected,
+  /// and are ignored. If such a member turns out to be too old, it is rejected when it connects.
   public int common(Membership members) {
     int common = ownVersion;
     for (Member member : members.members()) {

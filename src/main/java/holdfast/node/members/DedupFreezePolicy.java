@@ -27,10 +27,12 @@ public final class DedupFreezePolicy {
     return frozen.getAsBoolean();
   }
 
-  /// Returns true if expiry must be frozen once `next` replaces `current`. That is the case while a
-  /// member has no vote, or has regained its vote but not yet replayed all its writes. The freeze
-  /// also ends when the retained log or the deduplication table reaches its size limit. It then
-  /// stays off until the next membership change.
+  /// Returns true if expiry must be frozen once the membership `next` replaces `current`. Expiry is
+  /// frozen while a member has no vote, and until that member has regained its vote and replayed
+  /// all its writes.
+  ///
+  /// The freeze ends early if the retained log or the deduplication table reaches its size limit.
+  /// It does not start again until the next membership change.
   boolean isNeeded(Membership current, Membership next) {
     boolean hasNonVoter = next.voters().size() < next.members().size();
     boolean isWanted =

@@ -45,8 +45,8 @@ public final class MembershipManager {
   /// Interval between two requests to the primary.
   static final long RETRY_INTERVAL_NANOS = 100_000_000L;
 
-  /// How long STATUS keeps warning about a server from another cluster after that server last
-  /// connected.
+  /// How long STATUS keeps showing a warning about a server from another cluster, counted from that
+  /// server's last connection.
   static final long FOREIGN_WARNING_NANOS = 10_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(MembershipManager.class);
@@ -138,9 +138,9 @@ public final class MembershipManager {
     reached.remove(peer);
   }
 
-  /// Requests a membership change for each member that this server has reached at a new address.
-  /// The primary requests the changes for the backups, and the backups request the change for the
-  /// primary.
+  /// Requests an address change in the membership for each member that this server has reached at a
+  /// new address. The primary does this for the backups' addresses, and the backups do it for the
+  /// primary's address.
   private void followAddresses() {
     for (Member member : replica.membership().members()) {
       ServerId id = member.id();
@@ -280,8 +280,8 @@ public final class MembershipManager {
   }
 
   private Event proposalOf(Membership next) {
-    // Choose a command version that both the old and the new members can read. A member that is
-    // being removed may be needed to commit this entry.
+    // Choose a command version that both the old and the new members can read. The old members
+    // matter because a member that is being removed may still be needed to commit this entry.
     int version = Math.min(versions.common(next), versions.common(replica.membership()));
     if (!next.equals(replica.membership())) {
       log.debug("proposing a membership change: {}", describe(next));
@@ -419,14 +419,14 @@ public final class MembershipManager {
     rejections.add(peer, rejection, nanoTime.getAsLong());
   }
 
-  /// Returns true if another server rejects this one permanently.
+  /// Returns true if another server has rejected this server permanently.
   public boolean isRejected() {
     return !rejections.isEmpty();
   }
 
-  /// Stops this server if the cluster rejects it. Old rejections normally expire, but not on a
-  /// server that has no cluster yet. That server may be a member that has lost its disk, and it
-  /// must not bootstrap a second cluster.
+  /// Stops this server if the cluster rejects it. Rejections normally expire after a while, but
+  /// they never expire on a server that has no cluster yet. Such a server may be a member that has
+  /// lost its disk, and it must not bootstrap a second cluster.
   private void stopIfRejected(long now, boolean joining) {
     if (replica.membership().isBootstrapped()) {
       rejections.removeExpired(now);

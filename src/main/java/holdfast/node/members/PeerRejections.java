@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Tracks which peers reject this server permanently, and decides whether it must stop. A single
-/// peer may be wrong, because its membership may be outdated or belong to a lost timeline. Owned by
-/// the replica thread.
+/// Tracks which peers reject this server permanently, and decides whether this server must stop. A
+/// single rejecting peer may be wrong, because its membership may be outdated or belong to a lost
+/// timeline. Owned by the replica thread.
 final class PeerRejections {
-  /// How long a server keeps running if only a minority of its peers rejects it. The timeout does
-  /// not apply while the server knows a primary, or while it has no data yet and an existing
-  /// cluster accepts it.
+  /// How long this server keeps running if only a minority of its peers rejects it. The server
+  /// keeps running beyond this timeout if it knows a primary, or if it has no data yet and an
+  /// existing cluster accepts it.
   static final long STOP_TIMEOUT_NANOS = 10_000_000_000L;
 
   /// A rejection expires if it is not repeated for this long. Rejected links are retried every
@@ -72,9 +72,10 @@ final class PeerRejections {
   /// - A new server may be rejected by a leftover member of a cluster that has since been replaced.
   /// - A peer may mistake a server that has just restarted for a second copy of that server.
   ///
-  /// A server that continues alone is its own primary, but it also stops after the timeout if one
-  /// member reports its removal and none accepts it. Otherwise it would accept writes that no other
-  /// server will ever have (survivor rule 13).
+  /// A server that continues alone always knows a primary, namely itself. It nevertheless stops
+  /// after the timeout if a member reports that it was removed, and no member accepts its
+  /// connection. Otherwise it would accept writes that never reach another server (survivor rule
+  /// 13).
   ///
   /// @param others the members whose rejections count
   /// @param hasPrimary whether this server knows a primary, which may be itself

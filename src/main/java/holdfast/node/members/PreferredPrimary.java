@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Transfers the primary role to a server that `primary.preference` ranks above this one, once that
-/// server has been in sync for a while. Owned by the replica thread.
+/// Transfers the primary role to a server that ranks higher than this server in
+/// `primary.preference`, once that server has been in sync for a while. Owned by the replica
+/// thread.
 final class PreferredPrimary {
   /// How long a preferred server must have been in sync before the primary role is transferred to
   /// it.

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 
-/// Uses the local deduplication table to respond to duplicate requests without logging them again.
-/// The table does not yet contain requests that are in the log but not applied. A duplicate of one
-/// of those is logged, and the state machine detects it when it is applied. Owned by the replica
-/// thread.
+/// Responds to duplicate requests from the local deduplication table, so that they are not appended
+/// to the log again. The table contains only applied requests. If the original request is in the
+/// log but not applied yet, its duplicate is appended too, and the state machine detects the
+/// duplicate later. Owned by the replica thread.
 public final class DuplicateRequests {
   private final Supplier<ChatMachine> machine;
 

@@ -9,10 +9,11 @@ final class ForwardFlowControl {
   /// Maximum bytes in flight.
   private static final long BYTES_MAX = 8L << 20;
 
-  /// How long heartbeat acks may queue behind forwarded writes on the link to the primary. This
-  /// must exceed the queueing delay allowed on the link from the primary. The delay is measured by
-  /// round trips, so it includes the time that responses queue on the way back, and that time alone
-  /// must not throttle forwarding.
+  /// How long heartbeat acks may queue behind forwarded writes on the link to the primary.
+  ///
+  /// The delay is measured from round-trip times, so it also includes queueing on the link from the
+  /// primary. This value must therefore exceed the delay allowed on that link. Otherwise queued
+  /// responses alone would throttle forwarding.
   private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /// Minimum resend timeout. An open link preserves order and loses nothing, so there is no need to
@@ -55,9 +56,9 @@ final class ForwardFlowControl {
     window.onAcknowledged(number, nowNanos);
   }
 
-  /// Clears the send window if nothing was sent or acknowledged for a whole resend timeout.
-  /// Otherwise the window could stay full forever: the response to a write is not recorded if its
-  /// client has disconnected.
+  /// Clears the send window if nothing was sent or acknowledged for a whole resend timeout. Without
+  /// this the window could stay full forever, because a write is never recorded as acknowledged if
+  /// its client has disconnected.
   void onTime(long nowNanos) {
     if (!window.isEmpty() && nowNanos - lastActivityNanos >= resendNanos) {
       window.clear();
@@ -76,9 +77,9 @@ final class ForwardFlowControl {
     resendNanos = bounded(mean + DEVIATIONS * deviation);
   }
 
-  /// Doubles the resend timeout after writes were resent. The doubled timeout applies until a write
-  /// that was sent only once gives a new round-trip time. A resent write gives none, because its
-  /// response could belong to either attempt.
+  /// Doubles the resend timeout after writes were resent. The doubled timeout applies until the
+  /// next round-trip time is measured. Resent writes are not measured, because their response could
+  /// belong to either attempt.
   void onResent() {
     resendNanos = bounded(2 * resendNanos);
   }

@@ -37,12 +37,13 @@ public final class PendingWrites {
   /// a failover only delays writes.
   public static final long HOLD_NANOS = 3_000_000_000L;
 
-  /// How long a write waits for this server to catch up with the primary, if the write seems to
-  /// need a newer command version than the cluster uses.
+  /// How long a write waits for this server to catch up with the primary before the write's command
+  /// version is checked a second time; see `beginVersionCheck`.
   private static final long VERSION_CHECK_NANOS = 2_000_000_000L;
 
-  /// Maximum total size of pending commands. Each session may hold only as many bytes as are still
-  /// free under this limit, so the sessions that hold the most are the first to get BUSY.
+  /// Maximum total size of pending commands. A single session may use no more bytes than remain
+  /// free under this limit. As the limit is approached, the sessions with the most pending bytes
+  /// therefore get BUSY first.
   private static final long PENDING_BYTES_MAX = 24L << 20;
 
   private final Supplier<ChatMachine> machine;
@@ -77,10 +78,10 @@ public final class PendingWrites {
       Latencies.histogram(
           "holdfast_write_seconds", "Time from the arrival of a client's write to its response");
 
-  /// The key by which an applied command is matched with the pending writes that wait for it. It
-  /// omits the request's content, so a write that reuses a request id also matches. The state
-  /// machine then decides between a duplicate, which gets the first outcome, and a conflict, which
-  /// gets BAD_REQUEST.
+  /// The key that matches an applied command with the pending writes that wait for it. The key
+  /// omits the request's content, so it also matches a different write that reuses the request id.
+  /// The state machine tells the two cases apart: a true duplicate gets the original outcome, and a
+  /// different write gets BAD_REQUEST.
   private record RequestName(long account, Optional<String> username, String requestId) {
     static RequestName of(RequestKey key) {
       return new RequestName(key.account(), key.username(), key.requestId());
@@ -138,9 +139,9 @@ public final class PendingWrites {
     if (session.closed || rejectIfBlocked(session, write)) {
       return;
     }
-    // A duplicate is normally answered from the deduplication table. With ack=all it is logged
-    // again, because the table does not say whether every voter has the write, and the
-    // acknowledgements of a new entry do.
+    // A duplicate normally gets its response from the deduplication table. With ack=all, it is
+    // appended to the log again instead. The table does not say whether every voter has the
+    // original write, but a voter that acknowledges the new entry must have it.
     boolean knownToLog = write.ack == AckLevel.ALL && duplicates.findEarlier(write.key).isPresent();
     if (!knownToLog && duplicates.respondIfDuplicate(write.key, write.reply)) {
       return;
@@ -168,9 +169,10 @@ public final class PendingWrites {
   }
 
   /// Puts a write on hold because it needs a newer command version than the locally applied log
-  /// allows. This server may merely be lagging, so it catches up with the primary and checks again.
-  /// Rejecting the write at once could reorder the session: later writes would take effect first,
-  /// and another server might then accept a retry of this write.
+  /// allows. This server may just be lagging, so it catches up with the primary and checks again.
+  ///
+  /// Rejecting the write at once could reorder the session's writes. Later writes would take effect
+  /// first, and the client might then retry this write successfully on another server.
   private void beginVersionCheck(WriteSession session, PendingWrite write) {
     VersionCheck check = new VersionCheck(session, write, new CompletableFuture<>());
     write.awaitsVersion = true;
@@ -335,10 +337,10 @@ public final class PendingWrites {
     }
   }
 
-  /// Handles the primary's report of a gap: it rejected write `number` because it has not received
-  /// the session's earlier write `expected`. Resends the writes from `expected` on, but only once
-  /// per gap. If write `expected` is no longer pending, the gap cannot be filled, so the session is
-  /// renumbered first.
+  /// Handles a gap in the sequence numbers: the primary rejected write `number` because it has not
+  /// received the session's earlier write `expected`. Resends all writes starting with `expected`,
+  /// but only once per gap. If write `expected` is no longer pending, the gap cannot be filled, so
+  /// the session is renumbered first.
   void onGap(long sessionId, long number, long expected) {
     WriteSession session = sessionsById.get(sessionId);
     if (session == null) {
@@ -392,9 +394,9 @@ public final class PendingWrites {
     find(sessionId, number).ifPresent(w -> acked(w.session(), w.write(), acked));
   }
 
-  /// Responds to a write with ack=primary that is on the primary's disk. Does nothing in a
-  /// read-only cluster: the write will be rejected when it is applied, and the client must get that
-  /// rejection.
+  /// Responds with OK to an ack=primary write once it is on the primary's disk. Does nothing if the
+  /// cluster is read-only, because the write will then be rejected when it is applied, and the
+  /// client must get that rejection.
   void accepted(WriteSession session, PendingWrite write) {
     if (session.pending.contains(write) && !machine.get().isReadOnly()) {
       finish(session, write);
@@ -511,9 +513,10 @@ public final class PendingWrites {
     }
   }
 
-  /// Fails a pending write. If the error is retryable, the session is blocked until the client
-  /// retries this write. This replaces any existing block, because a pending write is always older
-  /// than the write that caused that block.
+  /// Fails a pending write. If the error is retryable, the session's later writes are rejected
+  /// until the client retries this write. If the session is already blocked by another failed
+  /// write, this write replaces it as the blocker, because this write is always the older of the
+  /// two.
   private void fail(WriteSession session, PendingWrite write, RequestRejectedException rejection) {
     List<PendingWrite> pending = List.copyOf(session.pending);
     finish(session, write);
@@ -524,9 +527,9 @@ public final class PendingWrites {
     write.reply.failed(rejection);
   }
 
-  /// Fails the writes that follow a failed write, because none may take effect before it. Writes
-  /// that were already sent are failed too. Otherwise they would be resent to the next primary,
-  /// which may lack the failed write.
+  /// Fails the writes that follow a failed write, because they must not take effect before it is
+  /// retried. This includes writes that were already sent. Otherwise they would be resent to the
+  /// next primary, whose log may lack the failed write.
   private void failLaterWrites(WriteSession session, List<PendingWrite> behind) {
     for (PendingWrite later : behind) {
       if (!later.retryable) {

@@ -13,9 +13,9 @@ import holdfast.replication.log.Timeline;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// Decides whether writes and read index requests can currently reach a primary, and which one. It
-/// keeps its own copy of the term and the primary, which is updated only between steps of the core.
-/// Owned by the replica thread.
+/// Decides where writes and read index requests must be sent, and whether that primary is currently
+/// reachable. Keeps its own copy of the term and the primary, and updates the copy only between
+/// steps of the core. Owned by the replica thread.
 public final class PrimaryRoute {
   private final Replica replica;
   private final ClusterClock clock;
@@ -110,9 +110,9 @@ public final class PrimaryRoute {
         && statusTable.isAnotherPast(applier.appliedIndex(), replica);
   }
 
-  /// Returns a rejection for the writes of this server's clients if applying has stopped, because
-  /// this server would never learn their outcome. The rejection does not cover writes that backups
-  /// forward to this server, because a backup may still be able to apply them.
+  /// Returns a rejection if this server has stopped applying its log. Its own clients' writes must
+  /// then be rejected, because it would never learn their outcome. Writes forwarded by backups are
+  /// still accepted, because a backup may be able to apply them.
   Optional<RequestRejectedException> applyRejection() {
     return applier
         .stopped()

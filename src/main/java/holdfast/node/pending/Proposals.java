@@ -104,9 +104,9 @@ final class Proposals {
     return waiting.isEmpty();
   }
 
-  /// Handles a write that a backup has forwarded. If its sequence number is below the expected one,
-  /// it is a resend of a write that was already accepted. A resend is ignored silently, because a
-  /// rejection would tell the backup that the write was not logged.
+  /// Handles a write that a backup has forwarded. A sequence number lower than expected means that
+  /// the write was already accepted and has been resent. Such a write is ignored rather than
+  /// rejected, because a rejection would wrongly tell the backup that the write is not in the log.
   void onForward(ServerId from, PeerFrame.Forward forward) {
     long expected = forwards.expected(from, forward.session());
     Optional<String> rejection = rejection(forward, expected);
@@ -153,11 +153,12 @@ final class Proposals {
     term = newTerm;
     if (!sameTerm) {
       forwards.newTerm();
-      // Any entry from an earlier primary could be a SetReadOnly, so assume that the last one is.
+      // An entry from an earlier primary could be a SetReadOnly. To be safe, assume that the last
+      // entry in the log is a SetReadOnly.
       readOnlyIndex = replica.last().index();
       ackAllWaiters.clear();
-      // The core rejects the reads that it still holds. Drop the remote ones here: their servers
-      // will ask the next primary.
+      // The core will reject its pending reads. Drop the reads of other servers now, because those
+      // servers will ask the next primary.
       remoteReads.values().removeIf(read -> read.from().isPresent());
     }
   }
@@ -190,10 +191,12 @@ final class Proposals {
     }
   }
 
-  /// Returns true if a write with ack=primary may be acknowledged now rather than when it is
-  /// applied. Returns false if the disk is full, because the write has not been saved. Also returns
-  /// false if the cluster is read-only or an unapplied `Command.SetReadOnly` may precede the write,
-  /// because the write would then be rejected after the client got an OK (DESIGN, rule 12).
+  /// Returns true if a write with ack=primary may be acknowledged now, rather than when it is
+  /// applied. Returns false in these cases:
+  ///
+  /// - The disk is full, so the write has not been saved.
+  /// - The cluster is read-only, or an unapplied `Command.SetReadOnly` may precede the write. The
+  ///   write could then be rejected after the client has received an OK (DESIGN, rule 12).
   private boolean mayAcceptBeforeCommit() {
     return !diskFull.getAsBoolean() && isWritableAfter.test(readOnlyIndex);
   }
@@ -231,7 +234,7 @@ final class Proposals {
     }
   }
 
-  /// Acknowledges the writes with ack=all that every in-sync voter has.
+  /// Acknowledges each write with ack=all that has reached every in-sync voter.
   void completeAckAlls(long appliedIndex) {
     ackAllWaiters.completeAcked(replica, appliedIndex, this::onAcked);
   }
@@ -343,7 +346,7 @@ final class Proposals {
 
     private record Waiting<O>(LogPosition position, O origin) {}
 
-    /// Called for each write that every voter in sync has.
+    /// Called for each write that has reached every in-sync voter.
     interface Callback<O> {
       void onAllAcked(O origin, LogPosition position, int acked);
     }
@@ -352,14 +355,14 @@ final class Proposals {
       waiting.add(new Waiting<>(position, origin));
     }
 
-    /// Drops all waiting writes after a change of term or role. The servers that received them from
-    /// clients will resend them.
+    /// Drops all waiting writes after a change of term or role. Each write will be resent by the
+    /// server to which its client is connected.
     void clear() {
       waiting.clear();
     }
 
-    /// Calls `callback` for each write that is applied here and on disk at every voter in sync,
-    /// with the number of voters that have it.
+    /// Calls `callback` for each write that is applied locally and is on the disk of every in-sync
+    /// voter. The callback receives the number of voters that have the write.
     void completeAcked(Replica replica, long appliedIndex, Callback<O> callback) {
       for (Waiting<O> write : List.copyOf(waiting)) {
         int acked = 0;

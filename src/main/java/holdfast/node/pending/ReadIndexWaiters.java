@@ -12,10 +12,10 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/// Reads that wait for the primary to confirm a read index (thesis §6.4), and then for this server
-/// to apply it. Also holds reads that only wait for a given index to be applied. Reads that arrive
-/// while a confirmation is in flight share the next one. Owned by the replica thread, which also
-/// completes the futures.
+/// Holds reads until the primary has confirmed a read index (thesis §6.4) and this server has
+/// applied the log up to that index. Also holds reads that only wait for a given index to be
+/// applied. Reads that arrive while a confirmation request is in flight are batched into the next
+/// request. Owned by the replica thread, which also completes the futures.
 public final class ReadIndexWaiters {
   /// Initial delay before a read index request is sent again. The request may have been lost when a
   /// link broke. The delay doubles each time, because the link to the primary may just be slow.

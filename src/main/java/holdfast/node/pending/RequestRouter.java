@@ -148,7 +148,7 @@ public final class RequestRouter {
     proposals.onResponse(response);
   }
 
-  /// Acknowledges the writes with `ack: all` that all in-sync voters have. Called only on the
+  /// Acknowledges each write with ack=all that has reached every in-sync voter. Called only on the
   /// primary.
   public void completeAckAlls() {
     proposals.completeAckAlls(applier.appliedIndex());

@@ -18,26 +18,28 @@ import java.util.TreeSet;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 
-/// Checksum voting: decides from the members' checksums whose database is corrupt (DESIGN, rule
-/// 19). The last round of the `Scrubber` shows which databases are equal. A server's checksum
-/// counts as a *vote* only if the server is a voter and its database is neither corrupt nor an
-/// unconfirmed snapshot.
+/// Checksum voting: compares the members' checksums to decide which databases are corrupt (DESIGN,
+/// rule 19). The last round of the `Scrubber` shows which databases are equal. A server's checksum
+/// counts as a *vote* only if the server is a voter, and its database is not known to be corrupt. A
+/// database installed from a snapshot has no vote until a scrub round has confirmed it.
 ///
-/// The primary also compares the backups' running digests with its own. A mismatch there decides
-/// nothing; it only raises a warning and triggers a scrub round. Owned by the replica thread.
+/// The primary also compares the backups' running digests with its own. A digest mismatch does not
+/// mark any database as corrupt; it only raises a warning and triggers a scrub round. Owned by the
+/// replica thread.
 final class DigestComparison {
   private final ServerId self;
 
-  /// The scrub result of each server. Contains the servers that took part in the last scrub round,
-  /// unless they have received a snapshot since, and the servers that have reported themselves as
-  /// corrupt.
+  /// The scrub result of each server that took part in the last scrub round. Servers that have
+  /// reported their own database as corrupt are also included. A server is removed when it receives
+  /// a snapshot.
   private final SortedMap<ServerId, ScrubGroup> groups = new TreeMap<>();
 
   /// The servers whose running digest differs from this server's.
   private final Set<ServerId> otherDigests = new TreeSet<>();
 
   /// The servers that have found a mismatch between an SQL index and its table. A server stays in
-  /// this set until a scrub round confirms its rows. A backup tracks only itself.
+  /// this set until a scrub round confirms its rows. On a backup, the set can contain only the
+  /// backup itself.
   private final Set<ServerId> indexMismatches = new TreeSet<>();
 
   /// The log index at which the last round began, or 0 if no round is known.
@@ -51,8 +53,8 @@ final class DigestComparison {
 
   // ---- evidence
 
-  /// Compares a backup's running digest with this server's. Returns true if it has just started to
-  /// differ.
+  /// Compares a backup's running digest with this server's. Returns true if the digests differ and
+  /// this was not already known.
   ///
   /// @param digestAt returns this server's digest at an index, if it is still cached
   boolean compare(ServerId from, PeerFrame.Report report, LongFunction<Optional<byte[]>> digestAt) {
@@ -162,8 +164,9 @@ final class DigestComparison {
         .toList();
   }
 
-  /// Returns the candidate whose database is most likely to be correct. Returns empty if this
-  /// server is not a suspect, or if no candidate is better than this server.
+  /// Returns the server in `candidates` whose database is most likely to be correct. Returns empty
+  /// if the local database is not suspect, or if none of the candidates has a more trustworthy
+  /// database.
   Optional<ServerId> betterSource(List<ServerId> candidates) {
     return suspects().contains(self)
         ? candidates.stream()
@@ -172,8 +175,8 @@ final class DigestComparison {
         : Optional.empty();
   }
 
-  /// Returns true if this server's rows differ from those of `other`, and no majority decides
-  /// between them.
+  /// Returns true if this server's rows differ from those of `other`, and no majority shows which
+  /// rows are correct.
   boolean disputes(ServerId other) {
     return isUndecided()
         && compared().containsAll(List.of(self, other))
@@ -185,7 +188,7 @@ final class DigestComparison {
     return outvoted().isEmpty() && !differing().isEmpty();
   }
 
-  /// Returns the number of servers whose databases are corrupt or differ from this one's.
+  /// Returns the number of servers whose databases are corrupt or differ from the local database.
   int differingCount() {
     return (int)
         Stream.concat(groups.keySet().stream().filter(this::isCorrupt), differing().stream())
@@ -241,9 +244,9 @@ final class DigestComparison {
         : 2 * votesFor(server) + (indexMismatches.contains(server) ? 0 : 1);
   }
 
-  /// Returns the servers whose data may differ from this server's: their running digest differs, or
-  /// the last scrub round found differences and did not group them with this server. Excludes
-  /// servers that are known to be corrupt.
+  /// Returns the servers whose data may differ from this server's, excluding servers that are known
+  /// to be corrupt. A server is included if its running digest differs. It is also included if the
+  /// last scrub round found differences and did not show that its rows equal this server's.
   private List<ServerId> differing() {
     Set<ServerId> servers = new TreeSet<>(isCorrupt(self) ? Set.of() : otherDigests);
     List<ServerId> compared = compared();

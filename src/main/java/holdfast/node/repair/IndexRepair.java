@@ -15,10 +15,12 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Restarts this server to rebuild a corrupt SQL index. When an index disagrees with its table, the
-/// fault may be in the table's rows, so a scrub round must first confirm that the rows match those
-/// of the other servers. If they do not match, the whole database is replaced by a snapshot. A
-/// single-server cluster has nothing to compare with, and only raises a warning.
+/// Restarts this server to rebuild a corrupt SQL index.
+///
+/// When an index disagrees with its table, either of the two may be corrupt. A scrub round must
+/// therefore first confirm that the table's rows match those of the other servers. If they do not
+/// match, the whole database is replaced by a snapshot. In a single-server cluster no comparison is
+/// possible, so the server only raises a warning.
 public final class IndexRepair implements Workers.Work {
   private static final Duration POLL = Duration.ofMillis(500);
 
@@ -37,7 +39,8 @@ public final class IndexRepair implements Workers.Work {
   private final Duration delay;
   private final Runnable restartIfTolerated;
 
-  /// The number of this server's first request for a scrub round after it detected the corruption.
+  /// Identifies the first scrub round request that this server made after it detected the
+  /// corruption.
   private OptionalLong request = OptionalLong.empty();
 
   private long requestDueNanos = System.nanoTime();
@@ -48,8 +51,8 @@ public final class IndexRepair implements Workers.Work {
   /// Whether the delay before the restart has begun.
   private boolean hasWaited;
 
-  /// @param delay how long to wait before the restart, so that the operator's `check` command that
-  ///   found the corruption can finish
+  /// @param delay how long to wait before the restart. An operator's `check` command may have found
+  ///   the corruption, and needs time to finish.
   /// @param restartIfTolerated restarts this server if the cluster can accept writes without it
   public IndexRepair(
       ServerId self, SqliteStore store, Duration delay, Runnable restartIfTolerated) {
@@ -87,7 +90,8 @@ public final class IndexRepair implements Workers.Work {
     }
     if (trust.isConfirmed(request.getAsLong()) && corruption.reindexAtNextStart()) {
       isConfirmed = true;
-      log.info("other servers confirm the rows: the next start rebuilds the indexes");
+      log.info(
+          "the table rows match those of the other servers, so only an index is corrupt: the indexes will be rebuilt at the next start");
     }
   }
 

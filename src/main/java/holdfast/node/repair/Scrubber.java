@@ -46,9 +46,9 @@ import org.slf4j.LoggerFactory;
 /// (`DatabaseTrust`). Owned by the replica thread; the `scrub` thread computes the checksums.
 ///
 /// All members must hash the same state, even under constant writes. The primary therefore requests
-/// each slice as of its own last log index, which no member can have applied past. Each member
-/// pauses applying when it reaches that index, begins a read transaction, and resumes in the next
-/// pass.
+/// each slice as of its own last log index, because no member can have applied a later entry yet.
+/// Each member pauses applying when it reaches that index, begins a read transaction, and resumes
+/// in the next pass.
 ///
 /// Nothing is repaired until a round has compared all slices. A primary that is correct in one
 /// slice may be corrupt in the next, and its snapshot would then spread the corruption to a
@@ -61,7 +61,8 @@ public final class Scrubber {
   /// the same slice.
   private static final int ATTEMPTS_MAX = 3;
 
-  /// If a round excluded a member, the next round starts after the interval divided by this number.
+  /// If a member was excluded from a round, the next round starts early: after `Settings.interval`
+  /// divided by this number.
   private static final int RETRIES_PER_INTERVAL = 6;
 
   private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
@@ -76,16 +77,16 @@ public final class Scrubber {
   private final Reader reader;
   private final Map<ServerId, String> bootIds = new HashMap<>();
 
-  /// The primary's request for a checksum, while this server has not yet applied the log up to the
+  /// The primary's checksum request that is waiting for this server to apply the log up to the
   /// requested index.
   private Optional<SliceRequest> waiting = Optional.empty();
 
   /// The last request that this process has started to handle.
   private Optional<ScrubAsk> lastHandled = Optional.empty();
 
-  /// The number of this server's own pending request for a scrub round
-  /// (`DatabaseTrust.pendingRequest`), as of the start of the last round. A successful round
-  /// confirms only requests that were made before it began.
+  /// The value of `DatabaseTrust.pendingRequest` when the last round began. That value identifies
+  /// this server's own request for a scrub round. It is saved because a round can satisfy only a
+  /// request that was made before the round began.
   private long coveredRequest;
 
   /// The last term in which this server was primary. The following fields belong to that term.
@@ -105,8 +106,8 @@ public final class Scrubber {
   /// has completed in this term.
   private long resultNumber;
 
-  /// The number of each member's latest request for a scrub round, or 0 if the member has none
-  /// pending.
+  /// Each member's pending request for a scrub round, identified by its request number. The number
+  /// is 0 if the member has no pending request.
   private final Map<ServerId, Long> requests = new HashMap<>();
 
   /// The result that was last sent to all connected members.
@@ -234,9 +235,10 @@ public final class Scrubber {
     }
   }
 
-  /// Applies an operator's decision to keep the database of server `chosen`. If the local database
-  /// differs from it and no majority decides between the two, marks the local database as corrupt.
-  /// Returns true if the local database is now marked as corrupt, for this or any earlier reason.
+  /// Applies an operator's decision to keep the database of server `chosen`. Marks the local
+  /// database as corrupt if it differs from the chosen database and no majority shows which is
+  /// correct. Returns true if the local database is now marked as corrupt, whether by this call or
+  /// earlier.
   public boolean yieldTo(ServerId chosen) {
     if (digests.disputes(chosen)) {
       trust().markCorrupt("an operator chose the rows of server " + chosen);
@@ -258,8 +260,8 @@ public final class Scrubber {
     }
   }
 
-  /// Handles a new link. If the member has restarted, discards its responses in this round, because
-  /// it may now have a different database.
+  /// Handles a new link to a member. If the member has restarted, removes it from the current
+  /// round, because it may now have a different database.
   public void onLinkUp(ServerId peer, String bootId) {
     sentResult = Optional.empty();
     if (!bootId.equals(bootIds.put(peer, bootId))) {
@@ -272,8 +274,8 @@ public final class Scrubber {
     }
   }
 
-  /// Starts a round immediately, or right after the current one, with short delays between slices.
-  /// Does nothing unless this server is primary.
+  /// Starts a round immediately, or right after the current round. The round uses short delays
+  /// between slices. Does nothing unless this server is primary.
   public void scrubNow() {
     if (replica.role() == Role.PRIMARY) {
       isWanted = true;
@@ -328,7 +330,7 @@ public final class Scrubber {
     broadcastResult();
   }
 
-  /// Sends the result to all members, so that the next primary already has it.
+  /// Sends the latest scrub result to all members, so that the next primary already has it.
   private void broadcastResult() {
     ScrubResult result = digests.scrubResult(primaryTerm, resultNumber);
     boolean isKnown = result.index() > 0 || !result.groups().isEmpty();
@@ -470,8 +472,9 @@ public final class Scrubber {
       }
     }
 
-    /// Advances to the next slice. Its first key is taken from a server with the most common
-    /// checksum, because a corrupt server may report a wrong key.
+    /// Advances to the next slice. The servers' responses say at which key that slice starts. A
+    /// corrupt server may report a wrong key, so the key is taken from a response with the most
+    /// common checksum.
     private void nextSlice(List<ScrubReply> responses) {
       List<Optional<String>> all = responses.stream().map(ScrubReply::digest).toList();
       Optional<Long> next =

@@ -35,13 +35,15 @@ public final class SnapshotManager {
   /// A transfer is aborted after this long without a response.
   private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /// The shorter timeout for a receiver that has become unreachable while another member is waiting
-  /// for a snapshot. The cluster may need the waiting member for a quorum. The timeout still leaves
-  /// a receiver enough time to restart and install its snapshot.
+  /// A shorter response timeout, used if the receiver has become unreachable while another member
+  /// is waiting for a snapshot. The transfer is aborted early because the cluster may need the
+  /// waiting member for a quorum. The timeout is still long enough for a receiver to restart and
+  /// install its snapshot.
   private static final long UNREACHABLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// How long a resumed transfer waits for this server to catch up with the rows that the receiver
-  /// already has. The transfer starts over if this server applies no entry for this long.
+  /// A resumed transfer starts over if this server applies no entry for this long while it waits.
+  /// The transfer has to wait when the receiver already has rows from log entries that this server
+  /// has not applied yet.
   private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// How long a snapshot is delayed so that a scrub round can check this server's rows first. After
@@ -70,10 +72,11 @@ public final class SnapshotManager {
   private Optional<Sending> sending = Optional.empty();
   private Optional<Scrubber> scrubber = Optional.empty();
 
-  /// When the next snapshot started waiting for a scrub round.
+  /// When the next snapshot transfer started to wait for a scrub round, or empty if no transfer is
+  /// waiting.
   private Optional<Long> comparingNanos = Optional.empty();
 
-  /// Why the last transfer failed on this server, or empty if it did not.
+  /// Why this server failed to send the last snapshot, or empty if there was no failure.
   private Optional<Condition.SnapshotFailed> failure = Optional.empty();
 
   /// The worker of the previous transfer, which may still be stopping.
@@ -148,8 +151,8 @@ public final class SnapshotManager {
     return scrubber.get();
   }
 
-  /// Returns the servers whose databases are corrupt, or less likely to be correct than the others.
-  /// May be called from any thread.
+  /// Returns the servers whose databases are known or suspected to be corrupt. May be called from
+  /// any thread.
   public List<ServerId> suspects() {
     return suspects;
   }
@@ -168,8 +171,8 @@ public final class SnapshotManager {
     compaction.run(replica);
   }
 
-  /// Returns true if the log entries that are retained for a member that has lost its vote have
-  /// reached their size limit.
+  /// Returns true if the log has reached its size limit while entries are retained for a member
+  /// that lost its vote; see `LogCompaction.isFull`.
   public boolean logIsFull() {
     return compaction.isFull();
   }
@@ -186,16 +189,15 @@ public final class SnapshotManager {
     }
   }
 
-  /// Records the state of a server's database. A pending request for a scrub round is taken to mean
-  /// that one of the server's SQL indexes disagrees with its rows, because only `IndexRepair` makes
-  /// these requests.
+  /// Records the state of a server's database. If the server has requested a scrub round, one of
+  /// its SQL indexes must disagree with its table, because only `IndexRepair` makes such requests.
   private void onDatabaseState(ServerId server, PeerFrame.Corruption state) {
     digests.onCorruptionReported(server, state.damaged());
     digests.onIndexMismatchReported(server, state.request() != 0);
   }
 
-  /// Returns the number of servers whose databases differ from this one's, or 0 if this server is
-  /// not primary. May be called from any thread.
+  /// Returns the number of servers whose databases differ from the local database, or 0 if this
+  /// server is not primary. May be called from any thread.
   public int differing() {
     return differing;
   }
@@ -249,17 +251,17 @@ public final class SnapshotManager {
         replica.membership().voters().stream().filter(replica::isInSync).toList());
   }
 
-  /// Returns true if this server may send snapshots. It may not if its database is known to be
-  /// corrupt, or if an in-sync voter has a better one. Snapshots are still sent if the database is
-  /// only suspected of being corrupt, because the cluster may have no quorum until the receiver has
-  /// caught up.
+  /// Returns true if this server may send snapshots. Returns false if the local database is known
+  /// to be corrupt, or if an in-sync voter has a more trustworthy database. Otherwise snapshots are
+  /// sent even if the local database is suspected of being corrupt, because the cluster may have no
+  /// quorum until the receiver has caught up.
   private boolean maySend() {
     return store.hasState() && !databaseState().damaged() && betterSource().isEmpty();
   }
 
   /// Returns the members that should get a snapshot, the most urgent first. Members with a corrupt
-  /// database come last, because they can still serve their clients. They are left out until the
-  /// previous receiver has caught up.
+  /// database are the least urgent, because they can still serve their clients. They come last, and
+  /// are omitted while the receiver of the previous snapshot is still catching up.
   private List<ServerId> candidates() {
     List<ServerId> members = replica.membership().members().stream().map(Member::id).toList();
     List<ServerId> wanting = new ArrayList<>(replica.membersNeedingSnapshot());
@@ -271,8 +273,8 @@ public final class SnapshotManager {
   }
 
   /// Returns true if `peer` can receive a snapshot. Normally it must be up, which means that it
-  /// acknowledges heartbeats. A server on an earlier timeline never does that, so for it an open
-  /// link is enough.
+  /// acknowledges heartbeats. A server on an earlier timeline never acknowledges them, so it only
+  /// needs an open link.
   private boolean isReachable(ServerId peer) {
     return replica.isUp(peer) || (replica.isOnLowerTimeline(peer) && statusTable.isLinked(peer));
   }
@@ -298,8 +300,8 @@ public final class SnapshotManager {
         replica.isOnLowerTimeline(peer)
             ? EntryId.indexOf(store.chat().timelines().firstIds().getLast()) - 1
             : replaces ? 0 : replica.compactedPosition().index();
-    // If the member has already installed a snapshot, its log matches this position. It then knows
-    // that the offer is a duplicate, and declines it.
+    // The offer includes a log position so that the member can detect a duplicate offer. If the
+    // member has already installed a snapshot, its log matches the position, and it declines.
     long logTerm = replica.termAt(logIndex).orElse(replica.compactedPosition().term());
     PeerFrame.SnapshotOffer offer =
         new PeerFrame.SnapshotOffer(replica.term(), logTerm, logIndex, replaces);
@@ -397,10 +399,10 @@ public final class SnapshotManager {
   /// Asks the worker to send the next part.
   ///
   /// The receiver's earlier parts may come from a previous primary that had applied more entries
-  /// than this server has. This server then waits until it has applied those entries too. That wait
-  /// could deadlock, because committing the entries may need the receiver's acknowledgement, and
-  /// check quorum would not detect this. So if this server applies nothing for
-  /// `STALL_TIMEOUT_NANOS`, the transfer starts over.
+  /// than this server has. The transfer then waits until this server has applied those entries too.
+  /// That wait can deadlock, because committing the entries may need the receiver's
+  /// acknowledgement, and check quorum would not detect the deadlock. The transfer therefore starts
+  /// over if this server applies nothing for `STALL_TIMEOUT_NANOS`.
   private void requestNextPart(Sending current, String reached) {
     SnapshotCursor cursor = SnapshotCursor.parse(reached);
     long applied = applier.appliedIndex();
@@ -468,8 +470,8 @@ public final class SnapshotManager {
 
   // ---- the backup
 
-  /// Returns true if the offer comes from a later timeline that diverged from this server's
-  /// timeline before the oldest entry still in this server's log. This happens if server `from` was
+  /// Returns true if the offer comes from a later timeline, and this server has already compacted
+  /// its log past the point where the two timelines diverged. This happens if server `from` was
   /// absent for longer than the log is retained.
   public boolean divergedBeforeLogStart(ServerId from, PeerFrame.SnapshotOffer offer) {
     return isTimelineSwitch(from, offer.term())

@@ -34,8 +34,8 @@ final class SnapshotReceiver implements Workers.Work {
   /// run once a second.
   private static final int SILENT_CHECKS_MAX = 10;
 
-  /// A partial snapshot is deleted if no frame arrives during this many disk space checks, which is
-  /// one hour.
+  /// A partial snapshot is deleted if no frame arrives during this many disk space checks. They run
+  /// once a second, so this is one hour.
   private static final int KEPT_CHECKS = 3_600;
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
@@ -106,7 +106,7 @@ final class SnapshotReceiver implements Workers.Work {
       silentChecks = 0;
       return take(received) ? DONE : 0;
     } catch (DiskFullException e) {
-      log.warn("snapshot dropped: {}", e.getMessage());
+      log.warn("incoming snapshot discarded: {}", e.getMessage());
       reject(e, Optional.ofNullable(received));
     } catch (IOException | StoreException | RuntimeException | Error e) {
       log.error("snapshot rejected", e);

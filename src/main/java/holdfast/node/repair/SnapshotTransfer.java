@@ -104,9 +104,11 @@ final class SnapshotTransfer implements Workers.Work {
   }
 
   /// Returns the log position of the last command in the snapshot, or empty until the last part has
-  /// been read. Once set, the position never changes, even if newer rows are read for a resend. The
-  /// receiver may already be installing the snapshot as first sent, and will then need the log from
-  /// this position.
+  /// been read.
+  ///
+  /// Once set, the position never changes, even if a resend reads newer rows. The receiver may
+  /// already be installing the parts that were sent originally, and will then need the log from the
+  /// original position.
   Optional<LogPosition> position() {
     return position;
   }
@@ -153,12 +155,12 @@ final class SnapshotTransfer implements Workers.Work {
     }
   }
 
-  /// Handles the receiver's report of how much of the snapshot it has. If the position is the end
-  /// of a part in flight, that part and all earlier ones are acknowledged. Otherwise sending may
-  /// restart from the position.
+  /// Handles the receiver's report of its position in the snapshot. If that position is the end of
+  /// a part in flight, the report acknowledges that part and all earlier parts. Otherwise the
+  /// transfer may have to restart from the reported position.
   ///
-  /// The receiver reports the same position twice only in response to an offer. Links preserve
-  /// order, so this means that the parts sent before that offer were lost.
+  /// The receiver repeats a position only when it responds to an offer. Links preserve order, so a
+  /// repeated position means that the parts sent before the offer were lost.
   private void onReached(Request requested, long now) {
     Optional<Sent> arrived =
         sent.stream().filter(part -> part.to().equals(requested.reached())).findFirst();

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 /// The table of servers that STATUS shows. The primary builds it from the backups' heartbeat acks,
 /// and a backup builds it from the primary's last report. Owned by the replica thread.
 public final class ClusterStatusTable {
-  /// If this server's link to a peer has been open for this long and the peer has not connected
-  /// back, the peer is assumed to be unable to reach this server.
+  /// How long a peer has to connect back after this server has opened a link to it. After this
+  /// time, the peer is assumed to be unable to reach this server.
   private static final long INBOUND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final ServerId self;
@@ -174,10 +174,12 @@ public final class ClusterStatusTable {
     return Optional.ofNullable(reported.get(server.toString())).map(ServerStatus::up).orElse(false);
   }
 
-  /// Returns the last log index that all other voters hold, ignoring voters that are down or need a
-  /// snapshot. Compaction retains the entries after it, even on a backup, because the backup may
-  /// become primary. A backup takes the value from the primary's report, and returns 0 until it has
-  /// a report for the current term.
+  /// Returns the last log index that is stored on all other voters, ignoring voters that are down
+  /// or need a snapshot. Compaction retains the entries after this index. It does so on backups
+  /// too, because a backup may become primary.
+  ///
+  /// A backup computes the value from the primary's report, and returns 0 until it has a report for
+  /// the current term.
   public long heldByVoters(Replica replica) {
     if (replica.role() == Role.PRIMARY) {
       return replica.minVoterMatchIndex();
@@ -392,14 +394,14 @@ public final class ClusterStatusTable {
         : 0;
   }
 
-  /// Returns true if some server still has to replay writes of a lost timeline. Until it has, its
-  /// disk holds their only copy.
+  /// Returns true if some server still has to replay writes of a lost timeline. Until the replay is
+  /// done, those writes exist only on that server's disk.
   boolean isRescuing(Replica replica, PeerFrame.Rescue own) {
     return rescuesByServer(replica, own).values().stream().anyMatch(rescue -> rescue.waiting() > 0);
   }
 
-  /// Returns true if another member may still have to replay writes of a lost timeline. The primary
-  /// must assume this of any member that is down.
+  /// Returns true if another member may still have to replay writes of a lost timeline. A member
+  /// that is down cannot report, so it is assumed to have such writes.
   public boolean mayRescue(Replica replica) {
     for (Member member : replica.membership().members()) {
       LastAck last = lastAcks.get(member.id());

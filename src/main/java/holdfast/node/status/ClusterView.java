@@ -17,17 +17,17 @@ import java.util.stream.Stream;
 /// An immutable snapshot of this server's knowledge of the cluster. The replica thread publishes it
 /// and any thread may read it, so HELLO and STATUS never wait for the replica thread.
 ///
-/// @param jointMembership the memberships whose majorities a commit needs; `membership` is the
-///   latest of them
+/// @param jointMembership the memberships in effect, the latest of which is `membership`; a commit
+///   needs a majority of each
 /// @param retired the servers that a committed change has removed permanently
 /// @param clusterId empty until this server has applied the bootstrap entry
 /// @param failuresTolerated how many more voters can fail without stopping writes
-/// @param failuresAwaitingFiles the part of `failuresTolerated` that the log would survive but an
-///   uploaded file might not, because too few members have all files
+/// @param failuresAwaitingFiles how many of the `failuresTolerated` failures could lose an uploaded
+///   file, because too few members have all files
 /// @param solo whether this server continues alone, with the only copy of acknowledged writes
 /// @param why the reason for having no primary
-/// @param fault why this server cannot serve clients; set even if no other server can serve them
-///   either
+/// @param fault why this server cannot serve clients; unlike `avoided`, this is set even if all
+///   other servers have the same fault
 /// @param avoided whether clients should use another server
 /// @param warnings the conditions that need an operator's attention
 /// @param web the web client URL of each server, including servers that are down

@@ -53,7 +53,8 @@ public final class ClusterViews {
   /// When this server lost its primary, or empty while it has one.
   private Optional<Long> lostNanos = Optional.empty();
 
-  /// The last term in which this server knew a primary. `primaryChanges` counts these terms.
+  /// The last term in which this server knew a primary. `primaryChanges` is incremented whenever
+  /// this value changes.
   private long primaryTerm;
 
   private final AtomicInteger primaryChanges = new AtomicInteger();
@@ -145,14 +146,14 @@ public final class ClusterViews {
     time.onReported(ms);
   }
 
-  /// Returns how far primaries have got with sending push notifications, or empty if this process
-  /// has received no report.
+  /// Returns the primary's progress in sending push notifications, or empty if this process has
+  /// received no report about it.
   public Optional<PeerFrame.PushProgress> pushProgress() {
     return pushProgress;
   }
 
-  /// Updates the push progress. Called for a heartbeat on a backup, and by the `push` thread on the
-  /// primary.
+  /// Updates the progress of push notifications. On a backup, this is called when a heartbeat
+  /// reports the progress. On the primary, it is called by the `push` thread.
   public void onPushProgress(PeerFrame.PushProgress progress) {
     pushProgress = Optional.of(progress);
   }
@@ -174,8 +175,10 @@ public final class ClusterViews {
   }
 
   /// Returns true if the log records that every member can read this command version. Once true,
-  /// the result stays true. Only a feature that has a fallback for older members needs to call
-  /// this, because `CommandVersions` rejects commands that are too new anyway.
+  /// the result stays true.
+  ///
+  /// Most features need not call this, because `CommandVersions` rejects commands that are too new.
+  /// Call it to choose a fallback while older members remain.
   public boolean mayLog(int version) {
     return commandVersions.min() >= version;
   }
@@ -268,9 +271,9 @@ public final class ClusterViews {
     return all;
   }
 
-  /// Returns how many of the `tolerated` failures the uploaded files might not survive, because too
-  /// few members have all files. If that number is positive, the primary adds a warning that names
-  /// the members that lack files.
+  /// Returns how many of the `tolerated` server failures could lose an uploaded file, because too
+  /// few members have all files. If the result is positive, the primary adds a warning that lists
+  /// the members with missing files.
   private int awaitingFiles(Replica replica, int tolerated, List<Condition> warnings) {
     files.onTime(replica.commitIndex(), nanoTime.getAsLong());
     if (replica.role() != Role.PRIMARY) {
@@ -287,9 +290,9 @@ public final class ClusterViews {
     return withheld;
   }
 
-  /// Returns the web client URLs of all members, including those that are down. A URL that a server
-  /// reports overrides the configured one. The URLs of former members are kept, so that a web
-  /// client that was loaded from one of them can still connect to this server.
+  /// Returns the web client URLs of all members, including those that are down. A URL reported by a
+  /// server overrides its configured URL. The URLs of former members are kept, so that a web client
+  /// loaded from a former member can still connect to this server.
   private Map<ServerId, String> web(
       Map<ServerId, String> before, Membership members, List<ServerStatus> rows) {
     Map<ServerId, String> known = new HashMap<>(before);

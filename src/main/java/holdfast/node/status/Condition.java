@@ -185,7 +185,7 @@ public sealed interface Condition {
   record BackupLacksFiles(ServerId server, Path backup, int files) implements Unattributed {
     @Override
     public String text() {
-      return "the backup %s lacks %d files, which server %s does not have yet: they are added when they arrive, and backups are retried until one has all files"
+      return "the backup %s lacks %d files, which server %s does not have yet: the files will be added when they arrive, and the backup is retried until it is complete"
           .formatted(backup, files, server);
     }
   }
@@ -197,7 +197,8 @@ public sealed interface Condition {
     }
   }
 
-  /// Old backups, or the files that only they refer to, could not be deleted.
+  /// The server could not delete old backups, or could not delete uploaded files that are used only
+  /// by those backups.
   record BackupsNotPruned(ServerId server, String reason) implements Condition {
     @Override
     public String text() {
@@ -293,7 +294,7 @@ public sealed interface Condition {
   record NoSpaceForFiles(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "server %s stores no more files because its disk is nearly full: 1 GiB plus twice the size of its database must stay free for the log"
+      return "server %s cannot store more files because its disk is nearly full: 1 GiB plus twice the size of its database must stay free for the log"
           .formatted(server);
     }
   }
@@ -301,7 +302,7 @@ public sealed interface Condition {
   record FileLimitNear(ServerId server, long percent) implements Unattributed {
     @Override
     public String text() {
-      return "files use %d%% of files.limit: raise it on all servers, or see `user files`"
+      return "files use %d%% of files.limit: raise the limit on all servers, or see `user files`"
           .formatted(percent);
     }
   }
@@ -601,7 +602,8 @@ public sealed interface Condition {
     }
   }
 
-  /// The server does not take part in the election, because of `LogTailCorrupt`.
+  /// The server does not take part in the election, because the end of its log was corrupt; see
+  /// `LogTailCorrupt`.
   record Abstaining(ServerId server) implements Condition {
     @Override
     public String text() {
@@ -624,8 +626,8 @@ public sealed interface Condition {
   ///
   /// @param missing the configured servers that are not connected
   /// @param rejecting the servers in `missing` that are running, each with the reason why it is not
-  ///   connected. If there are any, the message gives those reasons and does not suggest a forced
-  ///   bootstrap.
+  ///   connected. If this map is not empty, the message lists those reasons and does not suggest a
+  ///   forced bootstrap.
   record AwaitingBootstrap(
       ServerId server, List<ServerId> missing, SortedMap<ServerId, String> rejecting)
       implements Condition {
@@ -668,7 +670,7 @@ public sealed interface Condition {
             .formatted(server, there);
       }
       if (!rejection.get().code().equals(PeerLinks.Rejection.NOT_A_MEMBER)) {
-        return "server %s has no data and will not bootstrap a cluster: %s, and rejects it: %s"
+        return "server %s has no data and will not bootstrap a cluster: %s, and rejects this server: %s"
             .formatted(server, there, rejection.get().sentence());
       }
       return "server %s has no data and will not bootstrap a cluster: %s. To add server %s to it, run `add %s %s`"

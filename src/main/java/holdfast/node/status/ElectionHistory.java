@@ -29,8 +29,9 @@ public final class ElectionHistory {
 
   /// Records the primary of `term`.
   ///
-  /// @param votes the voters that elected it, which only the primary itself knows
-  /// @param gapNanos how long there was no primary before, or empty if this is the first one
+  /// @param votes the voters that elected the primary; empty unless this server is that primary
+  /// @param gapNanos how long the cluster was without a primary before this election, or empty if
+  ///   this server knew no earlier primary
   public void onElected(
       long term, ServerId primary, Collection<ServerId> votes, Optional<Long> gapNanos) {
     if (terms.size() == TERMS_MAX) {

@@ -38,14 +38,16 @@ public final class ElectionLog {
   /// The time of the last contact with `primary`.
   private long lastContactNanos;
 
-  /// When the last primary was lost; empty while there is one, and before the first.
+  /// When this server lost its last primary. Empty while there is a primary, and until the first
+  /// primary is known.
   private Optional<Long> lostNanos = Optional.empty();
 
   /// Whether the process of `primary` is known to have exited.
   private boolean hasExited;
 
   /// The server to which `primary` is transferring its role, if a transfer is in progress. If this
-  /// server is the primary, the value is its own id and only signals that there is a transfer.
+  /// server is the primary, the field holds this server's own id as a placeholder, and only
+  /// indicates that a transfer is in progress.
   private Optional<ServerId> successor = Optional.empty();
 
   /// The voters that granted their vote to this server, in `votesTerm`.

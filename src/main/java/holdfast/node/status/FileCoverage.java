@@ -4,10 +4,11 @@ import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 /// Computes how many server failures the uploaded files can survive. The result is the number of
-/// *complete* members minus one. A member is complete if it has every file that is *due*.
+/// *complete* members minus one. A member is complete if it has every file that is *due*, meaning
+/// that all members should have fetched the file by now.
 ///
-/// A new file is not due yet: it was stored on a majority of the voters, so it survives any failure
-/// that the log survives. That guarantee ends when the membership changes or a copy becomes
+/// A newly uploaded file is not due yet. It was stored on a majority of the voters, so it survives
+/// the same failures as the log. That guarantee ends when the membership changes or a copy becomes
 /// corrupt. A file therefore becomes due at the next membership change, or after a grace period,
 /// whichever comes first.
 ///
@@ -33,14 +34,14 @@ public final class FileCoverage {
     sampledNanos = nowNanos;
   }
 
-  /// Records that this server has seen an uploaded file, or a message that has one. Until this is
-  /// called, every member counts as having all files. May be called from any thread.
+  /// Records that this server has seen an uploaded file, or a message with an attached file. Until
+  /// this is called, every member counts as having all files. May be called from any thread.
   public void onFileSeen() {
     hasFiles = true;
   }
 
-  /// Records that this server has the files of all commands up to `index`, except lost ones. May be
-  /// called from any thread.
+  /// Records that this server has all uploaded files referenced by the log up to `index`, except
+  /// for files that are lost. May be called from any thread.
   public void onHeld(long index) {
     heldIndex = index;
   }
@@ -66,7 +67,7 @@ public final class FileCoverage {
     return !hasFiles || held >= Math.max(dueIndex, membershipIndex);
   }
 
-  /// Returns how many of the `tolerated` failures the uploaded files might not survive, because too
+  /// Returns how many of the `tolerated` server failures could lose an uploaded file, because too
   /// few members have all files.
   ///
   /// @param held the `heldIndex` of each member that is up

@@ -18,8 +18,8 @@ public final class HealthMonitor {
   /// A disk whose fsync latency is below this never counts as slow.
   public static final long SLOW_SYNC_MS = 50;
 
-  /// Less free space than this raises a warning. It is several times what a busy server writes
-  /// before it deletes old files.
+  /// A warning is raised if the disk has fewer free bytes than this. The value is several times the
+  /// amount that a busy server writes before it deletes old files.
   static final long DISK_FREE_MIN = 1L << 30;
 
   /// A backup lags if it lacks entries that were committed at least this long ago.
@@ -84,7 +84,8 @@ public final class HealthMonitor {
     }
   }
 
-  /// Distinguishes a backup that is catching up, which needs no action, from one that is not.
+  /// Returns the warning for a backup that lags: `CatchingUp`, which needs no action, if the lag is
+  /// shrinking, and `Behind` otherwise.
   private Condition lagging(Replica replica, ServerId id, Goal goal, long nowNanos) {
     long held = replica.matchIndex(id);
     long lacked = goal.index() - goal.held();

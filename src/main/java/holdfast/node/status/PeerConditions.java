@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 
 /// Tracks the problems of the other servers: why they are not connected, and which warnings they
 /// report. Each server sends its warnings to all others, so that an operator can ask any server.
-/// Warnings have their own frame, so they still arrive from a server that sends no heartbeat acks
-/// because its disk is full. Owned by the replica thread.
+///
+/// Warnings are sent in a separate frame rather than in heartbeat acks, because a server with a
+/// full disk sends no acks. Owned by the replica thread.
 public final class PeerConditions {
   /// Interval at which a server resends its warnings.
   static final long RESEND_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -30,7 +31,8 @@ public final class PeerConditions {
   private final ServerId self;
   private final Map<ServerId, PeerLinks.NoLink> noLinks = new TreeMap<>();
 
-  /// Why this server rejected each peer that has not connected since.
+  /// The reason for each peer that this server has rejected. An entry is removed when a link to
+  /// that peer comes up.
   private final Map<ServerId, String> rejections = new TreeMap<>();
 
   /// The source host of each peer that has an inbound link to this server.

@@ -17,8 +17,8 @@ public record ServerHealth(boolean healthy, String message) {
   /// Evaluates a server's own STATUS response.
   ///
   /// @param status empty if the server does not respond
-  /// @param livenessOnly whether to check only that the server responds. This suits a probe that
-  ///   restarts unhealthy servers, because a restart fixes none of the faults that STATUS reports.
+  /// @param livenessOnly whether to check only that the server responds. Use this for a probe that
+  ///   restarts unhealthy servers, because a restart would not fix the faults reported in STATUS.
   public static ServerHealth of(
       Member member, Optional<OkPayload.Status> status, boolean livenessOnly) {
     Optional<ServerStatus> own = status.flatMap(response -> response.row(member.id()));

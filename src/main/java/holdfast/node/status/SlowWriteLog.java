@@ -19,9 +19,9 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Measures write latency, and logs slow writes. The primary logs a breakdown by stage, and times
-/// all entries that were appended in one step of the core together. A backup logs only how long its
-/// clients waited. Owned by the replica thread.
+/// Measures write latency, and logs slow writes. The primary logs how long each stage of a slow
+/// write took. It measures per step of the core, so entries appended in the same step share one
+/// measurement. A backup logs only how long its clients waited. Owned by the replica thread.
 public final class SlowWriteLog {
   static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// The clocks and the facts about this process that go into its published status.
+/// Supplies the clocks and the process information that are needed to publish this server's status.
 public interface StatusSource {
   InstantSource wallClock();
 

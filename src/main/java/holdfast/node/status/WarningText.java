@@ -40,7 +40,8 @@ public final class WarningText {
         .filter(text -> !text.isEmpty());
   }
 
-  /// Merges lines with the same body. This server's own line comes last, and may have no prefix.
+  /// Merges warning lines that have the same body into one line. If this server reports the warning
+  /// too, its line must be last in `equal`, and may lack the `server N:` prefix.
   private static String merge(List<String> equal) {
     String others =
         equal.subList(0, equal.size() - 1).stream()

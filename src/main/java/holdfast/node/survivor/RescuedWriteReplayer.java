@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Replays *rescued* writes: those of a lost timeline that only this server has. They are replayed
-/// one at a time, in order, with their original request ids (survivor rule 9). Each is submitted to
-/// `PendingWrites` like a client's write, and its row is deleted once it is applied locally. Owned
-/// by the replica thread.
+/// Replays *rescued* writes. These are writes from a lost timeline that exist only on this server.
+/// They are replayed one at a time, in order, with their original request ids (survivor rule 9).
+/// Each is submitted to `PendingWrites` like a client's write, and its row is deleted once it is
+/// applied locally. Owned by the replica thread.
 public final class RescuedWriteReplayer {
   /// Delay before a failed write is retried.
   static final long RETRY_NANOS = 200_000_000L;
@@ -47,11 +47,12 @@ public final class RescuedWriteReplayer {
   /// The write being replayed.
   private Optional<RescuedCommand> current = Optional.empty();
 
-  /// The result of the last replayed write, until `write` stores it. Its rejection is empty if the
-  /// write succeeded.
+  /// The result of the last replayed write, held until the `write()` method stores it. Its
+  /// rejection is empty if the replay succeeded.
   private Optional<Finished> finished = Optional.empty();
 
-  /// Operators' requests to delete unreplayable writes, until `write` executes them.
+  /// Operators' requests to delete unreplayable writes, held until the `write()` method executes
+  /// them.
   private final List<Deletion> deletions = new ArrayList<>();
 
   private long notBeforeNanos;
@@ -104,9 +105,9 @@ public final class RescuedWriteReplayer {
     });
   }
 
-  /// Submits a rescued write, marked as not retryable. If a retryable write fails, `PendingWrites`
-  /// blocks the session until that write is retried, which this class does not always do. The
-  /// blocking is not needed to preserve order, because only one write is replayed at a time.
+  /// Submits a rescued write. The write is marked as not retryable, because the failure of a
+  /// retryable write blocks its session until it is retried, and this class does not retry every
+  /// failed write. Order is preserved anyway, because only one write is replayed at a time.
   private void submit(RescuedCommand row, Command.Write command) {
     boolean repeatable = false;
     pendingWrites.submit(
@@ -202,7 +203,7 @@ public final class RescuedWriteReplayer {
     }
     if (rescue.waiting() == 0) {
       log.info(
-          "all writes of the lost timeline are processed; {} could not be replayed",
+          "finished replaying the writes of the lost timeline; {} could not be replayed",
           rescue.unreplayableCount());
     }
   }

@@ -84,10 +84,12 @@ public final class SurvivorTakeover {
     return membership.map(next -> createTimeline(next, isForced));
   }
 
-  /// Returns an event that starts a new timeline above the timeline of server `primary`. This is
-  /// needed when `primary` returns after being absent for longer than the log is retained: this
-  /// server cannot join that timeline, so `primary` must join the new one (survivor rule 8).
-  /// Returns empty unless this server is a voter, because a learner may be far behind.
+  /// Returns an event that starts a new timeline, later than the timeline of server `primary`.
+  ///
+  /// This is needed when `primary` returns after being absent for longer than the log is retained.
+  /// This server cannot join the timeline of `primary` then, so `primary` has to join the new
+  /// timeline (survivor rule 8). Returns empty unless this server is a voter, because a learner may
+  /// be far behind.
   public Optional<Event> outrank(ServerId primary) {
     Optional<Membership> membership =
         takeover.isEmpty() || rejected.getAsBoolean() || !replica.membership().counts(self)
@@ -146,8 +148,8 @@ public final class SurvivorTakeover {
     return replica.isSolo() && replica.committedInOwnTerm();
   }
 
-  /// Returns a message that names the current primary, or empty if there is none. This server must
-  /// not continue alone while a primary exists.
+  /// Returns a rejection message if there is a primary, because this server must not continue alone
+  /// while a primary exists. Returns empty otherwise.
   private Optional<String> existingPrimary() {
     return replica
         .higherTimelinePrimary()
@@ -176,7 +178,7 @@ public final class SurvivorTakeover {
       return late
           ? Optional.of(
               new ChangeResult.Unknown(
-                  "server %s continues alone as soon as its disk accepts writes; see its log"
+                  "server %s will continue alone as soon as its disk accepts writes; see its log"
                       .formatted(self)))
           : Optional.empty();
     }
@@ -190,7 +192,7 @@ public final class SurvivorTakeover {
 
   // ---- warnings
 
-  /// Returns warnings about reduced redundancy. Only the primary has any.
+  /// Returns warnings about reduced redundancy. The list is empty unless this server is primary.
   public List<Condition> warnings() {
     if (takeover.isEmpty() || replica.role() != Role.PRIMARY) {
       return List.of();

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 /// Limits the disk space used by guests and by uninvited users, who signed up without an
 /// invitation. Thread-safe.
 ///
-/// Each server counts all log entries that it has applied since it started, so a budget covers all
-/// servers and connections together. The server rejects a request over budget before it reaches the
-/// log.
+/// Each server measures usage from the log entries that it has applied since it started, so a
+/// budget covers the writes made through all servers. A request that exceeds the budget is rejected
+/// before it reaches the log.
 ///
 /// All guests share one budget, and all uninvited users share another, because one person can
 /// create thousands of accounts. Each account also has a small budget of its own. An account that
@@ -63,8 +63,8 @@ public final class DiskBudget {
     static final long GUEST_HOUR = 64_000;
     static final long GUEST_DAY = 256_000;
 
-    /// The hourly budget that all uninvited accounts share. One account alone can use half of it,
-    /// which is more than it can send at full speed in five minutes.
+    /// The hourly budget shared by all uninvited accounts. A single account can use up to half of
+    /// this budget, which is more than a client can send at full speed in five minutes.
     static final long ACCOUNTS_HOUR = 4_000_000_000L;
 
     static final long ACCOUNTS_DAY = 16_000_000_000L;
@@ -134,8 +134,8 @@ public final class DiskBudget {
     return account.uninvited() ? Optional.of(uninvited) : Optional.empty();
   }
 
-  /// Rejects a write of `account` with LIMIT if its own budget and half of the shared one are used
-  /// up.
+  /// Rejects a write with LIMIT if `account` has used up its own budget, and half of the shared
+  /// budget is used up too.
   public void checkWrite(long account) throws RequestRejectedException {
     Own own = accounts.get(account);
     if (own != null) {
@@ -159,9 +159,10 @@ public final class DiskBudget {
     rejectIfWaiting(shared, shared.bucket().waitMs(nowNanos()));
   }
 
-  /// Returns the cluster time, or the time of the last counted entry if that is later. After the
-  /// cluster time jumps forward, an entry may carry the new time before this server's estimate
-  /// does. The token buckets would mistake that difference for used budget.
+  /// Returns this server's estimate of the cluster time, or the timestamp of the last counted entry
+  /// if that is later. When the cluster time jumps forward, an entry can be applied before the
+  /// estimate has caught up. If the older estimate were used, the token buckets would treat the
+  /// size of the jump as used budget.
   private long nowNanos() {
     return TimeUnit.MILLISECONDS.toNanos(Math.max(time.getAsLong(), countedMs));
   }

@@ -21,8 +21,8 @@ public final class RateLimits {
   private static final int EXISTS_OF_ADDRESS_PER_SECOND = 50;
   private static final int EXISTS_OF_ADDRESS_BURST = 500;
 
-  /// Rate of invitations per account. Each invitation shows an unsolicited name and topic to its
-  /// receiver.
+  /// Rate of invitations per account. Invitations are limited because they can be used for spam:
+  /// each shows a name and a topic to a user who did not ask for them.
   private static final long INVITATION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int INVITATIONS_BURST = 100;

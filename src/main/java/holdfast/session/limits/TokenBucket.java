@@ -42,8 +42,8 @@ final class TokenBucket {
     return waitMs(nowNanos, burstNanos);
   }
 
-  /// Returns the milliseconds until less than half of the burst is used, or 0 if that is already
-  /// so.
+  /// Returns the milliseconds until less than half of the burst capacity is in use, or 0 if less
+  /// than half is in use now.
   synchronized long waitForHalfMs(long nowNanos) {
     return waitMs(nowNanos, burstNanos / 2);
   }

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A bounded pool of platform threads for file I/O and long computations, which must not run on a
-/// virtual thread (DESIGN, Threads). Each task has an owner, such as an account, and the owners
-/// take turns. If the queue is full, the owner with the most queued tasks loses its newest one.
-/// Idle threads exit, so a pool does not need to be closed. Thread-safe.
+/// virtual thread (DESIGN, Threads). Each task has an owner, such as an account, and the owners are
+/// served round-robin. If the queue is full, the newest task of the owner with the most queued
+/// tasks is dropped. Idle threads exit, so a pool does not need to be closed. Thread-safe.
 public final class WorkerPool {
   /// Time after which an idle thread exits.
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
@@ -77,7 +77,7 @@ public final class WorkerPool {
           try {
             task.run();
           } catch (RuntimeException | Error e) {
-            log.error("a task of {} failed", name, e);
+            log.error("a task failed in worker pool {}", name, e);
           }
           return null;
         }));
@@ -88,7 +88,8 @@ public final class WorkerPool {
         ErrorCode.BUSY, "this server is busy: " + why + "; try again, or use another server");
   }
 
-  /// Returns the failure of `task` if it is an `E`, and throws any other.
+  /// Returns `failure` if it is the checked exception `E` declared by `task`. Rethrows any other
+  /// failure.
   @SuppressWarnings({"unchecked", "UnusedVariable"}) // `task` is only there to infer `E`
   private static <E extends Exception> E checked(Task<?, E> task, Throwable failure)
       throws RequestRejectedException {
