@@ -90,8 +90,8 @@ public final class ChatClient implements AutoCloseable {
     return loop.applied();
   }
 
-  /// Returns true if this client generated `requestId`. This tells its own messages from those that
-  /// another client of the same account sent.
+  /// Returns true if this client generated `requestId`. Use it to distinguish this client's
+  /// messages from those sent by another client of the same account.
   public boolean isOwn(String requestId) {
     return requestId.startsWith(requestPrefix);
   }
@@ -191,8 +191,10 @@ public final class ChatClient implements AutoCloseable {
 
   /// Receives a client's events and notices, in order, on one thread. If the listener blocks, a
   /// bounded number of events is queued. After that the client stops reading, and the server may
-  /// close the connection with SLOW_CONSUMER. The listener may send requests, but must not wait
-  /// long for their responses, which may be stuck behind events that wait for this listener.
+  /// close the connection with SLOW_CONSUMER.
+  ///
+  /// The listener may send requests, but must not wait long for their responses. A response may be
+  /// queued behind events that cannot be read until the listener returns.
   public interface Listener {
     /// Receives an event. Each event is delivered exactly once and in order, across failovers.
     default void onEvent(ServerEvent event) {}

@@ -44,8 +44,8 @@ final class ClientLoop {
   /// Maximum number of events handled before timers are checked.
   private static final int BATCH_MAX = 256;
 
-  /// If the thread oversleeps by more than this many nanoseconds, the process must have been
-  /// suspended.
+  /// If the thread wakes up late by more than this many nanoseconds, the loop assumes that the
+  /// process was suspended.
   private static final long SUSPENSION_MIN = Duration.ofMillis(250).toNanos();
 
   /// Maximum sleep in nanoseconds.
@@ -76,7 +76,7 @@ final class ClientLoop {
   private volatile Optional<String> applied = Optional.empty();
   private volatile boolean ended;
 
-  /// When `applied` was last requested.
+  /// When the client last asked the server for its applied index (see `applied`).
   private long appliedRequestedAt;
 
   ClientLoop(ClientSettings settings, ChatClient.Listener listener) {
@@ -98,9 +98,10 @@ final class ClientLoop {
     return connectedServer;
   }
 
-  /// Returns the `index` of a command that the current server has recently applied. New writes send
-  /// it as `since`. From that, a server can tell whether its record of request IDs reaches back far
-  /// enough to detect a duplicate of the write. Thread-safe.
+  /// Returns the `index` of a command that the current server has recently applied. New writes
+  /// carry this index in their `since` field. A server remembers request IDs only for a limited
+  /// time, and uses `since` to check that it would still recognize a duplicate of the write.
+  /// Thread-safe.
   Optional<String> applied() {
     return applied;
   }
@@ -470,8 +471,8 @@ final class ClientLoop {
     }
   }
 
-  /// Starts searching for a better server. Until one is found, the current server may still respond
-  /// to requests in flight.
+  /// Starts searching for another server. The current connection stays open until the search
+  /// succeeds, so its requests in flight may still get responses.
   private void move(ServerConnection link, String why, long now) {
     if (!finder.searching()) {
       leave(link, why, ServerFinder.Reason.MOVE, now, now);
@@ -483,7 +484,7 @@ final class ClientLoop {
 
   /// Returns true if requests should still be sent to the current server. If that server is
   /// shutting down, the client keeps using it until another server is available. The client then
-  /// stops sending, and switches servers once the requests in flight have completed.
+  /// stops sending, waits for the requests in flight to complete, and switches to the other server.
   private boolean keepsSending(long now) {
     if (!finder.searchingBecause(ServerFinder.Reason.LEAVE)) {
       return !finder.searching();
@@ -581,8 +582,9 @@ final class ClientLoop {
   }
 
   /// Sends the waiting requests in order. Nothing is sent while the client searches for another
-  /// server, because all pending requests are sent again when the search ends. The exception is a
-  /// search that began only because the current server is shutting down.
+  /// server, because all pending requests are sent again when the search ends. However, if the
+  /// client is searching only because the current server is shutting down, it may continue to send
+  /// (see `keepsSending`).
   private void send(long now) {
     while ((!finder.searching() || finder.searchingBecause(ServerFinder.Reason.LEAVE))
         && current.isPresent()
@@ -650,7 +652,8 @@ final class ClientLoop {
       this.since = since;
     }
 
-    /// Records the new connection, on which `newlyRetried` requests are sent again.
+    /// Records that the client has connected to `server`, and is sending `newlyRetried` requests
+    /// again.
     void recovered(ServerAddress server, int newlyRetried) {
       to = Optional.of(server);
       pending += newlyRetried;

@@ -51,8 +51,8 @@ public record ClientTimeouts(
           /* helloTimeout= */ Duration.ofSeconds(5),
           /* idlePing= */ Duration.ofSeconds(10),
           /* responseTimeout= */ Duration.ofSeconds(10),
-          // A long timeout does not slow down reconnecting: if the SYN is lost, TCP itself
-          // retransmits it after one second.
+          // This timeout can be long without slowing down reconnection: if the SYN is lost, TCP
+          // itself retransmits it after one second.
           /* connectTimeout= */ Duration.ofMillis(2_900),
           /* stagger= */ Duration.ofMillis(15),
           /* grace= */ Duration.ofMillis(50),

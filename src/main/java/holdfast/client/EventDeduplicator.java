@@ -5,9 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Filters out duplicate events, and tracks the cursor from which to resume after a failover. A
-/// LOGIN with a cursor should resume right after that cursor, so the filter is a safeguard. Owned
-/// by the client's loop.
+/// Filters out duplicate events, and tracks the cursor from which to resume after a failover.
+/// Duplicates are not expected, because a server resumes right after the cursor given in LOGIN; the
+/// filter is only a safeguard. Owned by the client's loop.
 final class EventDeduplicator {
   /// Maximum number of conversations whose last message is tracked. Beyond that, the least recently
   /// used one is evicted.

@@ -29,7 +29,7 @@ final class KnownServers {
     configured.forEach(address -> targets.put(address, new KnownServer(address, now)));
   }
 
-  /// Replaces the reported members.
+  /// Replaces the known members with the list that a server has just reported.
   void learn(List<ServerAddress> members, long now) {
     if (members.isEmpty()) {
       return;
@@ -49,7 +49,8 @@ final class KnownServers {
     }
   }
 
-  /// Schedules the first attempts of a search in random order, one after the other.
+  /// Schedules the first connection attempts of a search. The servers are tried in random order,
+  /// with a short delay between them.
   void spread(long now) {
     List<KnownServer> order = new ArrayList<>(targets.values());
     Collections.shuffle(order, random);
@@ -60,7 +61,8 @@ final class KnownServers {
     }
   }
 
-  /// Returns the servers whose attempt is due, up to the limit of simultaneous ones.
+  /// Returns the servers that are due for a connection attempt, but no more than `ATTEMPTS_MAX`
+  /// allows.
   List<KnownServer> due(long now) {
     long room = ATTEMPTS_MAX - targets.values().stream().filter(KnownServer::attempting).count();
     return targets.values().stream()

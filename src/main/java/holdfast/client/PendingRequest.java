@@ -65,8 +65,9 @@ final class PendingRequest<T extends OkPayload> {
   private final ClientRequest request;
   private long attempts;
 
-  /// The request's `since` field: an applied `index` that the client knew before the first attempt.
-  /// It stays the same for all retries, and is empty if the client knew no index.
+  /// The request's `since` field: the index of a command that a server had applied before the
+  /// request was first sent. It stays the same for all retries, and is empty if the client knew no
+  /// index at that time.
   private Optional<String> since;
 
   /// @param number unique within the client, starting at 1
@@ -84,7 +85,8 @@ final class PendingRequest<T extends OkPayload> {
     this.request = request;
     this.type = type;
     this.deadline = deadline;
-    // The request_id makes a LOGOUT that revokes all tokens idempotent.
+    // A LOGOUT needs a request_id too. It may revoke all of the account's tokens, and a retry must
+    // not do that a second time.
     boolean needsId = kind == Kind.WRITE || kind == Kind.LOGOUT;
     this.requestId = request.header().requestId().or(() -> Optional.of(newId)).filter(_ -> needsId);
     this.since = request.header().since().or(() -> applied);
@@ -96,8 +98,8 @@ final class PendingRequest<T extends OkPayload> {
     return id >> ATTEMPT_BITS;
   }
 
-  /// Returns the `id` of the latest attempt. Each attempt has its own, so that a late response to
-  /// an earlier attempt is recognized.
+  /// Returns the frame `id` of the latest attempt. Each attempt has a different `id`, so that a
+  /// late response to an earlier attempt can be recognized.
   long id() {
     return (number << ATTEMPT_BITS) | (attempts & ATTEMPT_MASK);
   }
@@ -138,7 +140,7 @@ final class PendingRequest<T extends OkPayload> {
 
   /// The result of a request.
   ///
-  /// @param isUnknown whether it is unknown if the request took effect
+  /// @param isUnknown true if the request may or may not have taken effect
   record Outcome(Optional<OkPayload> payload, boolean isUnknown, Runnable completion) {
     /// Completes the future on a thread of its own, because the caller's code may block.
     void complete() {
@@ -154,7 +156,7 @@ final class PendingRequest<T extends OkPayload> {
     }
   }
 
-  /// Completes a request without a payload.
+  /// Returns a successful outcome with an empty payload.
   Outcome acceptNothing() {
     return done(type.cast(new OkPayload.Empty()));
   }

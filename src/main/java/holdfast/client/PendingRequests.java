@@ -141,8 +141,9 @@ final class PendingRequests {
     return superseded;
   }
 
-  /// Schedules all pending requests to be sent on a new connection. Returns how many of them had
-  /// been sent before and are going through their first failover.
+  /// Schedules all pending requests to be sent on a new connection. Returns the number of requests
+  /// that had already been sent, not counting those that were already retried after an earlier
+  /// failover.
   int retryAll() {
     int marked = 0;
     for (PendingRequest<?> request : pending.values()) {

@@ -57,9 +57,9 @@ final class ServerConnection {
   private final long openedAt;
   private final Map<Long, Long> outstanding = new LinkedHashMap<>();
 
-  /// The send times of the PINGs in flight, oldest first. With a distant server there may be
-  /// several, and matching the first response to the last PING would underestimate the round-trip
-  /// time.
+  /// The send times of the PINGs in flight, oldest first. Several PINGs may be in flight to a
+  /// distant server. Keeping only the newest time would pair it with the response to an older PING,
+  /// and so underestimate the round-trip time.
   private final Deque<Long> pingsInFlight = new ArrayDeque<>();
 
   private Optional<ServerAddress> server = Optional.empty();
@@ -200,9 +200,8 @@ final class ServerConnection {
         now);
   }
 
-  /// Sends PING. If other requests are in flight and the server ignores this PING, the server
-  /// counts as silent. On an idle connection, it counts as silent only after it has ignored a
-  /// second PING.
+  /// Sends PING. While other requests are in flight, a single PING without a response makes the
+  /// verdict `SILENT`. On an idle connection, it takes two.
   boolean ping(long now) {
     pinged = !outstanding.isEmpty();
     pingedAt = now;
@@ -231,8 +230,8 @@ final class ServerConnection {
   /// Marks a request as no longer in flight.
   void forget(long id) {
     Long sentAt = outstanding.remove(id);
-    // Servers respond to PING and HELLO immediately and in order, so these measure the round-trip
-    // time.
+    // Servers respond to PING and HELLO immediately and in order, so their response times are
+    // samples of the round-trip time.
     Long sampleStart = id == PING_ID ? pingsInFlight.poll() : id == HELLO_ID ? sentAt : null;
     if (sampleStart != null) {
       long took = System.nanoTime() - sampleStart;
@@ -299,7 +298,8 @@ final class ServerConnection {
     return Math.max(0, due - now);
   }
 
-  /// Closes the socket and interrupts a reader that waits for the listener or the loop.
+  /// Closes the socket, and interrupts the reading thread in case it is waiting for the listener or
+  /// the client's loop.
   void close() {
     writer.close();
     reader.ifPresent(Thread::interrupt);

@@ -39,8 +39,8 @@ final class ServerFinder {
     SILENT,
     /// The server's errors or behaviour suggest that another server would do better.
     MOVE,
-    /// The server is shutting down but still responds. The client signs in elsewhere only once no
-    /// request is in flight.
+    /// The server is shutting down but still responds. The client waits until no request is in
+    /// flight before it signs in to another server.
     LEAVE
   }
 
@@ -79,7 +79,8 @@ final class ServerFinder {
   /// @param login the login that is being resumed
   /// @param since the `System.nanoTime` at which the LOGIN was sent
   private record Attempt(Session.Login login, int passwordsTried, long since) {
-    /// Returns the password of this attempt, or the current one if the token is used.
+    /// Returns the password used in this attempt. If the attempt uses the token, returns the stored
+    /// password.
     String password() {
       return passwordsTried == 0 ? login.password() : login.passwords().get(passwordsTried - 1);
     }
@@ -113,8 +114,8 @@ final class ServerFinder {
     reason = Optional.of(why);
   }
 
-  /// Returns for how many nanoseconds a candidate server has been available, or empty if there is
-  /// none.
+  /// Returns how long a candidate server has been available, in nanoseconds. Returns empty if there
+  /// is no candidate.
   OptionalLong readyFor(long now) {
     return candidates.isEmpty() ? OptionalLong.empty() : OptionalLong.of(now - candidateSince);
   }
@@ -355,8 +356,8 @@ final class ServerFinder {
       }
     } else {
       session.loggedOut();
-      // The server's message blames the name or password. If only the token was tried, the user
-      // entered neither, so a different message is shown.
+      // The server's message says that the name or password is wrong. That would be misleading if
+      // the client tried only its token, so a different message is shown in that case.
       boolean onlyToken = mayUsePassword && attempt.passwordsTried() == 0;
       dispatcher.deliver(new Notice.LoggedOut(onlyToken ? NOT_VALID : why));
       found = Optional.of(link);

@@ -60,7 +60,7 @@ final class Session {
     login = login.map(l -> new Login(l.username(), password, token, Optional.empty()));
   }
 
-  /// Records that SET_PASSWORD was rejected.
+  /// Records that SET_PASSWORD was rejected, so the old password is still valid.
   void passwordKept() {
     login = login.map(l -> new Login(l.username(), l.password(), l.token(), Optional.empty()));
   }
@@ -119,10 +119,9 @@ final class Session {
     }
   }
 
-  /// Returns the `min_index` for a read on `link`, which ensures that the client reads its own
-  /// writes after a failover. The result is empty on the connection on which the last write was
-  /// acknowledged, because that server has already applied the write. On any other connection, it
-  /// is the index of that write.
+  /// Returns the `min_index` for a read on `link`, so that the client reads its own writes after a
+  /// failover. This is the index of the client's last acknowledged write. The result is empty if
+  /// that write was acknowledged on `link` itself, because the server has then already applied it.
   Optional<String> minIndex(PendingRequest<?> request, ServerConnection link) {
     boolean needed =
         request.kind == PendingRequest.Kind.READ

@@ -148,8 +148,9 @@ final class BackupCommand extends ConfiguredCommand {
     return downloadFiles(config, sources, file);
   }
 
-  /// Rejects `--files` if it names the attached files of the daily backups and another user owns
-  /// those backups. The servers could not open files that the current user adds there.
+  /// Rejects `--files` if it points to the directory where the daily backups keep their attached
+  /// files, unless the current user owns those backups. The servers could not open files that a
+  /// different user adds there.
   private void checkFilesDirectory(Path dailyDirectory) throws IOException {
     if (filesDirectory.isPresent()
         && filesDirectory.get().endsWith(FileDirectory.NAME)
@@ -241,9 +242,9 @@ final class BackupCommand extends ConfiguredCommand {
     }
   }
 
-  /// Returns the servers to copy from, best first. With `--server`, this is only that server, even
-  /// if it is not in the config file. Otherwise it is all reachable servers, ordered by lag. The
-  /// primary comes last, to keep the load off it.
+  /// Returns the servers to copy from, best first. With `--server`, the list holds only that
+  /// server, which need not be in the config file. Otherwise it holds all reachable servers,
+  /// ordered by lag. The primary comes last, to keep the load off it.
   private List<Member> sources(ServerConfig config) throws InterruptedException, ConfigException {
     List<Member> reachable =
         ClusterStatus.queryCluster(config).responses().stream()

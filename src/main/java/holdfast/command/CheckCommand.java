@@ -141,8 +141,8 @@ final class CheckCommand extends ConfiguredCommand {
       printLine("no server answers");
       return ExitStatus.FAILED;
     }
-    // Check up to the lowest applied index, which every server with a database has reached. Servers
-    // without a database report 0; they are ignored here, and their check fails.
+    // Check up to the lowest applied index, because all servers have reached it. A server without a
+    // database reports 0 and is left out of the minimum; its own check fails later.
     long logIndex =
         status.responses().stream()
             .flatMap(response -> response.own().stream())

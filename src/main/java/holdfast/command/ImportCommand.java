@@ -197,8 +197,8 @@ final class ImportCommand extends ConfiguredCommand {
     return errors;
   }
 
-  /// Returns warnings about data that `--yes` would expose or lose, except those that an option has
-  /// accepted.
+  /// Returns warnings about data that the import would expose or lose. A warning is omitted if the
+  /// operator has accepted that risk with an option such as `--skip-files`.
   private List<String> risks(Importer importer) throws IOException, InterruptedException {
     List<String> risks = new ArrayList<>();
     Optional<String> registration = importer.openRegistration();

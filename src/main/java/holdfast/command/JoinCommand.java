@@ -33,9 +33,9 @@ import picocli.CommandLine.Parameters;
 
 /// The `join` command: sets up and starts a server on this machine after the cluster has added it.
 ///
-/// The machine may already hold the data of another cluster, such as the empty one that is created
-/// when the package is installed. If that cluster has no accounts, its data directory is renamed.
-/// If it has accounts, the command changes nothing and fails.
+/// The machine may already hold the data of another cluster, because installing the package creates
+/// an empty cluster. If the other cluster has no accounts, its data directory is renamed. If it has
+/// accounts, the command changes nothing and fails.
 @Command(
     name = "join",
     description = "Join this machine to a cluster, using the line that `add` printed.",
@@ -50,7 +50,8 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class JoinCommand extends ConfiguredCommand {
-  /// The settings whose local value is kept if the cluster's config file does not set them.
+  /// The settings that keep their value from this machine's previous config file, unless the
+  /// cluster's config file sets them.
   private static final List<String> KEPT_KEYS = List.of("data.dir", "backup.dir");
 
   @Parameters(
@@ -139,9 +140,10 @@ final class JoinCommand extends ConfiguredCommand {
     }
   }
 
-  /// Creates the directories that the new configuration names, and makes the service user their
-  /// owner. Does nothing unless root runs this command. The service user is taken to be the owner
-  /// of the previous data directory or, if there is none, of the config file's directory.
+  /// Creates the directories named in the new configuration, and makes the service user their
+  /// owner. Does nothing unless root runs this command. The service user is assumed to be the owner
+  /// of the previous data directory. If that directory does not exist, the owner of the config
+  /// file's directory is used.
   private void giveDirectoriesToServiceUser(ServerConfig before, ServerId id)
       throws IOException, ConfigException {
     Path reference =
@@ -165,7 +167,8 @@ final class JoinCommand extends ConfiguredCommand {
         FileOwner.copyOwner(reference, directory);
       }
     }
-    // If the server was moved here, root may have copied its data directory and so own it.
+    // If the server was moved to this machine, root may have copied its data directory here, and
+    // would then own the copy.
     for (Path path : List.of(config.directory(id), config.secretFile())) {
       if (Files.exists(path)) {
         FileOwner.copyOwner(reference, path);
@@ -201,8 +204,8 @@ final class JoinCommand extends ConfiguredCommand {
     }
   }
 
-  /// Writes the cluster's config file, and then moves the cluster secret to the path that this file
-  /// specifies. The previous config file and secret are kept with the suffix `.old`.
+  /// Writes the cluster's config file and secret. The secret ends up at the path given in the new
+  /// config file. The previous config file and secret are kept with the suffix `.old`.
   private void write(Enrollment enrollment) throws IOException, ConfigException {
     Path file = options.file().toRealPath();
     Path beside = file.resolveSibling("cluster.secret");

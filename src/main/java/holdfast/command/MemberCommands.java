@@ -51,7 +51,8 @@ final class MemberCommands {
         .toList();
   }
 
-  /// Returns advice on updating the DNS records of `server`, or empty if it has none.
+  /// Returns advice on updating the DNS records of `server`, or empty if the server has no DNS
+  /// name.
   private static Optional<String> dnsAdvice(
       ServerConfig config, ServerId server, DnsChange change) {
     String names = String.join(" and ", dnsNames(config, server));
@@ -203,8 +204,8 @@ final class MemberCommands {
       return 0;
     }
 
-    /// Returns the members that the new server could not reach: those with a loopback address. The
-    /// list is empty if the new server has a loopback address too.
+    /// Returns the members that would be unreachable from the new server because they have a
+    /// loopback address. The list is empty if the new server has a loopback address too.
     private List<Member> loopbackMembers(ServerConfig config) throws InterruptedException {
       String host = address.replaceFirst(":[^:]*:[^:]*$", "").replaceAll("[\\[\\]]", "");
       if (MemberReader.isLoopback(host)) {

@@ -51,8 +51,8 @@ final class OpenCommand extends ConfiguredCommand {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-  /// Offset of the web port that all servers share, counted from the lowest client port. It puts
-  /// the shared port just below the web ports of the individual servers.
+  /// The web port that all servers share is the lowest client port plus this offset. The offset
+  /// puts the shared port just below the web ports of the individual servers.
   private static final int SHARED_PORT_OFFSET = 99;
 
   /// Width of the quiet zone around a QR code, in modules.
@@ -94,9 +94,10 @@ final class OpenCommand extends ConfiguredCommand {
     try {
       config = options.loadForClient();
     } catch (ConfigException e) {
-      // The config file may be invalid because it names servers on several machines but no secret.
-      // Reuse this machine's existing secret, which keeps all users signed in. Naming the secret
-      // file in the config makes the other machines demand a copy of it.
+      // The config file may be invalid because it lists servers on several machines without setting
+      // a secret. Reuse this machine's existing secret, so that all users stay signed in. Set
+      // `cluster.secret.file` as well, so that servers on other machines cannot start without a
+      // copy of that file.
       lines.put("cluster.secret.file", "cluster.secret");
       config =
           ServerConfig.loadForClient(
@@ -158,9 +159,9 @@ final class OpenCommand extends ConfiguredCommand {
     return "https://%s:%d".formatted(host.contains(":") ? "[" + host + "]" : host, port);
   }
 
-  /// Returns why the web port is not ready, or empty if it is. The probe uses plain HTTP to this
-  /// machine's own address, so it works even if the certificate or the public host name does not
-  /// yet.
+  /// Returns why the web port is not ready, or empty if it is ready. The probe uses plain HTTP and
+  /// this machine's own address, so it does not depend on the certificate or the public host name,
+  /// which may not work yet.
   private static Optional<String> probeWebPort(ServerConfig config, Member own) {
     HttpAddress page = config.web().address().orElseThrow();
     String host = MemberReader.isWildcard(page.host()) ? "127.0.0.1" : page.host();

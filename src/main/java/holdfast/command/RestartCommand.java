@@ -47,7 +47,7 @@ final class RestartCommand extends ConfiguredCommand {
   /// to become ready.
   private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
-  /// The reason for waiting is printed after this delay.
+  /// How long the command waits before it prints what it is waiting for.
   private static final Duration REASON_DELAY = Duration.ofSeconds(5);
 
   @Parameters(

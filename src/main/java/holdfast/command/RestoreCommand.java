@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The `restore` command: creates a new cluster from a backup, or from the surviving data
-/// directories of one that lost its quorum.
+/// directories of a cluster that lost its quorum.
 @Command(
     name = "restore",
     description =
@@ -160,9 +160,10 @@ final class RestoreCommand extends ConfiguredCommand {
             HumanUnits.utc(backup.time()));
   }
 
-  /// Prints the messages in this machine's data that the backup lacks. Returns true if that data
-  /// may be valuable, because it has accounts or cannot be read. Data without accounts was never
-  /// used, like the empty cluster that is created when the package is installed.
+  /// Prints how many messages on this machine are newer than the backup and would be lost. Returns
+  /// true if this machine's data may be valuable, because it has accounts or cannot be read. Data
+  /// without accounts belongs to a cluster that was never used, such as the empty cluster that
+  /// installing the package creates.
   private boolean printLosses(ServerConfig config, List<Member> here, StateFile backup) {
     boolean isUsed = false;
     for (Member member : here) {

@@ -46,8 +46,8 @@ final class RowComparison {
 
   /// A row that differs between servers.
   ///
-  /// @param versions maps each version of the row to the servers that have it; an empty version
-  ///   means that the row is missing
+  /// @param versions maps each distinct set of column values to the servers that have it. The empty
+  ///   set stands for a missing row.
   record Difference(
       String table, List<String> key, Map<Map<String, String>, List<ServerId>> versions) {
     /// Returns a line that names the row, the columns and the servers, but no values.
@@ -64,7 +64,7 @@ final class RowComparison {
                       .collect(Collectors.joining(", unlike ")));
     }
 
-    /// Returns one line per version, with the values that differ.
+    /// Returns one line for each distinct content of the row, showing the values that differ.
     List<String> details() {
       List<String> lines = new ArrayList<>();
       versions.forEach((values, holders) -> {
@@ -160,8 +160,9 @@ final class RowComparison {
       return found;
     }
 
-    /// Returns true if `key` lies before `end`, so that every server was asked about its row. A key
-    /// that is not a number is corrupt; the result is then true, so that its row is reported.
+    /// Returns true if `key` lies before `end`, in the part of the slice that all servers have
+    /// returned. Also returns true if the key is not a number, because such a key is corrupt and
+    /// its row must be reported.
     private boolean isCovered(List<String> key) {
       try {
         return end.isEmpty() || Long.parseLong(key.getFirst()) < end.get();

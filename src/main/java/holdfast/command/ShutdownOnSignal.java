@@ -7,9 +7,9 @@ import org.jline.utils.Signals;
 /// Shuts a command down when the process receives a signal.
 ///
 /// After SIGTERM or SIGINT, the exit status is 0, so that systemd and `supervise` do not restart
-/// the process. After SIGHUP, it is 129, as in a shell, so that they restart it. SIGHUP means that
-/// a restart was requested or that the terminal was closed, and neither should stop a server for
-/// good.
+/// the process. After SIGHUP, the exit status is 129, as in a shell, so that the process is
+/// restarted. SIGHUP means that a restart was requested or that the terminal was closed, and
+/// neither should stop a server permanently.
 final class ShutdownOnSignal implements AutoCloseable {
   static final int SIGHUP_STATUS = 129;
 

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 final class StartupMonitor {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
-  /// A reason for waiting is printed only after it has lasted this long, because servers do not all
-  /// start at the same moment.
+  /// How long a reason for waiting must persist before it is printed. Short waits are normal,
+  /// because servers do not all start at the same moment.
   private static final Duration REASON_DELAY = Duration.ofMillis(1_500);
 
   /// How long to wait before printing that a server does not respond or is still catching up. It is
@@ -38,7 +38,8 @@ final class StartupMonitor {
   private final Consumer<String> printer;
   private final Function<ClusterStatus, String> table;
 
-  /// The servers that are not ready yet. The value is present if this command started the server.
+  /// Maps each server that is not ready yet to its process, or to empty if this command did not
+  /// start the server.
   private final Map<Member, Optional<BackgroundProcess.Started>> waiting = new LinkedHashMap<>();
 
   private Optional<String> reason = Optional.empty();
@@ -96,9 +97,9 @@ final class StartupMonitor {
     return Math.max(exitStatus, ExitStatus.FAILED);
   }
 
-  /// Returns the primary's ID. If no server reports itself as primary, the ID comes from another
-  /// server's response, because the primary may have sent its own response just before it was
-  /// elected.
+  /// Returns the primary's ID. If no server reports itself as primary, returns the ID of the
+  /// primary as reported by another server. This happens if the primary sent its own response just
+  /// before it was elected.
   private static Optional<String> primary(ClusterStatus status) {
     return status
         .primary()
@@ -144,9 +145,9 @@ final class StartupMonitor {
             .orElse(false);
   }
 
-  /// Returns true if the primary does not list this server as a member, and the server's log is
-  /// empty, so it has never been one. This method need not detect a removed server, which exits and
-  /// reports the reason itself.
+  /// Returns true if `server` has never been a member of the cluster: the primary does not list it,
+  /// and its log is empty. A server that was removed need not be detected here, because it exits
+  /// and reports the reason itself.
   private static boolean isNonMember(ClusterStatus.Response server, ClusterStatus status) {
     return status.primary().isPresent()
         && status.primary().get().row(server.member()).isEmpty()

@@ -28,8 +28,8 @@ final class StatusTable {
   private static final int COLUMNS = 80;
   private static final Pattern WORD = Pattern.compile("(?:`[^`]*+`|[^ ])++");
 
-  /// The shortest round-trip time that is shown. Anything shorter can be caused by a busy machine
-  /// alone, and says nothing about distance.
+  /// The shortest round-trip time that is shown. A busy machine can cause shorter delays by itself,
+  /// so they do not indicate that a server is far away.
   private static final long DISTANT_MS = 30;
 
   /// The prefix with which a server explains why there is no primary. It is stripped, because the
@@ -41,8 +41,8 @@ final class StatusTable {
 
   private StatusTable() {}
 
-  /// Formats the table from the most reliable response. It lists the configured servers if no
-  /// server responded.
+  /// Formats the table, using the most reliable STATUS response. If no server responded, the table
+  /// lists the servers in the config file.
   ///
   /// @param causes why servers are unreachable
   /// @param nowMs current time, in milliseconds since the epoch
@@ -135,8 +135,8 @@ final class StatusTable {
                 .formatted(config.file(), String.join(", ", wrong)));
   }
 
-  /// Returns a line with the web client's URL: the shared URL if there is one, or else that of any
-  /// running server.
+  /// Returns a line with the web client's URL. This is the URL that all servers share or, if there
+  /// is no shared URL, the URL of any running server.
   static Optional<String> webUrlLine(ServerConfig config, OkPayload.Status view) {
     return view.servers().stream()
         .filter(server -> server.up() && server.web().isPresent())
@@ -216,8 +216,9 @@ final class StatusTable {
     }
   }
 
-  /// Explains why the primary does not count a server as up, although it reports no problem with
-  /// the link. Either the link exists, or the primary has not tried to connect yet.
+  /// Explains why the primary does not count `server` as up, for the case in which the primary
+  /// reports no link error. There is no link error if the link is established, or if the primary
+  /// has not tried to connect yet.
   private static String whyNotUp(ServerStatus server, OkPayload.Status view, ClusterStatus status) {
     Optional<ClusterStatus.Response> response = status.of(server.member());
     if (response.isEmpty()) {

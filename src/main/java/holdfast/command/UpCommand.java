@@ -72,8 +72,8 @@ final class UpCommand extends ConfiguredCommand {
     return watch.await(Duration.ofSeconds(waitSeconds));
   }
 
-  /// Starts the servers that are not running. Returns all running servers; the value is present for
-  /// those that this call started.
+  /// Starts the servers that are not running. Returns a map from each running server to its new
+  /// process, or to empty if the server was already running.
   private Map<Member, Optional<BackgroundProcess.Started>> start(
       ServerConfig config, List<Member> members) {
     Map<Member, Optional<BackgroundProcess.Started>> servers = new LinkedHashMap<>();

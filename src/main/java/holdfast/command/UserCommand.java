@@ -265,8 +265,9 @@ final class UserCommand extends ConfiguredCommand {
     return 0;
   }
 
-  /// Prints the account and then its messages, oldest first, and returns the number of messages.
-  /// Cursors are valid on every server, so the export continues on another server after a failure.
+  /// Prints the account and then its messages, oldest first, and returns the number of messages. If
+  /// a server fails, the export continues on another server, because a page cursor is valid on all
+  /// of them.
   private long export(String account, PrintWriter out) throws Exception {
     long messages = 0;
     Optional<String> next = Optional.empty();

@@ -33,8 +33,7 @@ final class WriteLoad {
   private static final int CONNECTIONS_PER_SERVER = 4;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /// How long to wait for a response. It is well above the 5 s within which a server responds by
-  /// default.
+  /// How long to wait for a response. This is well above a server's default timeout of 5 s.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
 
   /// Back-off after a rejected message, unless the server asks for a longer one.

@@ -49,8 +49,9 @@ import java.util.stream.Collectors;
 ///
 /// This object's monitor guards its state. No thread waits for a server while holding it.
 final class Chat {
-  /// The bounds on the number of messages that are printed when a conversation is opened. Within
-  /// them, all unread messages are printed.
+  /// The number of messages that are printed when a conversation is opened without a terminal. A
+  /// terminal prints at least twice as many, and up to `OPENED_MAX` if that is needed to show all
+  /// unread messages.
   private static final int OPENED_MIN = 10;
 
   private static final int OPENED_MAX = 100;
@@ -59,8 +60,8 @@ final class Chat {
   /// Older ones have scrolled off the screen, so the user is unlikely to mean them.
   private static final int RECENT_MESSAGES = 20;
 
-  /// A text with more lines or characters than this needs a second Enter, because it may have been
-  /// pasted by mistake.
+  /// The most lines and characters that a text may have before the user must confirm it with a
+  /// second Enter. A longer text may have been pasted by mistake.
   private static final int LINES_MAX = 20;
 
   private static final int CHARACTERS_MAX = 2_000;
@@ -74,7 +75,8 @@ final class Chat {
   /// Minimum width of the message text in a table, in columns.
   private static final int TEXT_COLUMNS_MIN = 20;
 
-  /// Maximum number of names for completion, of each kind.
+  /// Maximum number of names kept for tab completion. The limit applies separately to accounts and
+  /// to rooms.
   private static final int NAMES_MAX = 2_000;
 
   /// Maximum number of messages in one MARK_SEEN (PROTOCOL, Requests).
@@ -86,8 +88,8 @@ final class Chat {
   /// How long after the last input the user is still assumed to be watching the console.
   private static final long WATCHING_MS = 60_000;
 
-  /// Minimum interval between two typing indicators that this console sends. The next constant is
-  /// how long a received indicator is shown.
+  /// Minimum interval between two typing indicators sent by this console. The next constant sets
+  /// how long another user's typing indicator stays on the screen.
   private static final long TYPING_INTERVAL_MS = 3_000;
 
   private static final long TYPING_MS = 6_000;
@@ -136,8 +138,8 @@ final class Chat {
   /// Titles by room.
   private final Map<String, String> titles = new ConcurrentSkipListMap<>();
 
-  /// Completes once the most recent input line that needed a name lookup has been executed. Used
-  /// only by the input thread.
+  /// Completes when the last input line with a name lookup has been executed. The next lookup waits
+  /// for this future, which keeps the lines in order. Used only by the input thread.
   private CompletableFuture<Void> lastLookup = CompletableFuture.completedFuture(null);
 
   /// The word lists stored in preferences, by preference name.
@@ -161,8 +163,8 @@ final class Chat {
 
   private boolean quiet;
 
-  /// The command that the user has just been asked to confirm by typing it again. When the next
-  /// line is read, the value moves to `confirmed`, so the request is valid for one line only.
+  /// The command that the user has just been asked to confirm by typing it again. The value moves
+  /// to `confirmed` when the next line is read, so only that line can confirm the command.
   private String awaitingConfirmation = "";
 
   private String confirmed = "";
@@ -173,13 +175,13 @@ final class Chat {
   private volatile Optional<End> end = Optional.empty();
   private volatile boolean isFinished;
 
-  /// The user's newest message in the open conversation, for editing.
+  /// The user's newest message in the open conversation, which the Up key offers for editing.
   private volatile Optional<HistoryMessage> newestOwn = Optional.empty();
 
   /// Completes with the next room that the user joins.
   private CompletableFuture<String> entered = new CompletableFuture<>();
 
-  /// The last search, or list of pinned messages.
+  /// The most recent search or list of pinned messages. `/show` refers to its results.
   volatile Search search = new Search(this, Optional.empty(), "");
 
   /// When the user last pressed a key or entered a line. This is wall-clock time, because the
@@ -321,7 +323,8 @@ final class Chat {
     }
   }
 
-  /// Returns true if the previous line made `confirm` ask the user to type `command` again.
+  /// Returns true if the user is confirming `command` with the current line, having been asked to
+  /// by `confirm` on the previous line.
   boolean isConfirmed(String command) {
     return confirmed.equals(command);
   }
@@ -331,8 +334,8 @@ final class Chat {
     out.info(why);
   }
 
-  /// Returns true if the input comes from a program. A program cannot see from the prompt which
-  /// conversation is open, so any of its lines may start with a recipient.
+  /// Returns true if the input comes from a program. A program has no prompt to show it which
+  /// conversation is open, so it may name the recipient at the start of any line.
   boolean isScript() {
     return !screen.echoes();
   }
@@ -526,8 +529,10 @@ final class Chat {
   }
 
   /// Passes the result of a name lookup to `done`. Results are handled in the order of the input
-  /// lines that started the lookups. On a terminal, this method blocks until then, for at most
-  /// `LOOKUP_TIMEOUT_MS`, and does not block at all if the client has been disconnected for that
+  /// lines that started the lookups.
+  ///
+  /// On a terminal, this method blocks until the result has been handled, for at most
+  /// `LOOKUP_TIMEOUT_MS`. It does not block if the client has already been disconnected for that
   /// long.
   ///
   /// @param what the text to quote when telling the user that the line is delayed
@@ -621,10 +626,8 @@ final class Chat {
     }
   }
 
-  /// Returns the newest message of the chosen senders in the open conversation.
-  ///
-  /// @param others true for the newest message from another user, false for the user's own newest
-  ///   message
+  /// Returns the newest message in the open conversation that was sent by the user or, if `others`
+  /// is true, by anyone else.
   synchronized Optional<HistoryMessage> newest(boolean others) {
     return conversation(current)
         .newest(me, others, isTerminal() ? RECENT_MESSAGES : Integer.MAX_VALUE);
@@ -652,7 +655,7 @@ final class Chat {
     learn(people, names);
   }
 
-  /// Returns the rooms where a user was listed as a member.
+  /// Returns the rooms whose member list, when it was last loaded, included the user `name`.
   synchronized List<String> roomsOf(String name) {
     return conversations.entrySet().stream()
         .filter(entry -> entry.getValue().members.contains(name))
@@ -660,9 +663,9 @@ final class Chat {
         .toList();
   }
 
-  /// Removes a conversation. If it was open, the previous conversation is opened in its place. On a
-  /// terminal, none is opened, because the user may be typing a line that is meant for the removed
-  /// one.
+  /// Removes a conversation. If it was open, the previous conversation is opened in its place,
+  /// except on a terminal. There, no conversation is opened, because the user may be typing a line
+  /// that is meant for the removed conversation.
   synchronized void remove(String name) {
     conversations.remove(name);
     if (current.equals(name)) {
@@ -693,8 +696,8 @@ final class Chat {
         .map(Map.Entry::getKey);
   }
 
-  /// Loads and prints the newest messages or, if `older` is true, those before the oldest one
-  /// printed.
+  /// Loads and prints the newest messages of a conversation. If `older` is true, continues with the
+  /// messages that precede those already printed.
   void history(String name, int limit, boolean older) {
     long oldest;
     synchronized (this) {
@@ -785,7 +788,8 @@ final class Chat {
     conversation(name).onPrinted(message, me);
   }
 
-  /// Prints the root or a reply of a thread that the user has requested.
+  /// Prints one message of a thread that the user has asked to see. The message may be the root or
+  /// a reply.
   void printInThread(String name, HistoryMessage message) {
     print(name, message, name, true, true);
   }
@@ -838,8 +842,9 @@ final class Chat {
     terminal.ifPresent(full -> full.alert(text));
   }
 
-  /// Returns a future for the next room that the user joins. Only the join event reveals which room
-  /// an invite code is for.
+  /// Returns a future that completes with the name of the next room that the user joins. This is
+  /// how the console learns which room an invite code was for, because only the join event names
+  /// the room.
   synchronized CompletableFuture<String> nextRoom() {
     entered = new CompletableFuture<>();
     return entered;
@@ -983,8 +988,8 @@ final class Chat {
         refresh();
       }
       while (terminal.isPresent()) {
-        // Keep ending the input, because the input thread may have started to read another line
-        // just as the console ended.
+        // Call `endInput` repeatedly, because the input thread may have started to read another
+        // line just as the console ended.
         terminal.get().endInput();
         Thread.sleep(TICK_MS);
       }
@@ -998,9 +1003,10 @@ final class Chat {
     return !isScript() && idleMs() < WATCHING_MS;
   }
 
-  /// Marks the open conversation as read if the user is watching. For a script, only the history
-  /// that it explicitly requested is marked as read. Otherwise a script that merely listens for
-  /// events would suppress the notifications on its owner's phone.
+  /// Marks the open conversation as read if the user is watching. If the input comes from a script,
+  /// only history that the script explicitly requested is marked as read. Otherwise a script that
+  /// merely listens for events would mark every message as read, and the account's owner would get
+  /// no notifications on their phone.
   private CompletableFuture<?> markRead() {
     String name;
     long seq;
@@ -1092,7 +1098,7 @@ final class Chat {
   }
 
   /// Returns the `/edit` command that the Up key inserts for the user's newest message. Returns an
-  /// empty string unless the last input line is the one that sent this message.
+  /// empty string if the user has entered another line since sending that message.
   ///
   /// @param last the last input line
   private String editCommand(String last) {

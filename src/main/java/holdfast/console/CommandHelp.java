@@ -46,13 +46,13 @@ final class CommandHelp {
 
   private CommandHelp() {}
 
-  /// Finds the command most similar to a mistyped one.
+  /// Returns the command that is most similar to the mistyped `word`.
   static Optional<Commands.Entry> closest(String word) {
     return closest(word, Commands.ALL.stream().map(Commands.Entry::name).toList())
         .flatMap(Commands::find);
   }
 
-  /// Finds the name most similar to a mistyped one.
+  /// Returns the name that is most similar to the mistyped `word`.
   static Optional<String> closest(String word, Collection<String> names) {
     Optional<String> best = Optional.empty();
     if (word.isEmpty()) {

@@ -741,9 +741,9 @@ final class Commands {
     }
   }
 
-  /// Wraps an action that opens a conversation, so that invalid arguments close the current
-  /// conversation. The user's next line is meant for the new conversation, and must not go to the
-  /// old one by mistake.
+  /// Wraps an action that opens a conversation. If the action's arguments are invalid, the wrapper
+  /// closes the current conversation. The user's next line is meant for the conversation that
+  /// failed to open, and must not go to the current conversation by mistake.
   private static Action opening(Action action) {
     return (chat, rest) -> {
       try {
@@ -773,8 +773,8 @@ final class Commands {
     }
   }
 
-  /// Opens the conversation called `name`. If `name` has several words, it is rejected. The extra
-  /// words are not sent as a message, because they may be the rest of a person's name.
+  /// Opens the conversation called `name`, and rejects a `name` that has several words. The words
+  /// after the first are not sent as a message, because they may be the rest of a person's name.
   private static void enter(Chat chat, String name) {
     if (!Words.of(name).rest().isEmpty()) {
       throw new BadLineException(

@@ -106,7 +106,7 @@ record Completion(
     };
   }
 
-  /// Returns the rooms whose name starts with `sought`, or whose title has a word that does.
+  /// Returns the rooms in which the name, or any word of the title, starts with `sought`.
   private List<Candidate> rooms(String sought) {
     return rooms.stream()
         .filter(room ->
@@ -145,9 +145,9 @@ record Completion(
         .toList();
   }
 
-  /// A completion matcher that keeps all candidates if JLine's own matching rejects them all. This
-  /// is needed when the user types a real name, which need not resemble the account name that
-  /// completes it.
+  /// A completion matcher that falls back to the full list of candidates if JLine's own matching
+  /// finds nothing. This is needed when the user types a real name, because it is completed to an
+  /// account name that may look entirely different.
   static final class Matcher extends CompletionMatcherImpl {
     @Override
     public void compile(

@@ -43,8 +43,8 @@ public final class Console {
   /// Maximum number of conversations suggested at the first start.
   private static final int SUGGESTED_MAX = 5;
 
-  /// Maximum number of times that the session list is requested to find the current session. One
-  /// try may not be enough, because a session is listed only about a second after sign-in.
+  /// Maximum number of attempts to find the current session in the server's session list. One
+  /// attempt may not be enough, because a new session takes about a second to appear in the list.
   private static final int SESSION_TRIES = 4;
 
   /// The room that every user is in.
@@ -199,7 +199,8 @@ public final class Console {
     };
   }
 
-  /// Welcomes the user, and opens the last open conversation or, for a new account, its first room.
+  /// Welcomes the user, and opens the conversation that was open last time. For a new account,
+  /// opens the account's first room.
   private static void greet(
       Chat chat, OkPayload.LoggedIn login, boolean isNew, SavedSessions.Saved saved) {
     Optional<OkPayload.Conversations> all = Optional.empty();

@@ -17,7 +17,8 @@ final class Conversation {
   /// The messages printed or received, by seq.
   final NavigableMap<Long, HistoryMessage> messages = new TreeMap<>();
 
-  /// Messages that were fetched only to be quoted, by seq. A result is empty if the fetch failed.
+  /// The messages that replies refer to, fetched only so that they can be quoted, by seq. A future
+  /// completes with empty if the fetch failed.
   final NavigableMap<Long, CompletableFuture<Optional<HistoryMessage>>> parents = new TreeMap<>();
 
   /// Whether a page of history has arrived.
@@ -70,8 +71,8 @@ final class Conversation {
     if (!messages.isEmpty()) {
       HistoryMessage last = messages.lastEntry().getValue();
       if (message.seq() <= last.seq() && message.time() > last.time()) {
-        // This is a new conversation with the same name: the name of a closed room or a departed
-        // guest can be reused.
+        // The message is newer but its seq is not higher, so it belongs to a new conversation with
+        // the same name. The name of a closed room or a departed guest can be reused.
         messages.clear();
         parents.clear();
         lastSeq = 0;
@@ -90,8 +91,8 @@ final class Conversation {
     return isNew;
   }
 
-  /// Adds a page of history. If it is the newest page, all messages before it are discarded, so
-  /// that `/more` continues directly before this page.
+  /// Adds a page of history. If it is the newest page, all older messages are discarded, so that
+  /// `/more` continues with the messages just before the page.
   void add(List<HistoryMessage> page, boolean isNewest) {
     loaded = true;
     if (isNewest && !page.isEmpty()) {
@@ -153,7 +154,8 @@ final class Conversation {
         : message.text() + (message.edited().isPresent() ? " (edited)" : "");
   }
 
-  /// Returns the seq of the message that a terminal quotes above this one.
+  /// Returns the seq of the message that a terminal quotes above the reply `message`, or empty if
+  /// nothing is quoted.
   ///
   /// @param inThread see `decoratedText`
   static Optional<Long> quotedSeq(HistoryMessage message, boolean inThread) {

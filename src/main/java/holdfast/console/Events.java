@@ -168,9 +168,11 @@ final class Events implements ChatClient.Listener {
     }
   }
 
-  /// Counts a mention, and rings the bell for direct messages, mentions and highlight words.
+  /// Alerts the user to a direct message, a mention or a highlight word: updates the mention count
+  /// and rings the bell.
   ///
-  /// @param isHidden true if the message was not printed, in which case an excerpt is printed
+  /// @param isHidden true if the message itself was not printed. The alert then includes an
+  ///   excerpt.
   private static void alert(
       Chat chat, ServerEvent.Message event, HistoryMessage message, boolean isHidden) {
     Conversation in = chat.conversation(event.conversation());

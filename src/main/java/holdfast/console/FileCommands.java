@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 
 /// Sends files, and prints links to received files.
 final class FileCommands {
-  /// How long output waits for the links. After that, the files are listed without them.
+  /// How long later output is held back while the download links are fetched. After that, the files
+  /// are listed without links.
   private static final Duration LINKS_TIMEOUT = Duration.ofSeconds(5);
 
   private FileCommands() {}
@@ -29,7 +30,8 @@ final class FileCommands {
     chat.outbox.sendFile(Arguments.openConversation(chat), file(Arguments.required(rest)));
   }
 
-  /// Finds a file by its path as typed, or as a terminal quotes it when the file is dropped there.
+  /// Finds the file at the path `typed`. The path may be quoted or escaped, as it is when the user
+  /// drags a file into the terminal.
   private static Path file(String typed) {
     String unquoted =
         typed.matches("(?s)'.*'|\".*\"")

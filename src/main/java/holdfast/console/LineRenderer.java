@@ -97,11 +97,11 @@ final class LineRenderer {
     return shown;
   }
 
-  /// Formats a message of the console itself.
+  /// Formats a note from the console itself, as opposed to a chat message.
   List<AttributedString> info(String text) {
     String safe = TerminalSanitizer.text(text);
-    // Leave it to the terminal to wrap a line that ends with a link. A link that this class split
-    // could not be clicked or copied.
+    // If the line ends with a link, let the terminal wrap it. A line break inserted here would make
+    // the link impossible to click or copy.
     return ENDS_WITH_LINK.matcher(safe).matches()
         ? List.of(new AttributedString(safe, DIM))
         : wrapped(safe, DIM);

@@ -164,9 +164,11 @@ final class LoginDialog {
     return signIn("password: ", _ -> {});
   }
 
-  /// Prompts for the password until it is correct. After a wrong password, the dialog does not
-  /// return to the name prompt, because the user might type the password again there, and it would
-  /// be visible. An empty line cancels. Piped input gets only one attempt.
+  /// Prompts for the password until it is correct. An empty line cancels, and piped input gets only
+  /// one attempt.
+  ///
+  /// After a wrong password, the dialog stays at the password prompt. At the name prompt, a user
+  /// who retyped the password out of habit would reveal it on the screen.
   ///
   /// @param then receives the correct password
   private Optional<Result> signIn(String prompt, Consumer<String> then) {

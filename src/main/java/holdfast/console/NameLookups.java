@@ -20,8 +20,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Asks a server which account or room a line refers to. The names that the console has seen are
-/// not enough, because real names and titles change, contain spaces and are not unique.
+/// Asks a server which account or room an input line refers to. The console cannot decide this from
+/// the names it has seen, because real names and room titles can change, can contain spaces and are
+/// not unique.
 final class NameLookups {
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}]+");
 
@@ -44,7 +45,8 @@ final class NameLookups {
     Words words = Words.of(line);
     String name = NameSyntax.fold(words.first());
     // Skip the check if a script gives an exact `@account` or `#room`. Otherwise any user could
-    // block the script's messages by choosing a real name or title that matches them.
+    // block the script's messages by choosing a real name or room title that matches the start of
+    // those messages.
     if (chat.isScript() && name.matches("[@#].*") && name.equals(words.first())) {
       action.run();
     } else if (name.startsWith("#")) {
@@ -100,16 +102,17 @@ final class NameLookups {
   }
 
   /// Closes the open conversation if the input comes from a script. The script's next lines may be
-  /// meant for the recipient that was just rejected, and must not go to the previous one.
+  /// meant for the recipient that was just rejected, and must not go to the conversation that was
+  /// open before.
   private static void closeIfScript(Chat chat) {
     if (chat.isScript()) {
       chat.open("");
     }
   }
 
-  /// Finds an account other than `account` whose real name contains all the typed words.
+  /// Finds an account whose real name contains all the words in `typed`, ignoring `account` itself.
   ///
-  /// @param sought the word by which the server filters
+  /// @param sought the word that the server searches for in real names
   private static CompletableFuture<Optional<String>> otherAccount(
       Chat chat, String account, String sought, List<String> typed, Optional<String> after) {
     return chat.client

@@ -19,7 +19,8 @@ final class OrderedOutput implements Output {
     this.target = target;
   }
 
-  /// Reserves the current position for notes that are not known yet.
+  /// Reserves a place in the output for notes whose text is not known yet. Later output is held
+  /// back until they are printed.
   ///
   /// @param notes must complete normally and soon
   /// @return a future that completes once the notes no longer delay other output

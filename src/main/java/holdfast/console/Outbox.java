@@ -27,9 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Holds outgoing messages until a server acknowledges them. The client library retries them across
-/// failovers with the same `request_id`. If it gives up, the user can resend them, even after
-/// restarting the console.
+/// Holds outgoing messages until a server acknowledges them. The client library retries each
+/// message across failovers with the same `request_id`. If the library gives up, the user can
+/// resend the message, even after restarting the console.
 ///
 /// Guarded by the monitor of its [Chat].
 final class Outbox {
@@ -45,7 +45,8 @@ final class Outbox {
   /// Maximum number of unread messages that `showUnread` prints.
   private static final int UNREAD_MAX = 100;
 
-  /// A queued message is reported as waiting once the client has been disconnected for this long.
+  /// How long the client must have been disconnected before the user is told that a new message is
+  /// waiting for a server.
   private static final long LOST_MS = 1_000;
 
   private final Chat chat;
@@ -241,9 +242,10 @@ final class Outbox {
     }
   }
 
-  /// Withdraws the user's newest unacknowledged message to `conversation`. Returns false if there
-  /// is none. A message in flight is withdrawn first. A failed message is withdrawn only if it was
-  /// written at or after `time`.
+  /// Withdraws one of the user's unacknowledged messages to `conversation`, and returns false if
+  /// nothing was withdrawn. If any messages are in flight, the newest of them is withdrawn.
+  /// Otherwise the newest failed message is withdrawn, provided that it was written at or after
+  /// `time`.
   boolean removeLast(String conversation, long time) {
     Optional<CompletableFuture<OkPayload.Sent>> reply;
     synchronized (chat) {

@@ -79,7 +79,8 @@ final class SavedSessions {
       return new Saved(username, "", "", Map.of(), List.of());
     }
 
-    /// Returns this content with the changes from `before` to `now` applied.
+    /// Returns a copy of this session to which the differences between `before` and `now` have been
+    /// applied.
     private Saved changed(Saved before, Saved now) {
       Map<String, String> allDrafts = new HashMap<>(drafts);
       before.drafts.keySet().stream()

@@ -14,7 +14,8 @@ final class Search {
   /// Number of results shown by `/search` and by each following `/more`.
   static final int RESULTS = 20;
 
-  /// Number of messages that `/show` prints before a result, and in total.
+  /// The number of messages that `/show` prints before a search result. In total, it prints twice
+  /// this number on a terminal, and `AROUND` messages otherwise.
   private static final int BEFORE = 20;
 
   private static final int AROUND = 100;

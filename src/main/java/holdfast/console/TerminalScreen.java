@@ -52,7 +52,8 @@ final class TerminalScreen implements Screen {
   /// Maximum width of a notification, in columns.
   private static final int ALERT_MAX = 200;
 
-  /// The highest numbers that xterm uses for function keys and for modifier combinations.
+  /// The highest number that xterm uses for a function key in its escape sequences. `MODIFIERS_MAX`
+  /// is the highest number for a combination of modifier keys.
   private static final int FUNCTION_KEY_MAX = 34;
 
   private static final int MODIFIERS_MAX = 16;
@@ -63,7 +64,8 @@ final class TerminalScreen implements Screen {
 
   /// A line that was entered.
   ///
-  /// @param draft the partly typed text, if a shortcut key produced `line`
+  /// @param draft if `line` is the command of a shortcut key, the text that the user had typed
+  ///   before pressing that key
   record Entered(String line, String draft) {}
 
   private final Terminal terminal;
@@ -101,8 +103,8 @@ final class TerminalScreen implements Screen {
 
   /// Configures the line editor.
   ///
-  /// @param offer is given the last entered line, and returns the text that the Up key inserts on
-  ///   an empty line. It returns an empty string to insert nothing.
+  /// @param offer maps the last entered line to the text that the Up key inserts on an empty line,
+  ///   or to an empty string if the key should insert nothing
   /// @param onKey is called for each key, and must not block
   void configure(Completer completer, Function<String, String> offer, Runnable onKey) {
     editor.onKey = onKey;
@@ -374,9 +376,9 @@ final class TerminalScreen implements Screen {
 
     /// Reads a line. Returns empty at the end of the input and after `endInput`.
     ///
-    /// Ctrl-C discards the typed text. While chatting, the result is then a single space, because
-    /// an empty line would confirm a large paste. In the sign-in dialog, the result is an empty
-    /// line, or the end of the input if nothing was typed.
+    /// Ctrl-C discards the typed text. During the chat, this method then returns a single space,
+    /// because an empty line would confirm a large paste. In the sign-in dialog, it returns an
+    /// empty line, or signals the end of the input if nothing had been typed.
     Optional<Entered> read(String prompt, Character mask, String begin) {
       pressed = "";
       draft = "";

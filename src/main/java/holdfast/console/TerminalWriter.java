@@ -5,8 +5,8 @@ import java.io.Writer;
 import java.util.Locale;
 
 /// A writer that prevents text from servers or other users from controlling the terminal. Control
-/// characters and text direction characters are printed as escapes such as `\u001b`, which leaves
-/// the meaning of JSON output unchanged.
+/// characters and text direction characters are printed as escapes such as `\u001b`. These escapes
+/// are also valid JSON, so JSON output keeps its meaning.
 public final class TerminalWriter extends PrintWriter {
   private final PrintWriter target;
 

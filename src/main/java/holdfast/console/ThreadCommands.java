@@ -20,11 +20,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The commands that show and mute threads and list the user's mentions. Also fetches the quoted
-/// parents of replies, and reports users that a mention did not reach.
+/// The commands that show and mute threads and list the user's mentions. This class also fetches
+/// the messages that replies quote, and tells the user if someone they mentioned was not notified.
 final class ThreadCommands {
-  /// How long to wait for the message that a reply quotes. The reply and all later output are held
-  /// back meanwhile.
+  /// How long to wait while fetching the message to be quoted above a reply. The reply and all
+  /// later output are held back meanwhile.
   private static final Duration PARENT_TIMEOUT = Duration.ofSeconds(3);
 
   /// Maximum number of fetched parents cached per conversation.
@@ -105,8 +105,8 @@ final class ThreadCommands {
                 .exceptionally(_ -> Optional.empty()));
   }
 
-  /// Tells the user which recipients of a sent message were not notified. Servers older than
-  /// release 1.2 do not report them.
+  /// Tells the user which recipients of a sent message were not notified. This requires a server of
+  /// release 1.2 or later.
   static void reportUnreached(Chat chat, Unsent message, long seq) {
     String name = message.conversation();
     // If several direct messages are sent in a row, check only the last one.

@@ -12,8 +12,8 @@ public final class Wrapping {
   public static final int COLUMNS_MIN = 10;
 
   /// Matches a word that is a link. A link is not split, so it can overflow into the next terminal
-  /// line. It may therefore contain only visible ASCII characters; otherwise it could use Unicode
-  /// spaces to imitate a line from another sender.
+  /// line. Only visible ASCII characters are allowed, because Unicode spaces in a link could make
+  /// the overflowing part look like a message from another sender.
   private static final Pattern LINK = Pattern.compile("[(<]?https?://[!-~]++");
 
   private Wrapping() {}

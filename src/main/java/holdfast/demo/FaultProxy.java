@@ -311,8 +311,8 @@ public final class FaultProxy implements AutoCloseable {
   /// One direction of a simulated network link, with bandwidth, latency and loss. Any number of
   /// connections can share it. Thread-safe.
   public static final class Link {
-    /// How much data the link queues before it blocks senders, like a router's buffer, expressed as
-    /// transmission time.
+    /// How much data the link queues before it blocks senders, like a router's buffer. The amount
+    /// is given as the time needed to transmit it.
     private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final double PERCENT = 100;
@@ -323,8 +323,8 @@ public final class FaultProxy implements AutoCloseable {
     private long freeNanos = System.nanoTime();
 
     /// @param delayMs the one-way latency
-    /// @param lossPercent the percentage of chunks that arrive one round trip late, delaying the
-    ///   rest of their connection, as with a TCP retransmission
+    /// @param lossPercent the percentage of chunks that are treated as lost. As with a TCP
+    ///   retransmission, a lost chunk arrives one round trip late and delays the data behind it.
     public Link(long bytesPerSecond, long delayMs, double lossPercent) {
       this.bytesPerSecond = bytesPerSecond;
       this.delayNanos = TimeUnit.MILLISECONDS.toNanos(delayMs);

@@ -94,9 +94,9 @@ public final class LossCheck {
     return readBack;
   }
 
-  /// Keeps reading the acknowledged messages back as their recipient, to check that none is lost.
-  /// In each new term, it starts again from the first message. Runs until the thread is
-  /// interrupted.
+  /// Keeps reading the acknowledged messages back through the recipient's client, to check that no
+  /// message is lost. In each new term, the check starts again from the first message. Runs until
+  /// the thread is interrupted.
   void keepReadingBack(ChatClient receiver, LongSupplier term) {
     Set<Acknowledged> missing = new HashSet<>();
     try {
@@ -239,7 +239,8 @@ public final class LossCheck {
         Files.copy(file, copy);
         Connection connection = connect(copy);
         try (Statement first = connection.createStatement()) {
-          // Forces SQLite to open the files, so that they can be unlinked.
+          // Run a query so that SQLite opens the copied files. They can then be deleted while the
+          // connection stays usable.
           first.execute("SELECT count(*) FROM sqlite_schema");
         }
         return connection;

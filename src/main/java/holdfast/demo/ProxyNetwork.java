@@ -19,7 +19,7 @@ import java.util.TreeSet;
 public final class ProxyNetwork implements AutoCloseable {
   private final LocalCluster cluster;
 
-  /// Maps a pair of servers to the proxy through which the first connects to the second.
+  /// Maps a pair of servers `(from, to)` to the proxy through which `from` connects to `to`.
   private final Map<List<ServerId>, FaultProxy> proxies = new HashMap<>();
 
   private final Set<ServerId> cutOff = new TreeSet<>();

@@ -39,7 +39,7 @@ public final class WebDemo implements AutoCloseable {
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /// The state in which the viewer's last action left a server.
+  /// The state of a server, as set by the last button that the viewer pressed for it.
   private enum Condition {
     RUNNING,
     DEAD,

@@ -105,8 +105,8 @@ public final class BackgroundProcess {
     if (problem.isPresent()) {
       throw new IOException(problem.get());
     }
-    // Install a restored data directory, if one is waiting. This renames the old directory, so it
-    // must happen before the log file in that directory is opened.
+    // Install a restored data directory, if there is one waiting to be installed. Installing
+    // renames the old directory, so it must happen before the log file in that directory is opened.
     NewDirectories.install(config.directory(id), Instant.now());
     Path directory = OwnerOnly.createDirectories(config.directory(id));
     Path log = directory.resolve("server.log");

@@ -50,12 +50,12 @@ public record ClusterStatus(
   ///
   /// @param json the payload as received
   public record Response(Member member, OkPayload.Status status, String json) {
-    /// Returns this server's row about itself, if there is one.
+    /// Returns the status that the responding server reports for itself, if any.
     public Optional<ServerStatus> own() {
       return row(member);
     }
 
-    /// Returns this server's row about another server.
+    /// Returns the status that the responding server reports for the member `about`.
     public Optional<ServerStatus> row(Member about) {
       return status.row(about.id());
     }
@@ -76,8 +76,8 @@ public record ClusterStatus(
 
   private static final int RETRY_TIMEOUT_FACTOR = 3;
 
-  /// If a query over TLS to a local server times out, it is retried in plain text with the timeout
-  /// divided by this number.
+  /// Shortens the timeout of the plain-text retry that follows when a TLS query to a local server
+  /// times out. The retry gets the original timeout divided by this number.
   private static final int PLAIN_TIMEOUT_DIVISOR = 5;
 
   public ClusterStatus {

@@ -34,9 +34,10 @@ public final class OperatorClient implements Closeable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration AUTHENTICATION_TIMEOUT = Duration.ofSeconds(5);
 
-  /// Timeout for a second round of STATUS requests, which is made if no server responded to the
-  /// first. It is long because a TLS handshake can take seconds on a busy machine. Stopped servers
-  /// do not make the command wait this long, because their ports refuse connections at once.
+  /// Timeout for the second round of STATUS requests, which is made if no server responded in the
+  /// first round. It is long because a TLS handshake can take seconds on a busy machine. Stopped
+  /// servers do not make the command wait this long, because their ports refuse connections at
+  /// once.
   private static final Duration BUSY_STATUS_TIMEOUT = Duration.ofSeconds(8);
 
   /// How long to wait for a response. It exceeds the server's own timeout, so that the server's
@@ -102,8 +103,8 @@ public final class OperatorClient implements Closeable {
     }
   }
 
-  /// Authenticates with each of `secrets` in turn. During a secret rotation there are two, and some
-  /// servers know only one.
+  /// Tries each of `secrets` until the server accepts one. During a secret rotation there are two
+  /// secrets, and some servers know only one of them.
   private static void authenticate(DirectClient link, List<ClusterSecret> secrets, ServerId server)
       throws IOException {
     OkPayload.AdminChallenge challenge =
@@ -189,8 +190,8 @@ public final class OperatorClient implements Closeable {
   /// Finds the reachable servers, and queues them in the order in which to try them. The primary
   /// comes first, because it is known to be in contact with a quorum.
   ///
-  /// @param leaving the server that the request removes, if any. It comes last, because it may exit
-  ///   before it learns the outcome.
+  /// @param leaving the server to be removed by the request, if any. It comes last, because it may
+  ///   exit before it learns the outcome.
   private void discoverServers(Optional<ServerId> leaving)
       throws InterruptedException, IOException {
     ClusterStatus status = ClusterStatus.queryCluster(config);

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /// Prevents two commands like `up` or `restore` from using a data directory at the same time.
-/// Without it, two concurrent `up` commands could both start a server, and the pid file could end
-/// up naming the process that lost and exited.
+/// Without this lock, two concurrent `up` commands could both start the same server. One of the two
+/// processes would exit, and the pid file might name that process instead of the running server.
 public final class OperatorLock implements Closeable {
   private final FileChannel channel;
 

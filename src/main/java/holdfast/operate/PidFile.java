@@ -15,8 +15,9 @@ import java.util.OptionalLong;
 
 /// The process ID of a background server, stored in `server-N/pid` by `up` and `supervise`.
 ///
-/// Operating systems reuse process IDs, so this class also verifies that the process is this
-/// server. It does not compare start times, because the clock may be changed while servers run.
+/// Operating systems reuse process IDs, so this class also verifies that the process with the
+/// stored ID is still the server. It does not use the process's start time for that, because the
+/// clock may be changed while servers run.
 public final class PidFile {
   private final ServerConfig config;
   private final ServerId id;
@@ -80,9 +81,9 @@ public final class PidFile {
     }
   }
 
-  /// Returns true if `process` is this server. Its command line must name the server's number. It
-  /// must also hold the lock on the data directory or, if it has not taken the lock yet, name the
-  /// same config file.
+  /// Returns true if `process` is the server that this pid file belongs to. Two conditions must
+  /// hold. The command line must contain the server's number. In addition, the process must hold
+  /// the lock on the data directory, or have been started with the same config file.
   private boolean isThisServer(ProcessHandle process) throws IOException {
     Optional<LockHolder> user = LockHolder.of(config.directory(id));
     boolean hasLock = user.isPresent() && user.get().isProcess(process.pid());

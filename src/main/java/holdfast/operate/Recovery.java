@@ -84,9 +84,10 @@ public record Recovery(
   }
 
   /// Returns true if there may be acknowledged writes that none of the surviving servers has. A
-  /// voter's copy of a write may be gone if the voter is missing or its last log record is corrupt.
-  /// Normally, a write is lost only if these voters form a majority. With `survivor.takeover`, one
-  /// of them is enough, because it may have acknowledged writes alone.
+  /// voter may have lost a write if its directory is missing or its last log record is corrupt.
+  /// Normally, an acknowledged write can be lost only if a majority of the voters is affected in
+  /// this way. With `survivor.takeover`, a single affected voter is enough, because it may have
+  /// acknowledged writes alone.
   ///
   /// @param survives whether a server may continue alone (`survivor.takeover`)
   public boolean mayHaveLost(boolean survives) {
@@ -103,8 +104,9 @@ public record Recovery(
     return Math.max(0, last.index() - chosen.appliedIndex());
   }
 
-  /// Creates a new cluster from the chosen directory, with its whole log applied. The given
-  /// directories are not modified, but are renamed if a new directory needs their path.
+  /// Creates a new cluster from the chosen directory, with its whole log applied. The contents of
+  /// the surviving directories are not modified, but a directory is renamed if the new cluster
+  /// needs its path.
   public NewCluster.Created createCluster(ServerConfig config, NewCluster cluster, Instant now)
       throws IOException, InterruptedException, StoreException {
     return cluster.create(

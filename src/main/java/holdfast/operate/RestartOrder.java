@@ -27,7 +27,8 @@ public final class RestartOrder {
   public static Optional<Member> next(
       List<Member> remaining, List<Member> configured, ClusterStatus status) {
     if (configured.size() == 1 && status.responses().isEmpty()) {
-      // There is no other server to query, and this one may still be listening at its old address.
+      // The only server does not respond, possibly because it still listens at its old address.
+      // There is no other server to ask about it, so restart it.
       return Optional.of(remaining.getFirst());
     }
     Optional<Member> spare =
@@ -35,9 +36,10 @@ public final class RestartOrder {
     return spare.or(() -> status.primary().flatMap(primary -> inSync(remaining, primary)));
   }
 
-  /// Returns true if stopping `member` makes nothing worse. That is the case if the cluster has a
-  /// quorum and does not count `member` as an in-sync voter. It is also the case if there is no
-  /// primary and another server reports that it has no link to `member`.
+  /// Returns true if the cluster does not currently depend on `member`, so that stopping it does no
+  /// harm. That is the case if the cluster has a quorum and does not count `member` as an in-sync
+  /// voter. It is also the case if there is no primary and another server reports that it has no
+  /// link to `member`.
   private static boolean isSpare(Member member, ClusterStatus status) {
     if (status.primary().isEmpty()) {
       return status.responses().stream()
@@ -88,8 +90,9 @@ public final class RestartOrder {
         : Optional.empty();
   }
 
-  /// Returns the servers that know only the old secret, although this machine's configuration has
-  /// only the new one. A server that is restarted here could not link with them.
+  /// Returns the servers that know only the old secret, provided that this machine's configuration
+  /// has only the new secret. A server that is restarted on this machine could not link with those
+  /// servers.
   public static Set<ServerId> lockedOut(ClusterStatus status) {
     Set<ServerId> lockedOut = new TreeSet<>(status.outdated());
     lockedOut.retainAll(status.mismatched());

@@ -64,8 +64,8 @@ public final class Supervisor {
   private static final class Supervised {
     private final Member member;
 
-    /// For a replacement server, the existing member that it contacts to join the cluster. A
-    /// replacement needs this because it is not in the config file.
+    /// The member that a replacement server contacts to join the cluster, or empty for other
+    /// servers. A replacement server needs this contact because it is not in the config file.
     private final Optional<Member> seed;
 
     private Optional<ProcessHandle> process = Optional.empty();
@@ -74,8 +74,8 @@ public final class Supervisor {
     /// the supervisor found it.
     private Optional<BackgroundProcess.Started> started = Optional.empty();
 
-    /// While the server runs, when its process was started. While it is down, when it may be
-    /// restarted.
+    /// If the server is running, the time at which its process was started. If it is down, the
+    /// earliest time at which it may be restarted.
     private long nanos = System.nanoTime();
 
     /// Number of consecutive failures.
@@ -238,7 +238,8 @@ public final class Supervisor {
       boolean isUp =
           primary.flatMap(view -> view.row(server.member)).filter(ServerStatus::up).isPresent();
       if (primary.isEmpty() || isUp) {
-        // Without a primary, it is unknown whether the server is down, so its timer restarts.
+        // Without a primary, nothing confirms that the server is down, so start counting its
+        // downtime again.
         server.deadNanos =
             isUp && !server.isRejected ? Optional.empty() : Optional.of(System.nanoTime());
       } else if (System.nanoTime() - server.deadNanos.get() >= after.toNanos()) {

@@ -29,8 +29,9 @@ import java.util.stream.Collectors;
 /// A server can be unreachable although its process is running. After a restore, this may last for
 /// minutes, because the server opens its client port only when its data is ready.
 public final class UnreachableServers {
-  /// How many lines at the end of a log are searched for a fatal error. The error is followed by
-  /// two lines about the shutdown. Lines about peer links are skipped and do not count.
+  /// How many lines at the end of a log are searched for a fatal error. Three are enough, because
+  /// only two lines about the shutdown follow the error. Lines about peer links are skipped and do
+  /// not count.
   private static final int LAST_LINES = 3;
 
   /// How many lines to read from the end of the systemd journal. The number is large because a
@@ -108,7 +109,7 @@ public final class UnreachableServers {
               .running()
               .map(started -> new LockHolder(OptionalLong.of(started.pid())));
     } catch (IOException e) {
-      // The server belongs to another user.
+      // The server's files cannot be read, typically because they belong to another user.
       return Optional.empty();
     }
   }

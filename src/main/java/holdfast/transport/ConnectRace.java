@@ -31,7 +31,8 @@ final class ConnectRace {
   ///
   /// @param timeout the timeout of each attempt
   /// @param isWanted whether to start another attempt
-  /// @throws IOException the first failure other than a timeout, or the timeout of the last attempt
+  /// @throws IOException as soon as an attempt fails for a reason other than a timeout, or when all
+  ///   attempts have timed out
   static Socket connect(InetSocketAddress target, Duration timeout, BooleanSupplier isWanted)
       throws IOException, InterruptedException {
     BlockingQueue<Result> results = new LinkedBlockingQueue<>();

@@ -21,8 +21,9 @@ public final class FrameWriter implements AutoCloseable {
   /// Small frames are joined into writes of about this size.
   private static final int WRITE_BYTES = 64 << 10;
 
-  /// The burst allowance of a client's queue. The queue may grow to this multiple of its limit if
-  /// frames pile up because this server is busy, and not because the client reads slowly.
+  /// How far a client's queue may exceed its limit, as a multiple of that limit. The extra room is
+  /// only for frames that pile up because this server is busy. A client that reads slowly does not
+  /// get it.
   private static final int BURST_FACTOR = 8;
 
   private final Sink sink;
@@ -34,7 +35,7 @@ public final class FrameWriter implements AutoCloseable {
   // Guarded by `this`.
   private ArrayDeque<byte[]> queue = new ArrayDeque<>(0);
 
-  /// The bytes in `queue`, and those being written.
+  /// The total size of the frames in `queue` and the frames that are being written.
   private long bytes;
 
   /// The part of `bytes` that has piled up because the receiver reads slowly. It grows by each
@@ -52,7 +53,7 @@ public final class FrameWriter implements AutoCloseable {
   /// The callback to run after the last frame is written. Present once that frame is queued.
   private Optional<Runnable> afterLast = Optional.empty();
 
-  /// Whether new frames are rejected.
+  /// True once `finish` or `close` has been called. New frames are then rejected.
   private volatile boolean isFinishing;
 
   /// The connection that the frames are written to.
@@ -272,7 +273,8 @@ public final class FrameWriter implements AutoCloseable {
 
   private synchronized Optional<Runnable> takeAfterLast() {
     if (isWriting || !queue.isEmpty()) {
-      // The last frame was queued just now, and another task writes it.
+      // The final frame was queued just now. Another writing task will write it and run the
+      // callback.
       return Optional.empty();
     }
     Optional<Runnable> onWritten = afterLast;

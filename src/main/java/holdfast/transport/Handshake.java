@@ -36,15 +36,16 @@ final class Handshake {
     Optional<PeerLinks.Rejection> decide(int peer, PeerIdentity identity);
   }
 
-  /// The authenticated server that dialed this one.
+  /// A server that has dialed this server and authenticated itself.
   ///
-  /// @param join the server's request to become a member, if it sent one. In that case, the caller
-  ///   must end the handshake by calling `respond`.
+  /// @param join the dialer's request to become a member, if it sent such a request. The caller
+  ///   must then end the handshake by calling `respond`.
   record Accepted(int peer, PeerIdentity identity, Optional<HandshakeFrame.Join> join) {}
 
   static final int FRAME_BYTES_MAX = 4_096;
 
-  /// The response to JOIN lists all members, so it needs a larger limit.
+  /// Maximum size of the response to JOIN. It is larger than other handshake frames because it
+  /// lists all members.
   private static final int JOIN_REPLY_BYTES_MAX = 65_536;
 
   /// Prefixes of the HMAC input, one for each direction. Their spelling is part of the protocol.
@@ -123,8 +124,8 @@ final class Handshake {
   }
 
   /// Checks whether this server is compatible with `peer`, by authenticating without opening a
-  /// link. Returns the incompatibility, such as a different protocol version or `cluster.name`.
-  /// Returns empty if there is none, or if only the secret differs.
+  /// link. Returns a description of the problem, such as a different protocol version or
+  /// `cluster.name`. Returns empty if the servers are compatible, or if only their secrets differ.
   Optional<String> findIncompatibility(int peer) throws IOException {
     try {
       authenticate(OptionalInt.of(peer));
@@ -147,9 +148,9 @@ final class Handshake {
 
   /// Performs the dialing side of the handshake, and returns the peer's identity.
   ///
-  /// Once the peer has authenticated itself, `isWanted` is checked. If it is false, the handshake
-  /// is abandoned and the result is empty. Abandoning is harmless at that point, because the peer
-  /// has not closed its existing link from this server yet.
+  /// `isWanted` is called once the peer has authenticated itself. If it returns false, the
+  /// handshake is abandoned and the result is empty. This does no harm, because at that point the
+  /// peer has not yet closed the old link that the new connection would have replaced.
   Optional<PeerIdentity> dial(int peer, BooleanSupplier isWanted)
       throws IOException, HandshakeException {
     authenticate(OptionalInt.of(peer));
@@ -283,8 +284,8 @@ final class Handshake {
     return new HandshakeException(reason);
   }
 
-  /// Returns the exception for a rejection that came from a server that has not authenticated
-  /// itself. Text from that server cannot be trusted, so the exception's message never includes it.
+  /// Returns the exception to throw when a server that has not authenticated itself rejects this
+  /// server. The exception's message never quotes the response, because its text cannot be trusted.
   private static HandshakeException rejectedByUnauthenticated(HandshakeFrame response) {
     if (!(response instanceof HandshakeFrame.Rejected rejected)) {
       return unexpected();

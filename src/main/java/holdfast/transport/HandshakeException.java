@@ -8,8 +8,8 @@ import java.util.Optional;
 final class HandshakeException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /// A rejection by an authenticated server, with that server's identity if it belongs to a
-  /// cluster.
+  /// A rejection received from an authenticated server. `by` is that server's identity, or empty if
+  /// the server does not belong to a cluster yet.
   record Rejected(PeerLinks.Rejection rejection, Optional<PeerIdentity> by) {}
 
   /// The kinds of failure that callers treat differently.

@@ -17,8 +17,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// The thread that accepted the link reads the frames. A second thread sends liveness signals
 /// (empty lines) back to the peer, so the signals continue while the reading thread waits for the
-/// replica thread. If the peer should be sending but nothing arrives, the second thread stops the
-/// signals. The peer then replaces the link, just as it does when the signals are lost on the way.
+/// replica thread.
+///
+/// If the peer should be sending but nothing arrives, the link may be broken in that direction
+/// only. The second thread then stops sending signals, so that the peer considers the link dead and
+/// dials a new connection.
 final class InboundLink {
   /// Interval between liveness signals. The peer tolerates several late signals before it dials a
   /// replacement link.
@@ -33,8 +36,8 @@ final class InboundLink {
   private final BooleanSupplier expectsBytes;
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  /// When the last line of any kind arrived. The next field, `responseNanos`, counts only response
-  /// frames.
+  /// When the last line of any kind arrived, including keepalives. The next field, `responseNanos`,
+  /// is when the last response frame arrived.
   private volatile long lineNanos = System.nanoTime();
 
   private volatile long responseNanos = lineNanos;
@@ -92,9 +95,12 @@ final class InboundLink {
     }
   }
 
-  /// Returns when the peer last responded, for `ProbeTimer`. If a response may be waiting unseen,
-  /// it counts as received. That is the case while a frame is still arriving, because the response
-  /// may be behind it, and while this server is not reading from the socket.
+  /// Returns when the peer last responded, for `ProbeTimer`.
+  ///
+  /// In two cases a response may be on its way although this server has not read it yet: a frame is
+  /// still arriving and the response may be queued behind it, or this server is not reading from
+  /// the socket. In both cases the peer is treated as having just responded, so that a healthy link
+  /// is not reported as stalled.
   long respondedNanos() {
     if (progress.waitedNanos() == 0 && !socket.isClosed()) {
       return System.nanoTime();
@@ -116,12 +122,13 @@ final class InboundLink {
         if (silentNanos < stallNanos) {
           socket.out().write('\n');
         } else if (silentNanos >= stallNanos + settings.silenceMax().toNanos()) {
-          // By now the peer has abandoned the link or crashed.
+          // The peer has had no signals for `silenceMax`, so it has abandoned the link or crashed.
           close();
         }
       }
     } catch (IOException | InterruptedException e) {
-      // The reading thread sees the same failure once it has read the remaining frames.
+      // Leave the socket open: the reading thread will see the same failure once it has read the
+      // remaining frames.
       log.trace("stopped sending liveness signals to server {}", peer, e);
     }
   }
@@ -131,8 +138,8 @@ final class InboundLink {
     socket.close();
   }
 
-  /// Records that the link has ended, and that the handler has been given all its frames and told
-  /// of its end.
+  /// Records that the link has ended. Call this only after the handler has received all frames of
+  /// the link and has been notified of its end.
   void onEnded() {
     ended.countDown();
   }

@@ -23,8 +23,9 @@ final class LineChannel implements ClientChannel {
   /// Time allowed for delivering the last frame of an evicted connection.
   private static final Duration EVICTED_DRAIN = Duration.ofSeconds(1);
 
-  /// Time allowed for delivering the last frame of an evicted connection that is unauthenticated.
-  /// It is shorter than `EVICTED_DRAIN`, because there may be thousands of these connections.
+  /// Time allowed for delivering the last frame to an unauthenticated client that was evicted. It
+  /// is shorter than `EVICTED_DRAIN`, because thousands of unauthenticated clients may be evicted
+  /// at once.
   private static final Duration EVICTED_UNAUTHENTICATED_DRAIN = Duration.ofMillis(50);
 
   /// Buffer size for reading input that is discarded.
@@ -49,7 +50,7 @@ final class LineChannel implements ClientChannel {
       new AtomicReference<>(Optional.empty());
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /// The deadline for closing the connection. Present once it has started to close.
+  /// The time by which the connection must be closed. Empty until the connection starts to close.
   private volatile OptionalLong closeAtNanos = OptionalLong.empty();
 
   LineChannel(

@@ -29,8 +29,8 @@ public interface LineHandler {
   /// @param why the reason, for the log
   void onClosed(String why);
 
-  /// Returns whether a final line without a newline is handled. Must be false if a truncated line
-  /// could be mistaken for a complete one.
+  /// Returns whether `onLine` is also called for a final line that has no newline. Must return
+  /// false if a truncated line could be mistaken for a complete line.
   default boolean acceptsUnterminatedLine() {
     return false;
   }

@@ -22,7 +22,8 @@ public final class LineReader {
 
   private static final int IDLE_BYTES = 512;
 
-  /// The buffer grows to this under load, whatever the length of the lines.
+  /// The size to which the buffer grows under load even if lines are short, so that one read can
+  /// fetch many lines.
   private static final int READ_AHEAD_BYTES = 16 << 10;
 
   /// The minimum buffer size after `enlarge`, for streams that are rarely idle.

@@ -27,8 +27,8 @@ public final class LineServer implements AutoCloseable {
   /// Estimated memory of a connection's blocked thread and its transport objects.
   private static final int THREAD_BYTES = 4 << 10;
 
-  /// Interval between two checks for connections whose deadline has passed. If an eighth of
-  /// `idleMax` is shorter, that is the interval.
+  /// Interval between checks for connections whose deadline has passed. The checks run more often
+  /// if necessary, so that there are at least eight per `idleMax`.
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
   private static final int SWEEPS_PER_IDLE = 8;
@@ -103,7 +103,7 @@ public final class LineServer implements AutoCloseable {
         });
   }
 
-  /// A task that runs while its connection holds a reservation.
+  /// A task that serves or rejects a connection, given the connection's memory reservation.
   private interface Work {
     void run(ConnectionBudget.Reservation reservation) throws IOException;
   }

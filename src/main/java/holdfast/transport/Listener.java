@@ -45,7 +45,7 @@ public final class Listener implements AutoCloseable {
     return server.getLocalPort();
   }
 
-  /// Returns why the last attempt to accept a connection failed, if it did.
+  /// Returns why the last attempt to accept a connection failed, or empty if it succeeded.
   public Optional<String> failure() {
     return failure;
   }
@@ -84,7 +84,8 @@ public final class Listener implements AutoCloseable {
   public void close() {
     try {
       server.close();
-      // The kernel keeps the port open while a thread is inside its accept call.
+      // Wait for the accepting thread, because the kernel keeps the port open while a thread is
+      // blocked in `accept`.
       acceptor.join();
     } catch (IOException e) {
       log.debug("cannot close port {}: {}", port(), e.getMessage());

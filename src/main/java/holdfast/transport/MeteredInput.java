@@ -29,7 +29,8 @@ final class MeteredInput {
   private boolean hasLine;
 
   /// Whether the connection's thread is blocked in a read. Only time spent in a read counts toward
-  /// the idle timeout, because at other times this server cannot know whether the client is silent.
+  /// the idle timeout: while this server is not reading, it cannot tell whether the client has sent
+  /// anything.
   private volatile boolean isReading;
 
   private volatile long readingSinceNanos;

@@ -22,8 +22,8 @@ final class OutboundLink {
   private final SecuredSocket socket;
   private final byte[] keepalive;
 
-  /// The timer for responses to probes. Present only if the peer does not support keepalives, in
-  /// which case it is sent probes.
+  /// The timer that detects a missing response to probes. Present only for a peer that does not
+  /// support keepalives, because only those peers are sent probes.
   private final Optional<ProbeTimer> probes;
 
   private final ThreadPoolExecutor writerThread;
@@ -84,14 +84,16 @@ final class OutboundLink {
     return lastSignalNanos;
   }
 
-  /// Returns whether liveness signals have just resumed after a long gap. If so, frames from this
-  /// server may still be stuck: each direction of a TCP connection recovers only at its own next
-  /// retransmission, and that of the sending direction can come seconds later.
+  /// Returns whether liveness signals have just resumed after a long gap, which means that a
+  /// network outage has just ended. Frames from this server may then still be stuck. Each direction
+  /// of a TCP connection recovers only when its sender next retransmits, and this server's next
+  /// retransmission may be seconds away.
   boolean mayBeBackedOff() {
     return System.nanoTime() - resumedNanos < backOffNanos;
   }
 
-  /// Returns whether the peer is sent probes and has not responded in time.
+  /// Returns whether the peer has failed to respond to a probe in time. Always false for a peer
+  /// that is not sent probes.
   ///
   /// @param respondedNanos see `InboundLink.respondedNanos`
   boolean isProbeOverdue(long respondedNanos) {

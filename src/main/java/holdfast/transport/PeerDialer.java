@@ -21,22 +21,21 @@ import org.slf4j.event.Level;
 /// virtual thread.
 ///
 /// A lost link alone does not prove that the peer's process has exited, and neither does a
-/// connection timeout. There are two proofs: a new connection is refused, or it reaches a process
-/// with a different boot id (DESIGN, rule 9).
+/// connection timeout. The exit is proven only if a new connection is refused, or if a new
+/// connection reaches a process with a different boot id (DESIGN, rule 9).
 final class PeerDialer {
   private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
 
-  /// The interval between attempts to replace a silent link, and the minimum connect timeout of
-  /// each.
+  /// The interval between attempts to replace a silent link. It is also the minimum connect timeout
+  /// of those attempts.
   private static final Duration REDIAL_INTERVAL = Duration.ofMillis(200);
 
-  /// How long a server that is starting may keep closing connections during the handshake. If a
-  /// peer does so for longer, a warning is logged.
+  /// How long a peer may keep closing connections during the handshake before a warning is logged.
+  /// For a short time this is normal, because a server does so while it is starting.
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The number of round-trip times that are added to `REDIAL_INTERVAL` to get the connect timeout
-  /// for replacing a silent link. That timeout is kept short, because the network may recover at
-  /// any moment.
+  /// The connect timeout for replacing a silent link is `REDIAL_INTERVAL` plus this many round-trip
+  /// times. The timeout is short so that a new attempt starts soon after the network recovers.
   private static final int CONNECT_ROUND_TRIPS = 3;
 
   /// How long to wait for the inbound link to end after the peer's process has exited. The link
@@ -75,18 +74,19 @@ final class PeerDialer {
   /// The alternate address that was tried last.
   private Optional<PeerLinks.PeerAddress> lastAlternate = Optional.empty();
 
-  /// The boot id that the peer had on the link that was lost. Cleared once it is known whether that
-  /// process is still running.
+  /// The peer's boot id at the time its link was lost. Cleared once this dialer has found out
+  /// whether the process with that boot id is still running.
   private Optional<String> lostBootId = Optional.empty();
 
-  /// Looks up the link that a peer has dialed.
+  /// Looks up inbound links, which are the links that peers have dialed to this server.
   interface Inbound {
     /// Returns the link from `peer`, if there is one.
     Optional<InboundLink> from(int peer);
   }
 
-  /// @param predecessor the stopped dialer for the peer's previous address. This dialer waits for
-  ///   it, so that the end of the old link is reported first.
+  /// @param predecessor the stopped dialer for the peer's previous address. The new dialer waits
+  ///   for its predecessor to finish, so that the end of the old link is reported before any new
+  ///   link.
   PeerDialer(
       PeerLinks.Settings settings,
       PeerLinks.PeerAddress address,
@@ -288,8 +288,8 @@ final class PeerDialer {
     return now - startingSinceNanos.getAsLong() < STARTUP_TIMEOUT.toNanos();
   }
 
-  /// Reports the link as up and monitors it until it ends. Returns its replacement if the link went
-  /// silent and a new connection succeeded.
+  /// Reports the link as up and monitors it until it ends. If the link went silent and the peer was
+  /// dialed again successfully, returns the new connection.
   private Optional<PeerConnector.Connection> monitor(PeerConnector.Connection connection)
       throws InterruptedException {
     startingSinceNanos = OptionalLong.empty();
@@ -331,8 +331,8 @@ final class PeerDialer {
     }
   }
 
-  /// Returns the peer's identity. The address that the peer advertises in it is removed, unless
-  /// this server has just reached the peer at that address.
+  /// Returns the identity `other`, without its advertised address unless that address is verified.
+  /// The address is verified if this server has just reached the peer there.
   private PeerIdentity withVerifiedAddress(PeerIdentity other) {
     PeerLinks.PeerAddress candidate = connector.address();
     boolean isThere =
@@ -344,9 +344,10 @@ final class PeerDialer {
     return isThere ? other : other.at(Optional.empty());
   }
 
-  /// Waits until the link ends or is replaced, and returns the replacement if there is one. While
-  /// the link is silent, this method dials a new connection, because waiting for TCP's exponential
-  /// back-off can double the length of an outage. Whichever connection works first is kept.
+  /// Waits until the link ends or is replaced by a new connection, which is then returned. While
+  /// the link is silent, this method dials the peer again, because waiting for TCP's exponential
+  /// back-off can double the length of an outage. If the old link recovers before a new connection
+  /// succeeds, the old link is kept.
   private Optional<PeerConnector.Connection> awaitEnd(OutboundLink opened)
       throws InterruptedException {
     while (true) {
@@ -374,9 +375,9 @@ final class PeerDialer {
     return silentNanos(open) >= settings.suspectAfter().toNanos();
   }
 
-  /// Returns whether the link may have stopped delivering frames although liveness signals arrive.
-  /// The peer responds to probes on the link that it dialed, so a missing response counts only
-  /// while that link exists.
+  /// Returns whether this server's frames may have stopped reaching the peer, although the peer's
+  /// liveness signals still arrive. Responses to probes arrive on the inbound link, so a missing
+  /// response is ignored while there is no inbound link.
   private boolean mayBeStalled(OutboundLink open) {
     return open.mayBeBackedOff()
         || open.isProbeOverdue(

@@ -10,8 +10,8 @@ import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.Optional;
 
-/// The requests of a server that is joining a cluster. Each uses its own short-lived connection to
-/// any member.
+/// Sends the requests that a server makes in order to join a cluster. Each request uses its own
+/// short-lived connection, and may go to any member.
 public final class PeerJoin {
   private PeerJoin() {}
 

@@ -150,7 +150,8 @@ public final class PeerLinks implements AutoCloseable {
     /// The rejecting server is still opening its data.
     public static final String STARTING = "STARTING";
 
-    /// The rejected process uses a copy of the data directory of a server that runs elsewhere.
+    /// The rejected server was started from a copy of another server's data directory, and that
+    /// other server is still running.
     public static final String COPY = "COPY";
 
     /// The rejected server has never been a member.
@@ -220,14 +221,14 @@ public final class PeerLinks implements AutoCloseable {
   /// Estimated memory of an unauthenticated connection, including TLS.
   private static final int HANDSHAKE_BYTES = 64 << 10;
 
-  /// Unauthenticated connections may use at most the heap size divided by this number. They are
-  /// also limited to `HANDSHAKES_MAX` connections. Beyond either limit, some of them are evicted to
-  /// admit new ones.
+  /// Limits the memory of unauthenticated connections to the heap size divided by this number.
+  /// Their number is also limited, to `HANDSHAKES_MAX`. When either limit is reached, existing
+  /// unauthenticated connections are evicted to admit new ones.
   private static final int HANDSHAKE_HEAP_DIVISOR = 16;
 
   private static final int HANDSHAKES_MAX = CONNECTIONS_MAX / 4 * 3;
 
-  /// How long a joining server waits for the response.
+  /// How long a joining server waits for the response to its join request.
   static final Duration JOIN_TIMEOUT = Duration.ofSeconds(12);
 
   private final Settings settings;
@@ -372,8 +373,8 @@ public final class PeerLinks implements AutoCloseable {
     return new ConnectionBudget(bytesMax, bytesMax);
   }
 
-  // The reservation is closed before the end of its block, because the budget covers only
-  // unauthenticated connections.
+  // The reservation is closed early, inside its try block, as soon as the peer is authenticated.
+  // The budget covers only unauthenticated connections.
   @SuppressWarnings("try")
   private void serve(Socket socket) {
     String remote = Origin.address(socket);
@@ -473,9 +474,10 @@ public final class PeerLinks implements AutoCloseable {
     }
   }
 
-  /// Returns whether a peer is expected to send something in every keepalive interval. A peer that
-  /// supports keepalives always is. An older peer can be relied on only to respond to probes, so it
-  /// is expected to send only while this server has a link on which to probe it.
+  /// Returns whether a peer is expected to send something in every keepalive interval. This is
+  /// always true for a peer that supports keepalives. An older peer may send nothing except
+  /// responses to probes, so for it the result is true only while this server has an outbound link
+  /// on which to send probes.
   private boolean expectsBytes(Handshake.Accepted from) {
     return from.identity().usesKeepalives() || frameVersion(from.peer()) > 0;
   }

@@ -16,8 +16,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.ExtendedSSLSession;
 
-/// A connection between two servers during the handshake. It is encrypted unless both are on the
-/// same machine.
+/// A connection between two servers during the handshake. It is encrypted unless both servers are
+/// on the same machine.
 record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
   private static final String BINDING = "EXPORTER-holdfast-peer";
   private static final int BINDING_BYTES = 32;

@@ -35,11 +35,12 @@ public final class ConnectionBudget {
   /// long.
   static final long SLOW_WRITE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// The bytes that a connection may hold without being charged, so that most requests do not touch
-  /// the shared counters.
+  /// The bytes that a connection may hold before anything is charged to the budget. Most requests
+  /// fit within this allowance, so they need not update the shared counters.
   static final int UNCHARGED_BYTES = 2 << 10;
 
-  /// The bytes of one line that an unauthenticated client may send even when memory is low.
+  /// The maximum line length in bytes that an unauthenticated client may still send when memory is
+  /// low.
   static final int UNAUTHENTICATED_LINE_BYTES = 16 << 10;
 
   /// A reservation is charged to the budget in multiples of this size, rounded up.
@@ -51,18 +52,18 @@ public final class ConnectionBudget {
   /// The memory of a queue's reference to a frame that is shared with other queues.
   private static final int REFERENCE_BYTES = 16;
 
-  /// The fraction (1/n) of the budget, or of the eligible connections, that one round of evictions
-  /// frees. Evicting in bulk keeps rounds rare, which matters because each round scans all
-  /// reservations.
+  /// Sets the size of one round of evictions. At the memory limit, a round frees 1/n of the budget.
+  /// At the connection limit, it evicts 1/n of the eligible connections. Evicting in bulk keeps
+  /// rounds rare, which matters because each round scans all reservations.
   private static final int EVICTION_DIVISOR = 8;
 
   /// The fraction (1/n) of `unauthenticatedBytesMax` that stays reserved for unauthenticated
   /// clients, no matter how much memory signed-in users hold.
   private static final int RESERVE_DIVISOR = 8;
 
-  /// Maximum number of connections evicted at once to admit new ones. An evicted connection takes a
-  /// moment to close, so it and its replacement briefly hold a file descriptor each. This limit
-  /// bounds that excess.
+  /// Maximum number of connections evicted at once to admit new connections. An evicted connection
+  /// takes a moment to close, and keeps its file descriptor after its replacement has been
+  /// admitted. This maximum bounds the number of those extra file descriptors.
   private static final int EVICTION_BATCH_MAX = 256;
 
   /// The number of connections that one user may keep even when the connection limit is reached.
@@ -122,12 +123,13 @@ public final class ConnectionBudget {
     return used.get() - beyondReserve() > bytesMax - bytesMax / EVICTION_DIVISOR;
   }
 
-  /// Evicts connections to make room for a new one from `origin`. Returns false if none can be
-  /// evicted.
+  /// Evicts connections to make room for a new connection from `origin`. Returns false if no
+  /// connection can be evicted.
   ///
-  /// An eighth of the unauthenticated connections is evicted first. If none of them may be evicted
-  /// yet, an eighth of the connections of the user with the most connections is evicted, provided
-  /// that this user has more than `USER_CONNECTIONS`.
+  /// This method evicts an eighth of the unauthenticated connections that are eligible (see
+  /// `SIGN_IN_GRACE_NANOS`). If there are no eligible ones, it picks the user with the most
+  /// connections and evicts an eighth of them, provided that the user has more than
+  /// `USER_CONNECTIONS`.
   public boolean makeRoom(String origin) {
     if (!evicting.tryLock()) {
       return true;
@@ -204,8 +206,8 @@ public final class ConnectionBudget {
     }
   }
 
-  /// A copy of a reservation's sizes, taken when an eviction starts, because the sort keys must not
-  /// change during the sort.
+  /// A connection that may be evicted. Its sizes are copied when the eviction starts, because sort
+  /// keys must not change during a sort.
   ///
   /// @param ownerBytes the total held by all connections of the same user or, if the client is
   ///   unauthenticated, of the same address
@@ -318,9 +320,10 @@ public final class ConnectionBudget {
       }
     }
 
-    /// Registers a frame, so that the budget is charged only once if several connections queue it.
-    /// All receivers of an event share one array, but each reservation counts its full size. Call
-    /// this before queuing the frame and passing its size to `add`.
+    /// Registers a frame that this connection is about to queue, so that a frame shared by several
+    /// connections is charged to the budget only once. Without this, the single array that holds an
+    /// event would be charged once per receiver. Call this before queuing the frame and passing its
+    /// size to `add`.
     public void onQueued(byte[] frame) {
       if (used.get() <= bytesMax / 2 || !isTrusted) {
         return;

@@ -46,7 +46,9 @@ public final class FairQueue<T> {
     return true;
   }
 
-  /// @param last the origin that loses an item in case of a tie
+  /// Removes and returns the newest item of the origin with the most items.
+  ///
+  /// @param last the origin to remove from if it is tied for the most items
   private T removeFromLargest(String last) {
     String largest = last;
     for (Map.Entry<String, SequencedSet<T>> entry : byOrigin.entrySet()) {

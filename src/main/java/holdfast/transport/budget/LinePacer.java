@@ -17,19 +17,19 @@ public final class LinePacer {
 
   static final int UNAUTHENTICATED_TURN_LINES = 16;
 
-  /// Weights long lines: a line counts once, plus once more for each full multiple of this size.
+  /// The number of bytes that count as one extra line, so that long lines use up a turn faster.
   private static final int LINE_BYTES = 1 << 10;
 
-  /// The time that one line uses up under the rate limit that all unauthenticated clients share. It
-  /// corresponds to 20,000 lines per second.
+  /// The cost of one line under the rate limit that all unauthenticated clients share. This value
+  /// allows 20,000 lines per second in total.
   private static final long UNAUTHENTICATED_LINE_NANOS = 50_000;
 
   /// Maximum time that a thread spends handling lines before it lets others run, even in the middle
   /// of a turn.
   static final long WORK_NANOS_MAX = 5_000_000;
 
-  /// The state of the shared rate limit: the time until which unauthenticated clients have used up
-  /// their allowance.
+  /// The state of the shared rate limit. The turns granted to unauthenticated clients so far have
+  /// used up the allowance until this time.
   private final AtomicLong reservedNanos = new AtomicLong(System.nanoTime());
 
   /// Creates the pacing state for a new connection.

@@ -9,8 +9,8 @@ import java.util.List;
 /// Computes the origin of a connection: the part of the remote address that a client cannot change
 /// at will. This is the whole IPv4 address, or the first 64 bits of an IPv6 address.
 public final class Origin {
-  /// The number of 16-bit groups in the IPv6 prefix that an ISP assigns. The subscriber chooses the
-  /// rest.
+  /// The length of the IPv6 prefix that an ISP assigns to a subscriber, in 16-bit groups. The
+  /// subscriber can choose the rest of the address freely.
   private static final int NETWORK_GROUPS = 4;
 
   private Origin() {}

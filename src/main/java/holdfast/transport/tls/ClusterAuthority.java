@@ -95,8 +95,8 @@ public final class ClusterAuthority {
   private static final int SERIAL_BITS = 127;
   private static final int PEM_COLUMNS = 64;
 
-  /// Maximum length of a server's chain: its own certificate, the authority's, and the previous
-  /// authority's.
+  /// Maximum length of a server's certificate chain, which holds the certificates of the server,
+  /// the authority and the previous authority.
   private static final int CHAIN_MAX = 3;
 
   private final KeySalt salt;
@@ -107,8 +107,9 @@ public final class ClusterAuthority {
   /// The self-signed root certificate.
   private final X509Certificate root;
 
-  /// The certificates that a server sends after its own: this authority's certificate and, during a
-  /// secret rotation, that of the previous authority, which has cross-signed it.
+  /// The certificates that a server sends after its own certificate. Normally this is only this
+  /// authority's certificate. During a secret rotation, that certificate is cross-signed by the
+  /// previous authority, whose certificate follows it.
   private final List<X509Certificate> chain;
 
   /// A private key and its certificate chain.
@@ -425,9 +426,10 @@ public final class ClusterAuthority {
     }
   }
 
-  /// Returns the fingerprints of the authorities that have validly signed a server's chain: the
-  /// issuer, followed by the previous authority if it has cross-signed the issuer. The list is
-  /// empty if the server's certificate has no valid signature. Validity dates are ignored.
+  /// Returns the fingerprints of the authorities that have validly signed a server's chain. The
+  /// first is the authority that issued the server's certificate. During a secret rotation, the
+  /// second is the previous authority, which has cross-signed the first. The list is empty if the
+  /// server's certificate has no valid signature. Validity dates are ignored.
   static List<String> of(List<X509Certificate> chain) {
     List<String> found = new ArrayList<>();
     for (int i = 1; i < Math.min(chain.size(), CHAIN_MAX); i++) {

@@ -53,8 +53,8 @@ public final class HandshakeSlots {
       }
     }
 
-    /// Returns whether the handshake has timed out, or the client is stalling while other
-    /// handshakes wait.
+    /// Returns whether the handshake must be aborted: either it has timed out as a whole, or the
+    /// client is slow to respond while other handshakes are waiting for a slot.
     ///
     /// @param isAwaited whether the server is waiting for the client
     public boolean isOverdue(long nowNanos, boolean isAwaited) {
@@ -87,7 +87,8 @@ public final class HandshakeSlots {
     }
   }
 
-  /// Requests a slot. If it cannot be granted at once, `onGranted` runs when it is.
+  /// Requests a slot. If no slot is free, the request waits, and `onGranted` runs once it is
+  /// granted.
   public Slot slot(String origin, Runnable onGranted) {
     Slot slot = new Slot(origin, onGranted);
     synchronized (this) {

@@ -31,8 +31,8 @@ public final class KnownClusters {
     return file;
   }
 
-  /// Returns the keys that were recorded last for any of `addresses`. There are two while the
-  /// cluster rotates its secret.
+  /// Returns the key fingerprints on the most recent line for any of `addresses`. A line has two
+  /// fingerprints while the cluster rotates its secret.
   synchronized List<String> keys(List<String> addresses) throws IOException {
     List<String> last = List.of();
     for (String line : lines()) {

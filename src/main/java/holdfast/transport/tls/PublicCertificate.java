@@ -40,9 +40,9 @@ public record PublicCertificate(Path certificate, Path key) {
   /// been renewed by then.
   private static final Duration EXPIRY_WARNING = Duration.ofDays(21);
 
-  /// Shortens the warning period for a short-lived certificate to the last 1/n of its lifetime.
-  /// Certificates are normally renewed when a third of their lifetime remains, so with a quarter
-  /// left, the renewal is overdue.
+  /// Limits the expiry warning to the last 1/n of a certificate's lifetime, so that a short-lived
+  /// certificate does not cause a warning all the time. Certificates are normally renewed when a
+  /// third of their lifetime remains, so with a quarter left, the renewal is overdue.
   private static final int LIFE_PARTS = 4;
 
   private static final Pattern KEY =

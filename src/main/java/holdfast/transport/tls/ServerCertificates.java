@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The server's own certificate is issued by the cluster's authority and renewed automatically. The
 /// server may also have a publicly trusted certificate, which comes from files or from `usePublic`.
-/// If it has none, browsers get a third certificate, which the cluster's authority issues
-/// identically on all servers.
+/// Without a public certificate, browsers are shown a separate certificate from the cluster's
+/// authority, which is identical on all servers.
 public final class ServerCertificates {
   private static final Logger log = LoggerFactory.getLogger(ServerCertificates.class);
 
@@ -41,7 +41,8 @@ public final class ServerCertificates {
   private final List<String> hosts;
   private final Optional<PublicCertificate> files;
 
-  // Written under this object's lock. Readers do not take it: `refresh` holds it during file I/O.
+  // Written under this object's lock. Volatile so that readers need not take the lock, which
+  // `refresh` holds during file I/O.
   private volatile ClusterAuthority authority;
   private volatile ClusterAuthority.Identity own;
   private volatile Optional<ClusterAuthority.Identity> publicIdentity = Optional.empty();
@@ -219,7 +220,8 @@ public final class ServerCertificates {
     return tls;
   }
 
-  /// Chooses the application protocol (ALPN). An empty result means none, which is allowed.
+  /// Chooses the application protocol (ALPN). An empty result means that the connection proceeds
+  /// without a negotiated protocol.
   private String chooseProtocol(List<String> offered, String... own) {
     if (offered.contains(TlsSettings.ACME_PROTOCOL) && challenge.get().isPresent()) {
       return TlsSettings.ACME_PROTOCOL;

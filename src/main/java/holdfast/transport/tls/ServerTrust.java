@@ -46,12 +46,13 @@ public final class ServerTrust {
   /// The newest key that each address has presented.
   private final Map<String, String> newest = new ConcurrentHashMap<>();
 
-  /// The authority keys that are known to be outdated by a secret rotation: either a server has
-  /// presented their successor, or this client has the new secret.
+  /// The authority keys that a secret rotation has replaced. A key is added when a server presents
+  /// its successor, or when this client has the new secret.
   private final Set<String> replaced = ConcurrentHashMap.newKeySet();
 
-  /// Local addresses that are forwarded to a remote server, such as a container's published port or
-  /// `ssh -L`. These servers reject plain text.
+  /// Local addresses that are forwarded to a remote server, as with a container's published port or
+  /// `ssh -L`. Connections to these addresses need TLS, because the remote server rejects plain
+  /// text.
   private final Set<String> forwarded = ConcurrentHashMap.newKeySet();
 
   /// Thrown if a server cannot be trusted. The message says why and what to do.
@@ -105,10 +106,11 @@ public final class ServerTrust {
     return new ServerTrust(new Source.Given(fingerprint));
   }
 
-  /// Trusts only servers that know the cluster secret, whether or not they have a cluster yet.
+  /// Trusts only servers that know the cluster secret, including servers that do not belong to a
+  /// cluster yet.
   ///
-  /// @param fingerprints returns the fingerprints of the authorities that the valid secrets yield
-  ///   for a salt; may be slow
+  /// @param fingerprints maps a salt to the fingerprints of the trusted authorities, one per valid
+  ///   secret; may be slow
   public static ServerTrust derived(Function<KeySalt, List<String>> fingerprints) {
     return new ServerTrust(new Source.Derived(fingerprints));
   }
@@ -143,8 +145,8 @@ public final class ServerTrust {
   }
 
   /// Returns whether to connect in plain text. If the cluster's key is known, TLS is used even for
-  /// a loopback address. The port may be forwarded to another machine, or another local user may
-  /// listen on it while the server is down.
+  /// a loopback address. This is because a loopback port may be forwarded to another machine, or
+  /// another local user may listen on it while the server is down.
   private boolean isPlain(InetAddress remote, String address) throws UntrustedException {
     return switch (source) {
       case Source.Unencrypted() -> true;

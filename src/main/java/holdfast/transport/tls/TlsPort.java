@@ -145,16 +145,16 @@ public final class TlsPort {
     }
   }
 
-  /// The input of a connection below TLS, before decryption. It charges the connection's
-  /// reservation for the buffers that the largest record needs. During the handshake, it also
-  /// enforces the timeouts, and releases the thread's permit from `cpuPermits` while waiting for
-  /// the client.
+  /// The raw input of a connection, before TLS decrypts it. This stream charges the connection's
+  /// reservation for buffers that fit the largest TLS record received so far. During the handshake,
+  /// it also enforces the timeouts, and releases the thread's permit from `cpuPermits` while
+  /// waiting for the client.
   private final class RecordInput extends FilterInputStream {
     private final ConnectionBudget.Reservation reservation;
 
-    /// Rate-limits the reads from the socket, counting each as one line. Counting real lines is not
-    /// enough, because a client can keep the thread busy with key updates, empty records or
-    /// one-byte records that never complete a line.
+    /// Rate-limits the reads from the socket, counting each read as one line. Counting only
+    /// complete lines is not enough, because a client can keep the thread busy with key updates,
+    /// empty records or one-byte records that never complete a line.
     private final LinePacer.Pace pace = pacer.newPace();
 
     private Optional<HandshakeSlots.Slot> handshake;
@@ -198,8 +198,8 @@ public final class TlsPort {
         try {
           return in.read(bytes, offset, length);
         } catch (SocketTimeoutException _) {
-          // Check the timeouts again. A shorter one applies as soon as other handshakes wait for a
-          // slot.
+          // Loop to check the timeouts again. The client's timeout becomes shorter as soon as other
+          // handshakes are waiting for a slot.
         }
       }
       throw new SocketException("the TLS handshake timed out");
