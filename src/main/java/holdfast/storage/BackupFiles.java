@@ -22,14 +22,15 @@ public final class BackupFiles {
 
   private BackupFiles() {}
 
-  /// Returns the default directory for the files of `backup`, as used by the `backup` command.
+  /// Returns the directory in which the `backup` command stores the uploaded files of `backup` by
+  /// default.
   public static FileDirectory beside(Path backup) {
     return new FileDirectory(
         backup.resolveSibling(backup.getFileName() + "." + FileDirectory.NAME));
   }
 
-  /// Returns the directories that may hold the files of `backup`: its own, and the one that the
-  /// daily backups share.
+  /// Returns the directories that may hold the uploaded files of `backup`: the directory of that
+  /// backup alone, and the directory shared by all daily backups.
   public static List<FileDirectory> directoriesOf(Path backup) {
     return List.of(beside(backup), FileDirectory.in(backup.toAbsolutePath().getParent()));
   }
@@ -86,8 +87,8 @@ public final class BackupFiles {
     }
   }
 
-  /// Copies the files that `target` lacks, each from the first source with an intact copy. Returns
-  /// the files that no source has.
+  /// Copies to `target` each of the files that it does not have yet, using the first source with an
+  /// intact copy. Returns the files that were not found intact in any source.
   ///
   /// @throws IOException if copying fails, or would leave less than `reserveBytes` free
   public static List<StoredFile> collect(

@@ -13,13 +13,14 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies the database's write-ahead log (WAL) into the database file. It has its own thread and
-/// connection, so that commits do not wait for it. SQLite fsyncs the WAL before each checkpoint.
+/// Copies the database's write-ahead log (WAL) into the database file. The checkpointer has its own
+/// thread and connection, so that commits do not wait for checkpoints. SQLite fsyncs the WAL before
+/// each checkpoint.
 ///
-/// SQLite resets the WAL only after all of it has been copied. Under constant load, this thread
-/// never gets that far. So when the WAL gets too long, the writer (the replica thread) copies the
-/// last pages itself, between two transactions. That is fast, because all earlier pages are already
-/// copied and on disk.
+/// SQLite resets the WAL only after all of it has been copied. Under constant load, the checkpoint
+/// thread never reaches the end of the WAL, because new pages keep arriving. So when the WAL gets
+/// too long, the writer (the replica thread) copies the last pages itself, between two
+/// transactions. That is fast, because all earlier pages are already copied and on disk.
 final class Checkpointer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Checkpointer.class);
   private static final int CACHE_KIB = 256;
@@ -31,12 +32,13 @@ final class Checkpointer implements AutoCloseable {
   /// How often the WAL's length is checked while transactions are being committed.
   private static final Duration COPY_INTERVAL = Duration.ofMillis(50);
 
-  /// After this time even a short WAL is copied.
+  /// Once this much time has passed since the last checkpoint, a checkpoint runs even if only a few
+  /// pages are waiting.
   private static final Duration IDLE = Duration.ofSeconds(5);
 
   /// A checkpoint starts once this many pages are waiting to be copied. A lower value would waste
-  /// fsyncs, since each checkpoint costs two. A much higher value would delay the fsyncs of the
-  /// server's log.
+  /// fsyncs, since each checkpoint costs two. A much higher value would make those fsyncs so large
+  /// that they would delay appends to the replicated log.
   private static final long COPY_PAGES_MIN = (1L << 20) / Schema.PAGE_BYTES;
 
   /// When the WAL is longer than this, the writer finishes the checkpoint.
@@ -51,7 +53,7 @@ final class Checkpointer implements AutoCloseable {
   private final Thread thread;
   private long copiedAtNanos = System.nanoTime();
 
-  /// True if a transaction was committed since the last round.
+  /// True if a transaction has been committed since the checkpoint thread last checked for work.
   private volatile boolean isWritten;
 
   private volatile boolean closing;
@@ -60,9 +62,10 @@ final class Checkpointer implements AutoCloseable {
 
   /// Creates a checkpointer. Call `start` to start its thread.
   ///
-  /// @param file the database file, which this thread fsyncs after every checkpoint. SQLite itself
-  ///   fsyncs it only when a checkpoint reaches the end of the WAL. That is the writer's
-  ///   checkpoint, which would then have to wait for all previously copied pages to reach the disk
+  /// @param file the database file, which the checkpoint thread fsyncs after every checkpoint.
+  ///   SQLite itself fsyncs the file only when a checkpoint reaches the end of the WAL, and under
+  ///   load only the writer's checkpoints do. Without the extra fsyncs, the writer would have to
+  ///   wait for all previously copied pages to reach the disk
   Checkpointer(Path database, SyncedFile file) {
     this.file = file;
     sqlite = Sqlite.open(database, CACHE_KIB);
@@ -78,8 +81,8 @@ final class Checkpointer implements AutoCloseable {
     while (!closing) {
       boolean isBusy = isWritten;
       if (isBusy) {
-        // Clear the flag only if it was set. Otherwise a commit that has just set it could be
-        // missed.
+        // Clear the flag only if it was read as true. Clearing it unconditionally could erase the
+        // signal of a commit that happened just after the read.
         isWritten = false;
       }
       try {

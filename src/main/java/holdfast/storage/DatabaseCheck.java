@@ -30,7 +30,8 @@ import java.util.OptionalLong;
 public final class DatabaseCheck {
   private static final int CACHE_KIB = 4 * 1024;
 
-  /// The length of a pause while clients are writing, as a multiple of the preceding step.
+  /// While clients are writing, the check pauses after each step. The pause lasts this many times
+  /// as long as the step did.
   private static final int PAUSE_FACTOR = 1;
 
   /// The maximum number of faults reported for one table.
@@ -53,8 +54,8 @@ public final class DatabaseCheck {
   /// The result for one table.
   ///
   /// @param logIndex the digest covers the rows written by commands up to this index
-  /// @param digest SHA-256 in hex, over all columns except error messages, whose wording differs
-  ///   between releases
+  /// @param digest the SHA-256 of the rows, in hex. Error messages are left out, because their
+  ///   wording differs between releases
   public record Table(String name, long logIndex, long rows, String digest) {}
 
   /// The result for all tables.
@@ -177,8 +178,9 @@ public final class DatabaseCheck {
     tables.add(new Table(table, asOf, all.rows(), all.digest()));
   }
 
-  /// Returns the log index of the last command that changed an existing message. Such commands
-  /// modify rows in place, so even a digest of older messages reflects the state at this index.
+  /// Returns the log index of the last command that changed an existing message. Edits and
+  /// deletions modify rows in place, so a digest of older messages also depends on the commands up
+  /// to the returned index.
   private static long lastChange(Sqlite sqlite) {
     return EntryId.indexOf(sqlite.number("SELECT coalesce(max(id), 0) FROM message_change"));
   }

@@ -37,7 +37,8 @@ public final class DatabaseFile {
   private static final Logger log = LoggerFactory.getLogger(DatabaseFile.class);
   private static final int CACHE_KIB = 1024;
 
-  /// The file name of a completely rebuilt database that is about to replace the corrupt one.
+  /// The file name of a rebuilt database that is complete and about to replace the corrupt
+  /// database.
   private static final String REBUILT = "rebuilt.db";
 
   /// The suffix of the marker file that a running server writes when it finds its database corrupt.
@@ -68,14 +69,15 @@ public final class DatabaseFile {
     }
   }
 
-  /// Checks that a directory without a log has no database either. A database without a log means
-  /// that the server has lost its record of the votes it cast, so it must not start.
+  /// Checks that a directory without a log has no database either. If only the database exists, the
+  /// log was lost, and with it the record of this server's votes. The server could then vote twice
+  /// in one term, so it must not start.
   static void requireAbsent(DataDirectory data) throws IOException, StoreException {
     if (Files.exists(data.main()) && Files.size(data.main()) > 0) {
       try (Sqlite main = Sqlite.openReadOnly(data.main(), CACHE_KIB)) {
         Schema.MAIN.verifyKnown(main, data.main());
       } catch (DiskFailedException e) {
-        log.debug("the database is corrupt, too", e);
+        log.debug("the log is missing, and the database is corrupt", e);
       }
     } else if (!Files.exists(DataDirectory.withSuffix(data.main(), "-wal"))) {
       return;
@@ -90,10 +92,11 @@ public final class DatabaseFile {
     INSTALL_REBUILT,
     /// The database is missing. Create an empty one.
     CREATE_EMPTY,
-    /// A running server marked the database as corrupt. Rebuild it, or else replace it.
+    /// A running server marked the database as corrupt. Rebuild the database if possible, and
+    /// otherwise replace it.
     REBUILD_OR_REPLACE,
-    /// A running server reported a corrupt index. Rebuild the database if possible, or else keep
-    /// it.
+    /// A running server reported a corrupt index. Rebuild the database if possible, and otherwise
+    /// keep it as it is.
     REBUILD_OR_KEEP,
     NONE
   }
@@ -170,9 +173,9 @@ public final class DatabaseFile {
     createOrCheck(data, false);
   }
 
-  /// Returns whether this server is the only member in its log, so that no other server could send
-  /// it a snapshot. To be safe, also returns true if the log is unreadable, which is possible
-  /// because it has not been repaired yet.
+  /// Returns whether this server is the cluster's only member according to its log. In that case,
+  /// no other server could send it a snapshot. The log has not been repaired at this point and may
+  /// be unreadable; to be safe, this method then returns true.
   private static boolean isOnlyMember(DataDirectory data, MembershipReader memberships)
       throws IOException {
     try {
@@ -202,13 +205,13 @@ public final class DatabaseFile {
     }
   }
 
-  /// Replaces a corrupt database with a copy of its rows. If not all rows can be copied, changes
-  /// nothing and returns false.
+  /// Rebuilds a corrupt database by copying its rows into a new file. If any row cannot be copied,
+  /// changes nothing and returns false.
   ///
-  /// @param isOnlyCopy whether this is the cluster's only database, which would be lost if the
-  ///   caller replaced it
-  /// @throws StoreException if it is the only copy, and there is not enough disk space to rebuild
-  ///   it
+  /// @param isOnlyCopy whether this is the cluster's only database. If so, replacing it with an
+  ///   empty database would lose the cluster's data
+  /// @throws StoreException if `isOnlyCopy` is true and there is not enough disk space for the
+  ///   rebuild
   private static boolean rebuild(DataDirectory data, String reason, boolean isOnlyCopy)
       throws IOException, StoreException {
     Path temporary = data.file(REBUILT + ".draft");
@@ -235,7 +238,8 @@ public final class DatabaseFile {
   private static void installRebuilt(DataDirectory data, String reason) throws IOException {
     data.sync();
     quarantine(data, reason);
-    // Delete the marker first. Otherwise, after a crash, it would apply to the rebuilt database.
+    // Delete the corruption marker first. Otherwise a crash could leave the marker in place, and
+    // the next startup would treat the rebuilt database as corrupt.
     Files.deleteIfExists(corruptionMarker(data));
     data.sync();
     Files.move(data.file(REBUILT), data.main(), StandardCopyOption.ATOMIC_MOVE);
@@ -244,8 +248,9 @@ public final class DatabaseFile {
         "{}: only derived data was corrupt, and has been rebuilt; check the disk", data.main());
   }
 
-  /// Opens the conversation index. First rebuilds all indexes if that was scheduled. Then compares
-  /// them with the rows if the database is small, was reindexed, or is suspected of corruption.
+  /// Opens the conversation index, after rebuilding all indexes if a rebuild was scheduled. Also
+  /// checks the indexes against the rows if the database is small, has just been reindexed, or is
+  /// suspected of being corrupt.
   static ConversationIndex openIndex(Sqlite main, int weightMax) throws IOException {
     IndexCorruption corruption = new IndexCorruption(main.file());
     boolean isChecked =
@@ -266,8 +271,9 @@ public final class DatabaseFile {
     return index;
   }
 
-  /// Returns the first index fault. An unreadable page is returned as a fault instead of being
-  /// thrown, because a large database with one bad page is still better than none.
+  /// Checks the indexes against the rows, and returns the first fault found. An unreadable page is
+  /// returned as a fault rather than thrown, so that the server still starts: a large database with
+  /// one bad page is better than no database.
   private static Optional<String> indexFault(Sqlite main) {
     try {
       return IndexCheck.faults(main).stream().findFirst();
@@ -312,8 +318,9 @@ public final class DatabaseFile {
     }
   }
 
-  /// Checks the header fields for the write version and the schema format. If they are corrupt,
-  /// SQLite reports a read-only file or an unsupported format rather than corruption.
+  /// Checks two fields of SQLite's file header: the write version and the schema format. They need
+  /// their own check, because SQLite reports corruption in them as a read-only file or an
+  /// unsupported format.
   private static void checkHeader(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));
@@ -342,13 +349,15 @@ public final class DatabaseFile {
     OLDER_THAN_LOG,
     /// The cluster id or the key salt in the database is corrupt, and the log cannot correct it.
     CORRUPT_CLUSTER_ID,
-    /// The log lacks the last applied entry, so it has lost entries.
+    /// The log does not contain the last entry applied to the database, so the log must have lost
+    /// entries.
     AHEAD_OF_LOG,
     CONSISTENT
   }
 
-  /// Replaces the database if the log cannot bring it up to date. If the two disagree about the
-  /// cluster id or the key salt, the log is trusted, because only the log has checksums.
+  /// Replaces the database if the log cannot bring it up to date. If the database and the log
+  /// disagree about the cluster id or the key salt, the log is trusted, because only the log has
+  /// checksums.
   ///
   /// @throws StoreException if the log lacks an entry that the database has applied
   static void reconcileWith(LogFiles entries, DataDirectory data)
@@ -393,10 +402,10 @@ public final class DatabaseFile {
     createOrCheck(data, false);
   }
 
-  /// Returns whether the database's cluster id or key salt is corrupt. The two are equal in any
-  /// cluster that was bootstrapped rather than restored, so a difference reveals corruption. The
-  /// check applies only if the log has not recorded its cluster yet and still begins with the
-  /// bootstrap entry.
+  /// Returns whether the database's cluster id or key salt is corrupt. Bootstrapping sets both to
+  /// the same value, so a difference reveals corruption. The check is skipped unless the log still
+  /// begins with the bootstrap entry, because the values legitimately differ in a restored cluster.
+  /// It is also skipped once the log has its own copy of the two values.
   private static boolean hasCorruptClusterId(LogFiles entries, SnapshotState state) {
     return entries.cluster().equals(LogFiles.Cluster.UNKNOWN)
         && entries.start().index() == 0

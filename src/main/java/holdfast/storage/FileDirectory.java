@@ -39,14 +39,15 @@ public final class FileDirectory {
 
   private static final String PARTIAL = "partial";
 
-  /// The file name suffix of a copy that failed verification. No better copy may exist anywhere, so
-  /// the corrupt one is kept until it is replaced or its message is deleted.
+  /// The suffix that is appended to the name of a stored file that failed verification. The corrupt
+  /// file is kept until it is replaced or its message is deleted, because it may be the best copy
+  /// that exists.
   private static final String CORRUPT_SUFFIX = ".damaged";
 
   private static final int SHARD_CHARACTERS = 2;
 
-  /// A partial file is fsynced in steps of this size, because one large fsync would delay those of
-  /// the log.
+  /// A partial file is fsynced each time this many bytes have been written. One large fsync at the
+  /// end would delay appends to the log.
   private static final long SYNC_BYTES = 1L << 20;
 
   /// Bytes read at a time.
@@ -83,19 +84,20 @@ public final class FileDirectory {
     Check.that(!Thread.currentThread().isVirtual(), "file I/O on a virtual thread");
   }
 
-  /// Opens a copy. The caller closes the stream.
+  /// Opens this directory's copy of `file`. The caller closes the stream.
   public InputStream open(StoredFile file) throws IOException {
     checkThread();
     return Files.newInputStream(path(file));
   }
 
-  /// Returns whether there is a copy of the expected size.
+  /// Returns whether this directory has a copy of `file` with the expected size.
   public boolean has(StoredFile file) {
     checkThread();
     return path(file).toFile().length() == file.size();
   }
 
-  /// Returns whether there is a copy with the expected SHA-256. Reads the whole file.
+  /// Returns whether this directory has a copy of `file` with the expected SHA-256. Reads the whole
+  /// copy.
   public boolean isIntact(StoredFile file) throws IOException {
     MessageDigest sha = Digest.sha256();
     try (InputStream in = open(file)) {
@@ -123,7 +125,7 @@ public final class FileDirectory {
     }
   }
 
-  /// Returns the time when the copy was written.
+  /// Returns the time when this directory's copy of `file` was written.
   public Instant lastModified(StoredFile file) {
     checkThread();
     return Instant.ofEpochMilli(path(file).toFile().lastModified());
@@ -179,7 +181,8 @@ public final class FileDirectory {
     Files.deleteIfExists(corruptPath(file));
   }
 
-  /// Renames a corrupt copy, so that it is no longer found. Returns false if there is no copy.
+  /// Marks this directory's copy of `file` as corrupt by renaming it, so that reads no longer find
+  /// it. Returns false if there is no copy.
   public boolean markCorrupt(StoredFile file) throws IOException {
     try {
       Files.move(path(file), corruptPath(file), StandardCopyOption.ATOMIC_MOVE);
@@ -213,8 +216,8 @@ public final class FileDirectory {
     }
   }
 
-  /// Makes the directory entries of all files durable. Files that were created by root are assigned
-  /// to the owner of the parent directory.
+  /// Makes the directory entries of all files durable. If root created any of the files, also
+  /// changes their owner to the owner of the parent directory.
   public void syncAll() throws IOException {
     if (Files.isDirectory(root)) {
       FileOwner.inherit(root);
@@ -280,7 +283,8 @@ public final class FileDirectory {
       return digest.get();
     }
 
-    /// Makes this the durable copy of `file`. Returns false if its size or SHA-256 does not match.
+    /// Stores this partial file durably as the directory's copy of `file`. Returns false if its
+    /// size or SHA-256 differs from that of `file`.
     public boolean complete(StoredFile file) throws IOException {
       if (length != file.size() || !sha256Hex().equals(file.sha256())) {
         return false;

@@ -59,7 +59,8 @@ final class ReaderPool implements AutoCloseable {
           closing ? "the store is closing" : "too many reads are waiting; try again", false);
     }
     if (closing) {
-      // The job may have been queued after `close` rejected the waiting ones.
+      // Reject the waiting jobs again, because this job may have been queued after `close` emptied
+      // the queue.
       rejectWaiting();
     }
     try {

@@ -118,15 +118,15 @@ public final class Reads {
     this.requestCommit = requestCommit;
   }
 
-  /// Records that all commands up to `id` are applied in the open transaction. Their outcomes may
-  /// be sent before the commit.
+  /// Records that all commands up to `id` have been applied in the open SQL transaction. Clients
+  /// may be told their outcomes before that transaction commits.
   void announced(String cluster, long id) {
     clusterId = cluster;
     announcedId = id;
   }
 
-  /// Records that all commands up to `id` are committed. Any later announced commands were rolled
-  /// back.
+  /// Records that all commands up to `id` are committed to the database. Any announced commands
+  /// after `id` were rolled back.
   void published(long id, Timelines throughTimelines) {
     lock.lock();
     try {
@@ -145,8 +145,8 @@ public final class Reads {
     return onReader(reader -> work.apply(reader.main));
   }
 
-  /// Runs `work` on a reader thread, and reports a disk failure to `onFailure`. An invalid value in
-  /// a single row is not reported: it only makes this read fail.
+  /// Runs `work` on a reader thread, and reports disk failures to the `onFailure` listener. If the
+  /// failure is only an invalid value in one row, this read fails but the listener is not notified.
   private <T> T onReader(Function<Connections, T> work) {
     try {
       return pool.read(work);
@@ -169,8 +169,8 @@ public final class Reads {
 
   /// Waits until all announced commands are committed to the database. Every read does this first.
   ///
-  /// @throws RejectedReadException if the transaction was rolled back. Clients may then know the
-  ///   outcomes of commands whose changes cannot be read yet
+  /// @throws RejectedReadException if their transaction was rolled back. The read could then miss
+  ///   writes that clients have already been told about
   public void awaitAnnounced() {
     long wanted = announcedId;
     if (appliedId >= wanted) {
@@ -190,7 +190,8 @@ public final class Reads {
     }
   }
 
-  /// Waits until reads see the command `id`, whose outcome the caller already knows.
+  /// Waits until the effects of the command `id` are visible to reads. The caller must already have
+  /// received that command's outcome.
   ///
   /// @throws RejectedReadException if the command was rolled back because of a full disk
   public void awaitVisible(long id) {
@@ -205,7 +206,8 @@ public final class Reads {
         "disk full: the latest messages cannot be read until space is freed", true);
   }
 
-  /// Returns the id of the last command that reads see, or 0 if there is none. Does not block.
+  /// Returns the id of the last command that is visible to reads, or 0 if there is none. Does not
+  /// block.
   public long appliedId() {
     return appliedId;
   }
@@ -216,7 +218,7 @@ public final class Reads {
     return clusterId;
   }
 
-  /// Returns the timelines of the data that reads see. Does not block.
+  /// Returns the timelines as of the last command that is visible to reads. Does not block.
   public Timelines timelines() {
     return timelines;
   }
@@ -234,7 +236,7 @@ public final class Reads {
     return read(main -> new ChatRows(main).accountNamed(username));
   }
 
-  /// Returns the account that signs in as `identity`.
+  /// Returns the account that is linked to the single sign-on `identity`.
   public Optional<Account> accountOf(Identity identity) {
     return read(main -> main.inSnapshot(() -> new ChatRows(main).accountOf(identity)));
   }
@@ -287,7 +289,8 @@ public final class Reads {
             > 0);
   }
 
-  /// Returns the ids below `before` of the messages that `account` has saved, in descending order.
+  /// Returns the ids of the messages that `account` has saved, in descending order. Only ids below
+  /// `before` are included.
   public List<Long> saved(long account, long before, int limit) {
     return read(main ->
         main.query(
@@ -311,9 +314,11 @@ public final class Reads {
     return indexed((main, rows) -> work.apply(new ImportReads(main, rows)));
   }
 
-  /// Returns the accounts that should get push notifications; see `PushReads.after`. `upToId` must
-  /// not exceed `appliedId`. Unlike other reads, this one therefore need not ask for the open
-  /// transaction to be committed early.
+  /// Returns the accounts that should get push notifications; see `PushReads.after`.
+  ///
+  /// `upToId` must not exceed `appliedId`, so all the messages in the range are already visible.
+  /// Unlike other reads, this method therefore does not force an early commit of the open
+  /// transaction.
   public PushReads.Slice pushReceivers(long afterId, long upToId) {
     return onReader(reader -> new PushReads(reader.main).after(afterId, upToId));
   }
@@ -353,9 +358,9 @@ public final class Reads {
     return indexed((_, rows) -> rows.readSeq(account, conversation));
   }
 
-  /// Returns room closures and account deletions in chronological order, starting after the entry
-  /// `after` and ending before the time `before`. Each entry lists the conversations that no
-  /// account can read as a result.
+  /// Returns room closures and account deletions in chronological order. The list starts after the
+  /// item `after`, and ends before the time `before`. Each item names the conversations that it
+  /// left without any account that could read them.
   public List<ConversationReads.Ended> ended(
       ConversationReads.Ended after, long before, int limit) {
     return indexed((main, rows) -> new ConversationReads(main, rows).ended(after, before, limit));
@@ -373,9 +378,9 @@ public final class Reads {
   /// Returns a page of a conversation's messages, in ascending order. Omits the messages that
   /// `account` has hidden.
   ///
-  /// The page has the messages just before the seq `before`, those just after the seq `after`, or
-  /// the newest if neither is given. Its `more` flag refers to newer messages if `after` is given,
-  /// and otherwise to older ones.
+  /// If `before` is given, the page ends just below that seq. If `after` is given, it starts just
+  /// above that seq. Otherwise it holds the newest messages. With `after`, the `more` flag means
+  /// that newer messages exist; in the other cases, it means that older messages exist.
   public Page<ShownMessage> history(
       long account,
       ConversationId conversation,
@@ -432,8 +437,8 @@ public final class Reads {
         (main, rows) -> new ThreadReads(main, rows).isUnread(account, message, hasFlags));
   }
 
-  /// Returns the room messages that notified `account`, starting below the id `before`. A page may
-  /// be short or empty and still have a `next`.
+  /// Returns the room messages for which `account` was notified, starting below the id `before`. A
+  /// page may be short or empty even though its `next` is present.
   public MentionReads.MentionPage mentions(
       long account, boolean unseenOnly, long before, int limit) {
     checkLimit(limit);
@@ -471,9 +476,9 @@ public final class Reads {
   }
 
   /// Returns the conversations of `account`, most recent first. They are ordered by their last
-  /// message, or by the time of joining for a room without messages. `after` is the last
-  /// conversation of the previous page; if it is no longer in the list, the first page is returned
-  /// again.
+  /// message; a room without messages is ordered by when the account joined it. `after` is the last
+  /// conversation of the previous page. If that conversation is no longer in the list, the first
+  /// page is returned again.
   public Page<ConversationRow> conversations(
       long account, Optional<ConversationId> after, int limit) {
     return conversations(account, after, limit, Optional.empty());
@@ -502,8 +507,8 @@ public final class Reads {
     return users(pattern, "", after, limit);
   }
 
-  /// Returns the accounts whose names match `pattern` and whose real name contains `folded` (see
-  /// `Profile.folded`). An empty `folded` matches all.
+  /// Returns the accounts whose usernames match `pattern` and whose real names contain the text
+  /// `folded` (see `Profile.folded`). If `folded` is empty, only the username is checked.
   public Page<Account> users(String pattern, String folded, Optional<String> after, int limit) {
     checkLimit(limit);
     return read(main -> new ListReads(main).users(pattern, folded, after, limit));
@@ -534,7 +539,8 @@ public final class Reads {
     return read(main -> new ListReads(main).bans(room, afterUsername, limit));
   }
 
-  /// Returns the valid invite codes of `room`, or of all rooms if it is empty, ordered by id.
+  /// Returns the valid invite codes of `room`, ordered by id. If `room` is absent, returns the
+  /// codes of all rooms.
   ///
   /// @param after the last id of the previous page
   public Page<InviteCodeRow> inviteCodes(OptionalLong room, Optional<String> after, int limit) {
@@ -546,7 +552,7 @@ public final class Reads {
     return read(main -> new ChatRows(main).inviteCode(code));
   }
 
-  /// Returns the webhook with this secret, even if it no longer works.
+  /// Returns the webhook with this secret, even if that webhook is no longer allowed to post.
   public Optional<Webhook> webhook(Digest secret) {
     return read(main -> new ChatRows(main).webhook(secret));
   }

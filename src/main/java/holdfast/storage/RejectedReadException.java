@@ -1,7 +1,8 @@
 package holdfast.storage;
 
-/// Thrown when a read cannot run now: too many reads are waiting, the store is closing, the caller
-/// was interrupted, or a full disk delays data that the read must see. A retry may succeed.
+/// Thrown when a read cannot run now, but may succeed if retried. The possible causes are that too
+/// many reads are waiting, the store is closing, the caller was interrupted, or the disk is too
+/// full to commit the writes that the read depends on.
 public final class RejectedReadException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -12,8 +13,8 @@ public final class RejectedReadException extends RuntimeException {
     this.behind = behind;
   }
 
-  /// Returns whether this server lacks data that the read must see. If so, the client should try
-  /// another server.
+  /// Returns whether the read was rejected because this server's database lacks recent writes. If
+  /// so, the client should try another server.
   public boolean isBehind() {
     return behind;
   }

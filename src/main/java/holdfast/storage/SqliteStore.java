@@ -86,8 +86,8 @@ public final class SqliteStore implements Store, AutoCloseable {
   /// transaction is due immediately, because only a commit shows whether there is space again.
   private boolean commitFailed;
 
-  /// The `DedupFreeze` for which `bytesBeforeFreeze` was last computed. That field caches the size
-  /// of the log up to the index at which the freeze began.
+  /// The key of the cache `bytesBeforeFreeze`. That field holds the size of the log up to the index
+  /// at which this `DedupFreeze` began.
   private DedupFreeze measuredFreeze = DedupFreeze.NONE;
 
   private long bytesBeforeFreeze;
@@ -247,7 +247,7 @@ public final class SqliteStore implements Store, AutoCloseable {
   public void save(Optional<HardState> hardState, List<LogEntry> entries, long commitIndex) {
     Check.that(
         entries.isEmpty() || entries.getFirst().index() > state.committedIndex(),
-        "entries would replace applied ones; applied index %d",
+        "cannot save entries that would overwrite applied entries; the applied index is %d",
         state.committedIndex());
     disk.timed(() -> logFiles.append(hardState.orElse(logFiles.hardState()), entries, commitIndex));
   }
@@ -265,7 +265,9 @@ public final class SqliteStore implements Store, AutoCloseable {
   @Override
   public Optional<LogPosition> compact(long upToIndex, long keepBytes) {
     Check.that(
-        !hasState || upToIndex <= committedIndex(), "compacting uncommitted index %d", upToIndex);
+        !hasState || upToIndex <= committedIndex(),
+        "cannot compact the log up to index %d, which is not committed to the database",
+        upToIndex);
     if (!hasState) {
       return Optional.empty();
     }
@@ -324,9 +326,12 @@ public final class SqliteStore implements Store, AutoCloseable {
     return true;
   }
 
-  /// Handles a broken invariant or a constraint violation that occurred while applying a command.
-  /// If an index is known to disagree with its rows, that is the likely cause, and `failure` would
-  /// recur after every restart. In that case, marks the database as corrupt and returns true.
+  /// Marks the database as corrupt if a faulty index is the likely cause of `failure`, and returns
+  /// whether it was marked.
+  ///
+  /// `failure` is a broken invariant or a constraint violation that occurred while applying a
+  /// command. If an index is already known to disagree with its rows, the same failure would recur
+  /// after every restart unless the database is rebuilt or replaced.
   public boolean discardSuspected(RuntimeException failure) {
     boolean isDiskFailure =
         failure instanceof DiskFailedException && !Sqlite.isConstraintViolation(failure);

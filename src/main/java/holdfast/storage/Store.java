@@ -22,8 +22,8 @@ import java.util.OptionalLong;
 /// They may also throw DiskFailedException, after which the server must exit, because it may have
 /// lost a vote.
 public interface Store extends LogReader {
-  /// Returns the identity of this directory: 128 random bits, in hex. It is durable before anything
-  /// else is written.
+  /// Returns the identity of this data directory: 128 random bits, in hex. The key is saved to disk
+  /// before any other data.
   String memberKey();
 
   /// Returns the cluster id, or empty until the bootstrap entry is applied.
@@ -32,9 +32,9 @@ public interface Store extends LogReader {
   /// Returns the key that signs the cluster's login tokens.
   Optional<byte[]> tokenKey();
 
-  /// Returns the salt of all keys that are derived from the cluster secret. It is the random id
-  /// that the cluster got at bootstrap. A restored cluster has a new id but the same salt, so that
-  /// clients still recognize it.
+  /// Returns the salt for all keys that are derived from the cluster secret. The salt is the random
+  /// id that the cluster was given at bootstrap. A restored cluster gets a new id but keeps the
+  /// salt, so that its keys stay the same and clients still recognize it.
   Optional<String> keySalt();
 
   /// Returns the state that the replication core starts from.
@@ -60,7 +60,8 @@ public interface Store extends LogReader {
   /// Returns the snapshot store, for the threads that send and receive snapshots.
   SnapshotStore snapshots();
 
-  /// Saves one step of the core, and waits until it is on disk.
+  /// Saves the state and entries produced by one step of the replication core, and waits until they
+  /// are on disk.
   ///
   /// @param hardState the new term and vote, or empty if they are unchanged
   /// @param entries consecutive entries, which replace all entries from their first index on
@@ -99,13 +100,13 @@ public interface Store extends LogReader {
   /// `keepBytes` remain. `upToIndex` must be committed to the database. Returns the new start of
   /// the log, or empty if nothing was deleted.
   ///
-  /// While a member that has lost its vote may still return with writes of its own (survivor rule
-  /// 8), the log is compacted only to drop corrupt files. The log must be kept, because those
-  /// writes can only be found by comparing the member's log with this server's.
+  /// Compaction is suspended, except for dropping corrupt files, while an unreachable member that
+  /// was demoted from voter may still return with writes that only it has (survivor rule 8). Those
+  /// writes can only be identified by comparing that member's log with this server's log.
   Optional<LogPosition> compact(long upToIndex, long keepBytes);
 
-  /// Returns the index up to which the log must be compacted to drop a corrupt file, if one was
-  /// found.
+  /// If a corrupt log file has been found, returns the index up to which the log must be compacted
+  /// to drop that file.
   OptionalLong corruptUpTo();
 
   /// Reads like `read`, but returns an empty list if the entries are corrupt and already applied to
@@ -125,13 +126,12 @@ public interface Store extends LogReader {
   /// Returns the size of the log in bytes.
   long logBytes();
 
-  /// Returns roughly how many bytes the log has grown since compaction was suspended, or 0 if it is
-  /// not suspended. It is suspended while a member that has lost its vote may return with writes of
-  /// its own (survivor rule 8).
+  /// Returns roughly how many bytes the log has grown since compaction was suspended, or 0 if
+  /// compaction is not suspended. See `compact` for when that happens (survivor rule 8).
   long logBytesSinceFreeze();
 
-  /// Returns the log's fsync latency in ms: the shortest of the last few fsyncs. Returns 0 until
-  /// there have been enough fsyncs.
+  /// Returns the log's fsync latency in ms, measured as the shortest of the last few fsyncs.
+  /// Returns 0 until enough fsyncs have been measured.
   long syncMs();
 
   /// Returns whether there is enough space to write again after a DiskFullException.

@@ -7,18 +7,18 @@ import java.time.InstantSource;
 
 /// The limits and timing of the store.
 ///
-/// @param indexTailMax the maximum number of messages and read marks that are indexed only in
-///   memory. Each index row that they need counts extra (see `Memtable.weight`). The rows of the
-///   open transaction may exceed the limit
+/// @param indexTailMax the limit on the part of the conversation index that exists only in memory.
+///   Each message and read mark counts as 1, and each index row adds to the count (see
+///   `Memtable.weight`). The open transaction may temporarily exceed the limit
 /// @param readsWaitingMax the number of reads that may wait for a reader thread; further reads are
 ///   rejected
-/// @param walBytesReserved the size to preallocate for the database's write-ahead log, or 0 for
-///   none. Preallocation helps because an fsync of a growing file delays all other fsyncs on the
-///   disk
+/// @param walBytesReserved the size to preallocate for the database's write-ahead log, or 0 for no
+///   preallocation. Preallocation helps because an fsync of a growing file delays all other fsyncs
+///   on the disk
 /// @param commitDelayNanos how long a database transaction may stay open across steps
 /// @param rowsPerConversation the cost of looking up one conversation in the index (0.1 ms),
-///   expressed as the number of message rows that can be scanned in that time. It decides whether
-///   missed events are found by scanning or by index lookups
+///   expressed as the number of message rows that can be scanned in that time. This value decides
+///   whether missed events are found by scanning or by index lookups
 public record StoreSettings(
     int indexTailMax,
     int readsWaitingMax,
@@ -68,8 +68,8 @@ public record StoreSettings(
 
   /// Returns a copy with the given clock.
   ///
-  /// @param background whether the store writes on background threads. Without them, the same calls
-  ///   always produce the same files
+  /// @param background whether the store writes on background threads. If false, the store is
+  ///   deterministic: the same calls always produce the same files
   public StoreSettings withClock(InstantSource clock, boolean background) {
     LogFiles.Settings timed = new LogFiles.Settings(log.fileBytes(), clock, background);
     return with(timed, walBytesReserved, commitDelayNanos, rowsPerConversation);

@@ -25,8 +25,8 @@ public final class TableDigests implements AutoCloseable {
   /// size is reached.
   static final long SLICE_BYTES = 1L << 20;
 
-  /// The number of bytes that each value counts toward the size of a slice, on top of its length.
-  /// This bounds a slice even if its values are short or empty.
+  /// The overhead, in bytes, that is added for each value when the size of a slice is measured. It
+  /// limits the number of rows in a slice even if the values are short or empty.
   private static final int VALUE_BYTES = 16;
 
   private static final int PENDING_BYTES = 8 << 10;
@@ -50,7 +50,8 @@ public final class TableDigests implements AutoCloseable {
     this.sqlite = sqlite;
   }
 
-  /// Begins a read transaction. Returns the applied index that reads see until `end`.
+  /// Begins a read transaction, and returns the applied index. Until `end` is called, all reads see
+  /// the database as of that index.
   public long begin() {
     sqlite.run("BEGIN");
     return sqlite.number("SELECT applied_index FROM state");
@@ -134,7 +135,7 @@ public final class TableDigests implements AutoCloseable {
     /// itself.
     private final ByteBuffer pending = ByteBuffer.allocate(PENDING_BYTES);
 
-    /// The position of the first selected column that a migration has added.
+    /// The position, among the selected columns, of the first column that was added by a migration.
     private final int firstAdded;
 
     private long bytesLeft;

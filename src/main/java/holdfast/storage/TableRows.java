@@ -29,8 +29,8 @@ public final class TableRows {
     this.digests = digests;
   }
 
-  /// Returns one page of the `count` rows that begin at the key `from`. The page begins after the
-  /// first `skip` of those rows.
+  /// Returns one page of rows from a range of `table`. The range consists of `count` rows, starting
+  /// at the key `from`. The page omits the first `skip` rows of the range.
   public List<Row> page(String table, long from, long skip, long count) {
     List<String> key = digests.keyColumns(table);
     List<String> columns = digests.hashedColumns(table);
@@ -64,8 +64,9 @@ public final class TableRows {
     };
   }
 
-  /// Returns a text value without hiding invalid UTF-8, as decoding alone would. If `bytes` is
-  /// valid UTF-8, returns `decoded`. Otherwise returns `bytes` with every non-ASCII byte escaped.
+  /// Returns a text value in a form that reveals invalid UTF-8, which normal decoding would hide.
+  /// If `bytes` is valid UTF-8, returns `decoded`. Otherwise returns `bytes` with every non-ASCII
+  /// byte escaped.
   private static String exact(String decoded, byte[] bytes) {
     if (bytes == null || Arrays.equals(bytes, decoded.getBytes(StandardCharsets.UTF_8))) {
       return decoded;

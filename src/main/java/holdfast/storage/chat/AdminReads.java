@@ -18,7 +18,8 @@ public final class AdminReads {
 
   private final Sqlite main;
 
-  /// An account with its real name, which is included even if the account is disabled.
+  /// An entry in the list of accounts. `name` is the real name, which is included even if the
+  /// account is disabled.
   public record AccountRow(Account account, Optional<String> name, boolean administrator) {}
 
   public AdminReads(Sqlite main) {

@@ -46,7 +46,8 @@ public final class BackupContent implements AutoCloseable {
   /// @throws StoreException if the file is not a backup
   public static BackupContent open(Path file) throws IOException, StoreException {
     if (Schema.MAIN.versionInHeader(file).isEmpty()) {
-      throw StoreException.rejected(file + " is not a backup of this or an earlier version");
+      throw StoreException.rejected(
+          file + " is not a backup made by this release of Holdfast or an earlier release");
     }
     return new BackupContent(Sqlite.openReadOnly(file, CACHE_KIB));
   }

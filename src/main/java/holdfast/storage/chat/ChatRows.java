@@ -29,9 +29,9 @@ import java.util.regex.Pattern;
 
 /// Looks up chat rows by key on one connection, and maps rows to model objects.
 public final class ChatRows {
-  /// The columns that `readAccount` reads. This is `*` rather than a list of names, because
-  /// migrations add columns. Naming such a column would fail before its migration, whereas SQLite
-  /// expands `*` again after every schema change.
+  /// The select list for `readAccount`. It is `*` rather than a list of names, because migrations
+  /// add columns. A query that named a new column would fail until the migration had run, whereas
+  /// SQLite expands `*` again after every schema change.
   static final String ACCOUNT_COLUMNS = "*";
 
   static final String ROOM_COLUMNS = "id, name, topic, private, closed, pins";
@@ -45,8 +45,8 @@ public final class ChatRows {
 
   private static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
 
-  /// The columns that `readMessage` reads; see `ACCOUNT_COLUMNS`. The query must not select any
-  /// other column, because `readMessage` infers the schema version from the number of columns.
+  /// The select list for `readMessage`; see `ACCOUNT_COLUMNS`. The query must not select any other
+  /// column, because `readMessage` infers the schema version from the number of columns.
   static final String MESSAGE_COLUMNS = "*";
 
   // The number of columns before schema version 3.
@@ -64,8 +64,8 @@ public final class ChatRows {
   private static final String MEMBER_COLUMNS = "room, account, role, joined";
 
   /// An SQL condition that requires the `room_member` row `m` to be in both of the table's indexes.
-  /// SQLite normally reads only one of them, and a single flipped bit there could give a non-member
-  /// access to a room.
+  /// SQLite normally consults only one index, so a single flipped bit in that index could give a
+  /// non-member access to a room.
   private static final String IN_TABLE_AND_INDEX =
       """
        AND EXISTS (SELECT 1 FROM room_member INDEXED BY sqlite_autoindex_room_member_1
@@ -87,7 +87,7 @@ public final class ChatRows {
   }
 
   /// Returns the account with this name. The subquery makes SQLite read the name from the row
-  /// instead of the index, so that the two can be compared.
+  /// instead of the index, so that a corrupt index can be detected by comparing the names.
   public Optional<Account> accountNamed(String username) {
     return main.query(
             "SELECT "
@@ -143,9 +143,9 @@ public final class ChatRows {
         .filter(found -> requireName(found.name(), name));
   }
 
-  /// Checks that a row found through an index has the name that was looked up. Throws if it does
-  /// not, because a corrupt index must not cause a message to go to the wrong recipient. Otherwise
-  /// returns true, for use as a filter.
+  /// Checks that a row found through an index has the name that was looked up. Throws if the name
+  /// differs, because a corrupt index could otherwise send a message to the wrong recipient.
+  /// Returns true if the name matches, so that the method can be used as a filter.
   private boolean requireName(String found, String expected) {
     if (!expected.equals(found)) {
       throw new DiskFailedException(

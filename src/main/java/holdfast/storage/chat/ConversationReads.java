@@ -97,8 +97,8 @@ public final class ConversationReads {
         .isPresent();
   }
 
-  /// The closing of a room or the deletion of an account, with the conversations that no account
-  /// can read as a result.
+  /// The closing of a room or the deletion of an account. `conversations` lists the conversations
+  /// that it left without any account that could read them.
   public record Ended(long time, long id, List<ConversationId> conversations) {
     public static final Ended NONE = new Ended(0, 0, List.of());
   }
@@ -164,7 +164,7 @@ public final class ConversationReads {
             : Optional.empty());
   }
 
-  /// A page of a timeline.
+  /// A page of a conversation's main view (see `TimelineReads`).
   ///
   /// @param next the seq from which to continue; present only if the page is empty and has `more`
   public record TimelinePage(Page<ShownMessage> messages, Optional<Long> next) {}
@@ -273,8 +273,9 @@ public final class ConversationReads {
         tail.flatMap(TimelineReads.Tail::unsearched));
   }
 
-  /// Returns the list index that follows the conversation `after`. If the account has since left
-  /// that conversation, returns 0, so that the list starts over and nothing is skipped.
+  /// Returns the position in `entries` just past the conversation given as `after`. If the account
+  /// has since left that conversation, returns 0, so that the list starts over and nothing is
+  /// skipped.
   private static int indexAfter(List<Entry> entries, ConversationId after) {
     for (int i = 0; i < entries.size(); i++) {
       if (entries.get(i).conversation().equals(after)) {
@@ -406,11 +407,12 @@ public final class ConversationReads {
   /// @param readSeq the account's read position, at most `lastSeq`
   /// @param peerReadSeq the other account's read position; empty for a room
   /// @param mentions the number of unread room messages that mention the account, up to a limit
-  /// @param last the newest message that the account has not hidden; with a filter, the newest one
-  ///   in the timeline
-  /// @param unreadSeqs with a filter, the timeline's newest unread messages, in ascending order
+  /// @param last the newest message that the account has not hidden. If a `TimelineReads.Filter`
+  ///   was given, only the conversation's main view is considered
+  /// @param unreadSeqs if a filter was given, the newest unread messages in the main view, in
+  ///   ascending order
   /// @param unsearchedSeq present if the search for unread messages reached its limit; there may be
-  ///   more up to this seq
+  ///   more unread messages up to this seq
   public record ConversationRow(
       ConversationId conversation,
       long lastSeq,
@@ -421,15 +423,16 @@ public final class ConversationReads {
       Optional<List<Long>> unreadSeqs,
       Optional<Long> unsearchedSeq) {}
 
-  /// The number of unread messages of an account, and of conversations with unread messages.
+  /// An account's unread totals: the number of unread messages, and the number of conversations
+  /// that contain them.
   public record Unread(long messages, long conversations) {}
 
-  /// A message with the data that clients display with it.
+  /// A message together with the details that clients show alongside it.
   ///
   /// @param reactions oldest first
-  /// @param notified the members that it notified individually, in ascending order
-  /// @param root the seq of its thread's root, if it is a reply
-  /// @param thread present if it is a root with replies
+  /// @param notified the members who were individually notified of the message, in ascending order
+  /// @param root the seq of the thread's root, if the message is a reply
+  /// @param thread present if the message is a thread root with replies
   public record ShownMessage(
       Message message,
       List<Reaction> reactions,

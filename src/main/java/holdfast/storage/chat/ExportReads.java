@@ -12,7 +12,7 @@ import java.util.Set;
 /// Finds all messages that an account sent or received. It scans all messages in log order, because
 /// there is no index by sender.
 public final class ExportReads {
-  /// The maximum number of messages that one call scans, which bounds its duration.
+  /// The maximum number of messages scanned per call, which bounds the duration of the call.
   private static final int STEP_ROWS = 8_192;
 
   private final Sqlite main;
@@ -61,8 +61,8 @@ public final class ExportReads {
     return !conversation.isRoom() || rooms.contains(conversation.roomId());
   }
 
-  /// Strips other accounts' reactions and the thread summary from the account's own message. The
-  /// account has left the room, so it must not see later activity.
+  /// Strips other accounts' reactions and the thread summary from a message that the account sent
+  /// to a room it has since left. A former member must not see later activity in the room.
   private static ShownMessage withOwnReactions(ShownMessage shown, long account) {
     return new ShownMessage(
         shown.message(),

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
 /// Reads and writes the file attachments of messages on one connection. The column `message.files`
-/// describes them, and is cleared when the message is deleted. The table `file` indexes them by id
-/// and by sender. Its rows are never deleted, so no id can be attached twice, and a file never
-/// belongs to more than one message.
+/// describes a message's attachments, and is cleared when the message is deleted. The table `file`
+/// indexes attachments by id and by sender. Rows of `file` are never deleted, so no id can be
+/// attached twice, and a file never belongs to more than one message.
 public final class FileRows {
   private final Sqlite main;
 
@@ -29,8 +29,9 @@ public final class FileRows {
 
   /// The bytes that count against an account's file quotas.
   ///
-  /// @param stored the files of its existing messages
-  /// @param recent the files that it has sent since a given time, including deleted ones
+  /// @param stored the total size of the files attached to the account's existing messages
+  /// @param recent the total size of the files that the account has sent since a given time,
+  ///   including deleted files
   public record Usage(long stored, long recent) {}
 
   /// A file that still uses disk space, with the id, sender and time of its message.
@@ -56,7 +57,8 @@ public final class FileRows {
     return main.query("SELECT EXISTS (SELECT 1 FROM file WHERE file = ?)").set(1, id).number() != 0;
   }
 
-  /// Returns the message to which the file was attached, which is a tombstone if it was deleted.
+  /// Returns the message to which the file was attached, or the message's tombstone if the message
+  /// was deleted.
   public Optional<Message> message(String id) {
     return main.query(
             "SELECT "
@@ -119,8 +121,8 @@ public final class FileRows {
         != 0;
   }
 
-  /// Returns those of `files` that a message refers to. Scans all messages with files, so it does
-  /// not depend on the index by file id.
+  /// Returns the subset of `files` that is attached to any message. Scans all messages with files,
+  /// so the result does not depend on the index by file id.
   public Set<StoredFile> referenced(Set<StoredFile> files) {
     Set<StoredFile> referenced = new HashSet<>();
     main.query("SELECT files FROM message WHERE id IN (SELECT id FROM file)")
@@ -171,7 +173,8 @@ public final class FileRows {
     return new Usage(stored.sum(), recent);
   }
 
-  /// Returns whether the message was imported. Its files then count against no account's quota.
+  /// Returns whether the message was imported. The files of imported messages do not count against
+  /// any account's quota.
   private boolean isImported(long message) {
     return main.query("SELECT count(*) FROM message WHERE id = ? AND " + ImportRows.NOT_IMPORTED)
             .with(message)

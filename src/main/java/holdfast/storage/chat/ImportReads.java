@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The queries that an import needs. They all read the same snapshot.
+/// The queries used by an import. They all read the same snapshot.
 public final class ImportReads {
   /// The size limit of a page of [#messages], where each character and each reaction counts as 1.
   /// The page ends once it exceeds the limit.
@@ -52,7 +52,8 @@ public final class ImportReads {
             .first(row -> row.getString(1)));
   }
 
-  /// Returns the newest command version that may be logged.
+  /// Returns the cluster's command version: the newest command version that may be used in log
+  /// entries.
   public long commandVersion() {
     return main.number("SELECT command_version FROM state");
   }
@@ -65,7 +66,7 @@ public final class ImportReads {
         .list(row -> row.getLong(1));
   }
 
-  /// Returns the conversation that an item was imported as.
+  /// Returns the conversation into which an item was imported.
   public Optional<ConversationId> conversation(long item) {
     return items.item(item).flatMap(ImportItem::conversation);
   }

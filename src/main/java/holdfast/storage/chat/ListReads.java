@@ -44,7 +44,7 @@ public final class ListReads {
     this.main = main;
   }
 
-  /// Returns a query for the codes that `InviteRules.valid` accepts.
+  /// Returns a query that selects the valid invite codes, as defined by `InviteRules.valid`.
   private static String inviteCodes(String condition) {
     return """
     SELECT c.high, r.name, c.uses, c.until, a.username FROM invite_code c

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Lists the room messages that have notified one account since it joined each room. The tables
+/// Lists the room messages for which an account was notified since it joined each room. The tables
 /// `mention` and `message_flag` only supply candidates. Each candidate is verified against the
 /// conversation index, and is listed only if the account may still see it.
 public final class MentionReads {
@@ -29,9 +29,10 @@ public final class MentionReads {
 
   /// A page of the list, newest message first.
   ///
-  /// @param unseen the ids of the messages with an `UNSEEN` flag, on all pages
-  /// @param untracked the ids of this page's messages for which it is unknown whether they were
-  ///   seen. They mention all members of a large room, which sets no `UNSEEN` flags
+  /// @param unseen the ids of all messages with an `UNSEEN` flag, not only those on this page
+  /// @param untracked the ids of the messages on this page that mention all members of a large
+  ///   room. No `UNSEEN` flags are set for such messages, so it is unknown whether the account has
+  ///   seen them
   /// @param next the id below which the list continues; empty on the last page
   public record MentionPage(
       List<ShownMessage> messages, Set<Long> unseen, Set<Long> untracked, OptionalLong next) {}
@@ -86,8 +87,8 @@ public final class MentionReads {
         > MessageFlag.FLAGGED_MEMBERS_MAX;
   }
 
-  /// Returns the ids of the newest `count` messages below the id `before` that mention either the
-  /// account or all members of one of its rooms.
+  /// Returns the ids of the newest messages that mention either the account or all members of one
+  /// of its rooms. The result has up to `count` ids, all lower than `before`.
   private NavigableSet<Long> newest(long before, int count) {
     NavigableSet<Long> ids = new TreeSet<>();
     joined.forEach((room, since) -> {

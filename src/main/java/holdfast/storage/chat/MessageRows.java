@@ -104,8 +104,8 @@ final class MessageRows {
     return visible.page();
   }
 
-  /// Collects the seqs that are not hidden. It takes one more than the page needs, to find out
-  /// whether more follow.
+  /// Collects the seqs that are not hidden. It collects one extra seq beyond the page limit, to
+  /// find out whether another page follows.
   private static final class VisibleSeqs {
     private final List<Long> seqs = new ArrayList<>();
     private final long last;
@@ -157,8 +157,8 @@ final class MessageRows {
     return found;
   }
 
-  /// Returns the members that a message notified individually, in ascending order, or none if it is
-  /// deleted.
+  /// Returns the members who were individually notified of a message, in ascending order. Returns
+  /// an empty list if the message is deleted.
   List<Long> notified(Message message) {
     boolean mayNotify =
         message.replyTo().isPresent() || message.edited() > 0 || Mentions.mayBeIn(message.text());
@@ -184,7 +184,7 @@ final class MessageRows {
         > 0;
   }
 
-  /// Returns the ids of the messages on which the account has the flag.
+  /// Returns the ids of the messages for which `flag` is set for the account.
   List<Long> flagged(long account, MessageFlag flag) {
     return main.query("SELECT message FROM message_flag WHERE account = ? AND flag = ?")
         .with(account, codeOf(flag))

@@ -18,12 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedCollection;
 
-/// Reconstructs the events that an account missed, by scanning a range of the tables that are in
-/// log order. The SQL excludes most rows that the account may not see, and `EventFilter` excludes
-/// the rest.
+/// Reconstructs the events that an account missed, by scanning a range of ids in each table that is
+/// kept in log order. The SQL excludes most rows that the account may not see, and `EventFilter`
+/// excludes the rest.
 ///
-/// Most rows are messages. If only a few of the account's conversations have new ones, they are
-/// found through the conversation index instead, so that other accounts' messages cost nothing.
+/// Most rows are messages. If only a few of the account's conversations have new messages, those
+/// messages are looked up in the conversation index instead, which avoids scanning other accounts'
+/// messages.
 public final class MissedEventsScan {
   /// The query for room events. Their rows store no time, so it is read from the `request` row of
   /// the same command.
@@ -31,8 +32,8 @@ public final class MissedEventsScan {
       "SELECT id, part, room, change, account, by, detail,"
           + " (SELECT time FROM request WHERE request.id = room_event.id) FROM room_event";
 
-  /// The maximum range of ids that one call scans, which bounds its duration. The caller continues
-  /// from the end of that range.
+  /// The maximum range of ids scanned per call, which bounds the duration of the call. The caller
+  /// continues from the end of that range.
   static final long SCAN_IDS_MAX = 65_536;
 
   /// The number of rows that are read beyond the requested limit, because some will be filtered
@@ -43,7 +44,8 @@ public final class MissedEventsScan {
   /// than a single command can write, so the result always contains at least one complete command.
   private static final int PARTS_MAX = 80;
 
-  /// One call stops reading texts once they exceed this many characters, which bounds its memory.
+  /// A call stops reading messages once their texts total more than this many characters, which
+  /// bounds its memory use.
   private static final int TEXTS_MAX = 64 << 10;
 
   private final Sqlite main;
@@ -306,7 +308,7 @@ public final class MissedEventsScan {
         row.getLong(8));
   }
 
-  /// The range of the log that one call scans, with the events found in it.
+  /// The range of the log scanned by one call, with the events found in that range.
   private static final class ScanRange {
     private final long from;
     private final int fromPart;

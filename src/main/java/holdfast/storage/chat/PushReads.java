@@ -9,7 +9,7 @@ import java.util.List;
 /// push subscription. It is notified of direct messages, of mentions, and, if it has asked for
 /// that, of every message in a room's main view.
 public final class PushReads {
-  /// The maximum number of messages that one call scans.
+  /// The maximum number of messages scanned per call.
   private static final int SLICE_MESSAGES_MAX = 1_000;
 
   /// The maximum number of messages that [#lastBefore] scans backwards.

@@ -28,23 +28,23 @@ public final class SearchReads {
   /// The maximum number of messages that are examined for one page.
   static final int EXAMINED_MAX = 2_000;
 
-  /// The maximum range of ids that one page scans without the index.
+  /// The maximum range of ids scanned without the index for one page.
   static final long SCAN_IDS_MAX = 16_384;
 
   /// The time after which a page ends early.
   static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /// The size of the first range of ids for which the index is queried. It bounds the work for very
-  /// common words; later ranges grow.
+  /// The size of the first range of ids for which the index is queried. Starting with a small range
+  /// bounds the work for very common words. Subsequent ranges are larger.
   static final long FIRST_RANGE_IDS = 32_768;
 
   private static final int RANGE_GROWTH = 2;
 
-  /// The maximum number of ids that one query of the index returns.
+  /// The maximum number of ids returned by one query of the index.
   private static final int BATCH = 128;
 
-  /// The maximum number of edited messages that are examined because their new text is not indexed
-  /// yet. Any others are found once they are indexed.
+  /// The maximum number of edited messages that are examined directly because their new text is not
+  /// indexed yet. Edited messages beyond this limit are found only once they have been indexed.
   private static final int EDITED_MAX = 1_000;
 
   private static final String SCAN =
@@ -119,8 +119,8 @@ public final class SearchReads {
     private final int limit;
     private final boolean hides;
 
-    /// The sender that `query.from` selects, or 0 if no account has that name. Empty if the query
-    /// has no such filter.
+    /// The account id for the sender filter `query.from`, or 0 if no account has that name. Empty
+    /// if the query has no sender filter.
     private final Optional<Long> sender;
 
     private final long deadline = System.nanoTime() + NANOS_MAX;
@@ -168,7 +168,7 @@ public final class SearchReads {
         scan.visit(row -> {
           Message message = ChatRows.readMessage(row);
           examine(message);
-          // Evaluated only once, because the result depends on the clock.
+          // Call `isFull` only once per row, because its result depends on the clock.
           boolean ends = isFull();
           if (ends) {
             reached = message.id();
@@ -180,7 +180,8 @@ public final class SearchReads {
       return !isFull() && end == low;
     }
 
-    /// Searches the index up to the id `top`, and also examines the `changed` messages.
+    /// Searches the index up to the id `top`. Also examines the messages in `changed`, whose edits
+    /// are not indexed yet.
     void find(String expression, long top, NavigableSet<Long> changed) {
       long high = newestUpTo(top);
       long range = FIRST_RANGE_IDS;

@@ -46,7 +46,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The SQLite implementation of [ChatState]. It runs on the replica thread, and sees the writes of
-/// that thread's open transaction. The rows that the rules read for every message are cached.
+/// that thread's open transaction. Rows that the state machine needs for every message are cached.
 public final class SqliteChatState implements ChatState {
   private static final String GUESTS =
       "SELECT id FROM account WHERE password_hash = '' AND deleted = 0";
@@ -166,7 +166,10 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public void addAccount(Account account) {
-    Check.that(!account.isSso(), "account %d is added with an identity", account.id());
+    Check.that(
+        !account.isSso(),
+        "new account %d must not have a single sign-on identity yet",
+        account.id());
     names.invalidate(account.username());
     accounts.invalidate(account.id());
     main.query(
@@ -866,8 +869,9 @@ public final class SqliteChatState implements ChatState {
   @Override
   public void addMessage(Message message) {
     ConversationId conversation = message.conversation();
-    // Only commands from command version 3 on set `original_time` or `broadcast`. Other messages
-    // use an INSERT without these columns, which do not exist before schema version 3.
+    // Only commands of command version 3 or later set `original_time` or `broadcast`. Messages that
+    // set neither field are inserted without these columns, because the columns do not exist before
+    // schema version 3.
     PreparedQuery addMessage =
         message.originalTime() != 0 || message.broadcast()
             ? main.query(ADD_MESSAGE_3)
@@ -1093,7 +1097,11 @@ public final class SqliteChatState implements ChatState {
       case Outcome.Done(long _) -> add.set(8, "").set(9, "");
       case Outcome.Rejected(long _, RejectionCode code, String message) ->
           add.set(8, code.name()).set(9, message);
-      case Outcome.Sent sent -> Check.that(false, "%s needs no request row", sent);
+      case Outcome.Sent sent ->
+          Check.that(
+              false,
+              "cannot add a request row for %s: sent messages are recorded in table message",
+              sent);
     }
     add.update();
   }

@@ -16,8 +16,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /// Reads message threads through the [ReplyIndex], in one snapshot. The duration of a read does not
-/// depend on the messages outside its thread. To guard against corruption, a reply that the index
-/// lists is returned only if its `message` row confirms that it belongs to the thread.
+/// depend on the messages outside its thread. To guard against corruption, a reply listed in the
+/// index is returned only if its `message` row confirms that it belongs to the thread.
 public final class ThreadReads {
   /// The limit up to which a thread's replies are counted.
   static final int REPLIES_COUNTED_MAX = 1_000;
@@ -25,7 +25,7 @@ public final class ThreadReads {
   /// The maximum number of a thread's most recent repliers that are shown and notified.
   static final int REPLIERS_MAX = 8;
 
-  /// Repliers are taken from this many of a thread's newest replies.
+  /// Only this many of a thread's newest replies are examined to find its most recent repliers.
   static final int REPLIER_WINDOW = 200;
 
   private final Sqlite main;
@@ -129,11 +129,12 @@ public final class ThreadReads {
         .toList();
   }
 
-  /// Returns whether a message that is addressed to `account` is still unread, so that the account
-  /// should still be notified of it. Usually the read position decides. A room reply that appears
-  /// only in its thread, however, stays unread until it is marked as seen.
+  /// Returns whether a message that is addressed to `account` is still unread, in which case the
+  /// account should still be notified of it. Usually a message is unread if it comes after the
+  /// account's read position. A room reply that appears only in its thread, however, stays unread
+  /// until it is marked as seen.
   ///
-  /// @param hasFlags whether the cluster's command version sets `UNSEEN` flags
+  /// @param hasFlags whether the cluster's command version supports `UNSEEN` flags
   public boolean isUnread(long account, Message message, boolean hasFlags) {
     boolean isAhead = message.seq() > index.readSeq(account, message.conversation());
     if (!message.conversation().isRoom() || message.replyToSeq().isEmpty()) {

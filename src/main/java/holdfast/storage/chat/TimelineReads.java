@@ -48,10 +48,10 @@ public final class TimelineReads {
   /// @param marks for each conversation that the account has marked as unread, the first unread seq
   public record Filter(Set<Long> ignored, Map<ConversationId, Long> marks) {}
 
-  /// The end of a timeline, without the messages of ignored accounts.
+  /// The newest messages of a timeline, excluding those from ignored accounts.
   ///
-  /// @param last the seq of its newest message
-  /// @param unread the seqs of its newest unread messages that are not deleted, in ascending order
+  /// @param last the seq of the newest message
+  /// @param unread the seqs of the newest unread messages that are not deleted, in ascending order
   /// @param unsearched present if the search reached its limit; there may be more unread messages
   ///   up to this seq
   record Tail(OptionalLong last, List<Long> unread, Optional<Long> unsearched) {}

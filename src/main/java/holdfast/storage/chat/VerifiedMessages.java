@@ -21,7 +21,8 @@ public final class VerifiedMessages {
     this.index = index;
   }
 
-  /// Returns the message `seq` of a conversation, given the `id` that the index has for it.
+  /// Verifies and returns the message `seq` of a conversation. `id` is the message's id according
+  /// to the index.
   Optional<Message> indexed(ConversationId conversation, long seq, long id) {
     Optional<Message> message =
         rows.message(id).filter(row -> row.seq() == seq && row.conversation().equals(conversation));

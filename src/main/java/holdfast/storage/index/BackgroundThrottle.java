@@ -32,7 +32,7 @@ final class BackgroundThrottle {
   /// The length of one time slice, if the work can be interrupted that often.
   static final long SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
-  /// The maximum time that one slice counts as work when the pause is computed. A slice takes
+  /// The upper limit on a slice's duration for the purpose of computing the pause. A slice takes
   /// longer than this only if the process was suspended or the disk hung.
   static final long WORK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 

@@ -17,16 +17,16 @@ import org.slf4j.LoggerFactory;
 /// Finds messages by conversation and seq, and stores read positions.
 ///
 /// An SQL index would write a random page for each message. Instead, new index rows are collected
-/// in a memtable. When it is full, a second one starts filling. Each time the writer adds a row to
-/// the second memtable, it also merges a few rows of the full one into the database, in the same
-/// transaction. This bounds both memory and the work per message, and nothing has to wait for a
-/// merge.
+/// in a memtable. When that memtable is full, a second memtable starts filling. Each time the
+/// writer adds a row to the second memtable, it also merges a few rows of the first into the
+/// database, in the same transaction. This bounds both memory and the work per message, and nothing
+/// has to wait for a merge.
 ///
 /// The *merge point* is the command id up to which the index in the database is complete. Some
 /// later rows may have been merged, too. At startup, the messages and read marks after the merge
-/// point are indexed again. After a clean shutdown there are none.
+/// point are indexed again. After a clean shutdown, nothing needs to be indexed again.
 ///
-/// Only the writer thread may call its methods, except for `read` and `corruption`.
+/// Only the writer thread may call the methods of this class, except for `read` and `corruption`.
 public final class ConversationIndex {
   private static final Logger log = LoggerFactory.getLogger(ConversationIndex.class);
 
@@ -34,8 +34,8 @@ public final class ConversationIndex {
   public static final List<String> TABLES =
       List.of("message_index", "read_position", "account_conversation", "reply", "merge_point");
 
-  /// How much faster the full memtable is merged than the next one fills. With a value of 2,
-  /// merging is complete when the next memtable is half full.
+  /// The rate at which the full memtable is merged, relative to the rate at which the next memtable
+  /// fills. With a value of 2, merging is complete when the next memtable is half full.
   private static final int MERGE_PACE = 2;
 
   /// The combined weight limit of both memtables while `build` runs.
@@ -58,12 +58,13 @@ public final class ConversationIndex {
   /// completely merged and that merge is committed.
   private volatile Memtables memtables = new Memtables(new Memtable(), 0, new Memtable());
 
-  /// The rows of `older` that the open transaction has merged.
+  /// The rows of the `older` memtable that have been merged in the open transaction.
   private final List<Row> merged = new ArrayList<>();
 
-  /// The full memtable that is being merged, and the one that receives new rows.
+  /// The memtable that is full and being merged (`older`), and the memtable that receives new rows
+  /// (`filling`).
   ///
-  /// @param olderRows the number of rows that `older` had to merge when it became full
+  /// @param olderRows the number of unmerged rows in `older` when it became full
   private record Memtables(Memtable older, int olderRows, Memtable filling) {}
 
   /// A message or a read mark.
@@ -82,8 +83,8 @@ public final class ConversationIndex {
     corruption = new IndexCorruption(main.file());
   }
 
-  /// Opens the index, and adds the rows after its merge point. In a restored database, those are
-  /// all messages.
+  /// Opens the index, and indexes the rows after its merge point. In a restored database, this
+  /// means indexing every message.
   ///
   /// @param main the write connection, with no open transaction
   /// @param weightMax the combined weight limit of both memtables (see `Memtable.weight`)
@@ -113,7 +114,8 @@ public final class ConversationIndex {
       if (lastId > appliedId) {
         throw new DiskFailedException(
             main.file(),
-            "row %d exists, but the last applied id is %d".formatted(lastId, appliedId));
+            "a message or read mark has id %d, which is greater than the last applied id %d"
+                .formatted(lastId, appliedId));
       }
       beforeStep.run();
       main.inTransaction(() -> added.forEach(this::reindex));
@@ -193,7 +195,7 @@ public final class ConversationIndex {
           || !hasEnded(main, conversation.low(), conversation.high())) {
         throw new DiskFailedException(
             main.file(),
-            "message %d of conversation (%d, %d) follows message %d"
+            "message %d of conversation (%d, %d) is out of sequence: it follows message %d"
                 .formatted(row.seq, conversation.low(), conversation.high(), lastSeq));
       }
       dropBefore(conversation, row.seq);
@@ -275,8 +277,9 @@ public final class ConversationIndex {
     }
   }
 
-  /// Removes the purged messages before `seq` from the index. Some may remain, because they share a
-  /// row with later ids or are still in a memtable.
+  /// Removes a conversation's purged messages, those before `seq`, from the index. The ids of some
+  /// purged messages may remain, because they share an index row with later messages or are still
+  /// in a memtable.
   public void dropBefore(ConversationId conversation, long seq) {
     main.query("DELETE FROM message_index WHERE low = ? AND high = ? AND last_seq < ?")
         .with(conversation.low(), conversation.high(), seq)
@@ -310,9 +313,11 @@ public final class ConversationIndex {
     return corruption;
   }
 
-  /// Runs `work` in one read transaction of `reader`. Thread-safe. Starts over if the memtables
-  /// were replaced just as the transaction began. Otherwise some index rows could be in neither the
-  /// memtables nor the transaction's view of the database.
+  /// Runs `work` in one read transaction of `reader`. Thread-safe.
+  ///
+  /// The transaction is restarted if the memtables were replaced just as it began. Without the
+  /// restart, some index rows could be missing from both the memtables and the transaction's view
+  /// of the database.
   public <T> T read(Sqlite reader, Function<IndexRows, T> work) {
     Optional<T> done = Optional.empty();
     while (done.isEmpty()) {

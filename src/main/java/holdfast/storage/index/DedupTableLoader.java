@@ -19,7 +19,7 @@ public final class DedupTableLoader {
 
   /// See `ChatState.newestRequests`.
   public static long load(Sqlite main, long since, int limit, Consumer<DedupEntry> into) {
-    // Times never decrease with ascending ids, across both tables.
+    // Time never decreases as the id increases, even across the two tables.
     long recent = Math.max(firstSince(main, "message", since), firstSince(main, "request", since));
     // The id range is a cheap upper bound on the number of rows. Counting them exactly would need a
     // second scan.
@@ -70,7 +70,7 @@ public final class DedupTableLoader {
     }
   }
 
-  /// Returns the lowest id from which all rows of the table have a time of at least `since`.
+  /// Returns the lowest id such that all rows from that id on have a time of at least `since`.
   private static long firstSince(Sqlite main, String table, long since) {
     PreparedQuery timeFrom =
         main.query("SELECT time FROM " + table + " WHERE id >= ? ORDER BY id LIMIT 1");
@@ -99,8 +99,8 @@ public final class DedupTableLoader {
         .orElse(0L);
   }
 
-  /// Returns the highest request id between `fromId` and `toId`, ignoring the first `skipped` ids
-  /// from the top. Returns 0 if there is none.
+  /// Returns the highest request id between `fromId` and `toId`, after skipping as many of the
+  /// highest ids as `skipped` specifies. Returns 0 if no id remains.
   private static long newest(Sqlite main, long fromId, long toId, int skipped) {
     return main.query(
             """

@@ -50,8 +50,8 @@ public final class IndexCheck {
     /// if they agree.
     long hash;
 
-    /// The read positions by account, as of the merge point (`readMerged`) and as of the last row
-    /// (`read`). The index may hold any value in between.
+    /// Each account's read position as of the merge point (`readMerged`), and as of the last row
+    /// (`read`). The position stored in the index may be anywhere between the two.
     final Map<Long, Long> readMerged = new HashMap<>();
 
     final Map<Long, Long> read = new HashMap<>();
@@ -111,7 +111,9 @@ public final class IndexCheck {
           if (rows.firstSeq == 0) {
             rows.firstSeq = seq;
           } else if (seq != rows.lastSeq + 1) {
-            add("message %d of %s follows message %d".formatted(seq, key, rows.lastSeq));
+            add(
+                "message %d of %s is out of sequence: it follows message %d"
+                    .formatted(seq, key, rows.lastSeq));
           }
           rows.lastSeq = seq;
           rows.hash += hash(seq, id);
@@ -137,9 +139,10 @@ public final class IndexCheck {
         });
   }
 
-  /// Checks the entry of a reply in the `reply` table. After the merge point, the entry may be
-  /// missing, because a backup has no index until a server first starts from it. In a conversation
-  /// that has ended, the entry may also differ, because the parent message may have been purged.
+  /// Checks the entry of a reply in the `reply` table. A reply after the merge point is allowed to
+  /// have no entry, because a backup is not indexed until a server first starts from it. If the
+  /// conversation has ended (`ConversationIndex.hasEnded`), a mismatch is tolerated, because the
+  /// parent message may have been purged.
   private void reply(
       Key key, long id, long seq, ReplyIndex.Entry expected, String broadcastColumn) {
     boolean agrees =
@@ -217,8 +220,8 @@ public final class IndexCheck {
         });
   }
 
-  /// Returns whether the stored index has any message of the conversation. It has none in a backup,
-  /// for example, until a server first starts from it.
+  /// Returns whether the stored index contains any message of the conversation. This is false in a
+  /// backup, for example, because a backup is not indexed until a server first starts from it.
   private boolean isMerged(Key key) {
     return main.query("SELECT EXISTS (SELECT 1 FROM message_index WHERE low = ? AND high = ?)")
             .with(key.low, key.high)

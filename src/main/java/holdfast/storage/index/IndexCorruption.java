@@ -64,7 +64,8 @@ public final class IndexCorruption {
     return writeMarker(REINDEX);
   }
 
-  /// Returns whether other servers have confirmed the rows, and the indexes have yet to be rebuilt.
+  /// Returns whether a rebuild of the indexes is scheduled. It is scheduled once other servers have
+  /// confirmed the rows.
   public boolean isReindexDue() {
     return Files.exists(DataDirectory.withSuffix(database, REINDEX));
   }

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Lookups in the conversation index, as one transaction sees it. It consults the memtables up to
-/// the transaction's applied id, and the database for older entries.
+/// Looks up entries in the conversation index as of one transaction. Recent entries, up to the
+/// transaction's applied id, come from the memtables. Older entries come from the database.
 public final class IndexRows {
   private final Sqlite main;
   private final Memtable older;

@@ -17,9 +17,9 @@ final class Memtable {
   /// overflow page.
   static final int ROW_IDS_MAX = 120;
 
-  /// The weight of one index row. Weight approximates memory use: each message and read mark weighs
-  /// 1, and each row that holds them adds this much. A row takes about 150 bytes, and a message id
-  /// 8 to 16.
+  /// The weight of one index row. Weight approximates memory use: each message and each read mark
+  /// weighs 1, and each index row weighs this much in addition. A row takes about 150 bytes, and a
+  /// message id takes 8 to 16 bytes.
   private static final int ROW_WEIGHT = 2;
 
   private final Map<ConversationId, Run> runs = new ConcurrentHashMap<>();
@@ -76,9 +76,9 @@ final class Memtable {
     }
   }
 
-  /// A read position that was set by the command `id`. Readers that cannot see that command yet use
-  /// `before`: the last committed position when the command was applied, or 0 if this memtable had
-  /// none.
+  /// A read position `seq` that was set by the command `id`. Readers that cannot see that command
+  /// yet use `before` instead. `before` is the position that was committed when the command was
+  /// applied, or 0 if this memtable had no such position.
   private record Position(long id, long seq, long before) {
     long upTo(long lastId) {
       return id <= lastId ? seq : before;
@@ -88,7 +88,11 @@ final class Memtable {
   void addMessage(long id, ConversationId conversation, long seq) {
     Run run = runs.get(conversation);
     run = run == null ? new Run(seq, 0, new long[2]) : run;
-    Check.that(seq == run.lastSeq() + 1, "seq %d does not follow seq %d", seq, run.lastSeq());
+    Check.that(
+        seq == run.lastSeq() + 1,
+        "cannot index seq %d: the last indexed seq of its conversation is %d",
+        seq,
+        run.lastSeq());
     if (run.count % ROW_IDS_MAX == 0) {
       addRow(new Row(conversation, 0, run.count));
     }

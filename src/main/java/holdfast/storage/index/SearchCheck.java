@@ -68,7 +68,7 @@ public final class SearchCheck {
     }
   }
 
-  /// Returns the next messages that the index must contain.
+  /// Returns the next batch of messages that should be in the index.
   private static List<Indexed> indexedAfter(Sqlite main, long after, long searched) {
     // Skip messages whose edit or deletion is not indexed yet (kinds 0 and 1; see MessageRows).
     return main.query(

@@ -28,8 +28,8 @@ public final class SearchFile implements AutoCloseable {
   /// list of a single word is longer, because a list is never split.
   private static final int MERGE_PAGES = 2;
 
-  /// The number of segments of similar size that are merged into one. With more, searches read more
-  /// segments; with fewer, words are written more often (FTS5, `usermerge`).
+  /// The number of similarly sized segments that are merged at a time (FTS5, `usermerge`). A higher
+  /// value makes searches read more segments. A lower value rewrites each word more often.
   private static final int MERGE_SEGMENTS = 8;
 
   /// When a level has this many segments, FTS5 merges all of them at once, without throttling
@@ -37,7 +37,8 @@ public final class SearchFile implements AutoCloseable {
   /// the fullest level is always merged first.
   private static final int SEGMENTS_MAX = 32;
 
-  /// If a merge changed fewer rows than this, there was nothing to merge (FTS5, `merge`).
+  /// A `merge` command that changes fewer rows than this had nothing to merge (see the FTS5
+  /// documentation).
   private static final long MERGE_CHANGES_MIN = 2;
 
   private final Sqlite sqlite;
@@ -82,7 +83,8 @@ public final class SearchFile implements AutoCloseable {
                   .set(1, memberKey)
                   .number()
               == 0) {
-        throw StoreException.rejected(file + " belongs to another version or data directory");
+        throw StoreException.rejected(
+            file + " has a different schema version, or belongs to another data directory");
       }
       Schema.SEARCH.checkDefinitions(sqlite);
       if (file.toFile().length() <= Sqlite.CHECKED_BYTES_MAX) {
@@ -148,8 +150,8 @@ public final class SearchFile implements AutoCloseable {
     sqlite.query("UPDATE searched SET id = ?").with(upToId).update();
   }
 
-  /// Merges some of the segments created by adding words, so that a search reads fewer. Returns
-  /// false if there was nothing to merge.
+  /// Merges some of the segments created by adding words, so that searches read fewer segments.
+  /// Returns false if there was nothing to merge.
   boolean mergeSegments() {
     PreparedQuery totalChanges = sqlite.query("SELECT total_changes()");
     long before = totalChanges.number();
@@ -174,7 +176,7 @@ public final class SearchFile implements AutoCloseable {
   }
 
   /// Deletes the index at `file` if `failure` reports it as corrupt, so that the next startup
-  /// rebuilds it. Open connections continue to use it until then.
+  /// rebuilds the index. Until then, open connections continue to use the deleted file.
   public static void deleteIfCorrupt(Path file, DiskFailedException failure) {
     if (failure.corruptFile().equals(Optional.of(file))) {
       try {

@@ -33,15 +33,15 @@ import org.slf4j.LoggerFactory;
 public final class SearchIndexer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(SearchIndexer.class);
 
-  /// The approximate number of messages that one step indexes. It also limits the number of edits
-  /// and deletions that one read returns.
+  /// The approximate number of messages indexed per step. It is also the maximum number of edits
+  /// and deletions fetched per read.
   static final int STEP_ROWS = 2_048;
 
   /// The number of messages in one read.
   public static final int READ_ROWS = 256;
 
-  /// The maximum number of segment merges in one step. This is about twice as many as are needed to
-  /// keep up with the words that one step adds.
+  /// The maximum number of segment merges per step. This is about twice as many as are needed to
+  /// keep up with the words added in each step.
   private static final int MERGES_MAX = 256;
 
   /// The polling interval while there is nothing to do.

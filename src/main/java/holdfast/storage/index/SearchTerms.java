@@ -24,8 +24,8 @@ public final class SearchTerms {
   /// look it up in the index.
   static final int PREFIX_LENGTH = 3;
 
-  /// The maximum number of rooms that an index query names. If an account is in more rooms than
-  /// this, the index is queried without a room filter, and access is checked for each hit.
+  /// The maximum number of rooms named in an index query. If an account is in more rooms than this,
+  /// the index is queried without a room filter, and access is checked for each hit.
   public static final int ROOMS_MAX = 64;
 
   private static final String PREFIX = "-";

@@ -75,9 +75,9 @@ final class LogFile {
   /// The total size of the records that contain entries.
   private volatile long bytes;
 
-  /// A sparse index that maps the first log index in a record to the record's file offset. Reading
-  /// on from an indexed record yields consecutive entries until the next key is reached. For a file
-  /// that was already sealed at startup, the index is built on the first read.
+  /// A sparse index that maps the first log index in a record to the record's file offset. The
+  /// records from one indexed offset to the next contain consecutive log entries. For a file that
+  /// was already sealed at startup, this index is built on the first read.
   private final NavigableMap<Long, Long> offsetIndex = new ConcurrentSkipListMap<>();
 
   private volatile boolean isScanned = true;
@@ -88,8 +88,9 @@ final class LogFile {
   /// True if a write failed, and may have left a partial record after `end`.
   private boolean mayHavePartialRecord;
 
-  /// Open while records are appended. It uses O_DSYNC, so a write returns once it is on disk. It is
-  /// not a FileChannel, because an interrupt would close that.
+  /// The file handle for appending records, or empty if it is not open. The file is opened with
+  /// O_DSYNC, so a write returns only once the data is on disk. A FileChannel is not used, because
+  /// interrupting the thread would close it.
   private Optional<RandomAccessFile> writer = Optional.empty();
 
   /// The content of one record: what one step of the replica thread saved.
@@ -247,7 +248,7 @@ final class LogFile {
     isSealed = true;
   }
 
-  /// Truncates a sealed file to the length that it uses, and closes it.
+  /// Truncates a sealed file after its last record, and closes it.
   void trim() throws IOException {
     writerAt(0).setLength(end);
     close();
@@ -314,7 +315,7 @@ final class LogFile {
     }
   }
 
-  /// Returns whether the sector of the seal contains any data.
+  /// Returns whether the sector reserved for the seal contains any data.
   boolean hasTracesOfSeal() throws IOException {
     try (FileInputStream in = new FileInputStream(path.toFile())) {
       return !LogTail.isBlank(in.readNBytes(LogTail.SECTOR_BYTES));

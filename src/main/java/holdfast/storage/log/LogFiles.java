@@ -45,15 +45,15 @@ import org.slf4j.LoggerFactory;
 /// Stores a server's identity, term, vote, commit index and log entries, in numbered files in
 /// `log/`.
 ///
-/// The log is the sequence of files up to the first unsealed one. Each step appends one record to
-/// that file, with one fsync. Every file begins with a [Header] that repeats everything that must
-/// outlive older files. Startup therefore reads only the newest file, and compaction deletes the
-/// oldest.
+/// The log consists of the files up to and including the first unsealed file. Each step of the
+/// replica thread appends one record to that file, with one fsync. Every file begins with a
+/// [Header], which repeats all the state that must survive the deletion of older files. Startup
+/// therefore needs to read only the newest file, and compaction can simply delete the oldest files.
 ///
 /// A step that changes the term, the vote or the membership is followed by an empty step before
-/// anything relies on the change. So the last record never holds the only copy of such a change,
-/// and its corruption can destroy only ordinary entries: see `lostTailTerm`. A corrupt older file
-/// can be dropped: see `corruptUpTo`.
+/// anything relies on the change. The last record therefore never holds the only copy of such a
+/// change. If the last record is corrupt, only ordinary entries can be lost: see `lostTailTerm`. A
+/// corrupt older file can be dropped: see `corruptUpTo`.
 ///
 /// Owned by the replica thread; any thread may call `read`, `verify` and the synchronized methods.
 /// Methods throw DiskFullException and DiskFailedException as described in `Store`.
@@ -79,7 +79,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     public static final Settings OFFLINE = new Settings(0, InstantSource.system(), false);
   }
 
-  /// The cluster that a log belongs to; see `Store.keySalt`.
+  /// Identifies the cluster of a log. For `keySalt`, see `Store.keySalt`.
   public record Cluster(String id, String keySalt) {
     /// The cluster has not been bootstrapped, or the log has not recorded it yet.
     public static final Cluster UNKNOWN = new Cluster("", "");
@@ -125,7 +125,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
       DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
       if (in.readInt() != FORMAT) {
         throw new IOException(
-            "the log was written by a newer version of Holdfast: start that version");
+            "the log was written by a newer version of Holdfast: start the server with that release");
       }
       return new Header(
           in.readUTF(),
@@ -380,8 +380,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return header.memberKey();
   }
 
-  /// Returns the cluster that this log belongs to. It may be `UNKNOWN` until the first compaction,
-  /// which writes it to disk before deleting any file.
+  /// Returns the cluster that this log belongs to. The result may be `UNKNOWN` until the first
+  /// compaction, which saves the cluster in a file header before it deletes any file.
   public Cluster cluster() {
     return cluster;
   }
@@ -401,7 +401,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return summary.positionAt(startIndex(0));
   }
 
-  /// Returns the index before the first entry that remains if the oldest `dropped` files are
+  /// Returns the index that would precede the log's first entry if the oldest `dropped` files were
   /// deleted.
   private long startIndex(int dropped) {
     return files.stream().skip(dropped).mapToLong(LogFile::firstIndex).min().orElseThrow() - 1;
@@ -662,8 +662,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
   ///
   /// @param entries consecutive entries, which replace all entries from their first index on
   public void append(HardState state, List<LogEntry> entries, long committed) {
-    // If the disk filled up while the trailing empty step was being written, the caller retries a
-    // step that was in fact saved. Skip the committed entries that the log already has.
+    // If the disk filled up while the empty step after the previous step was being written, the
+    // caller retries that previous step even though it was saved. So skip any committed entries
+    // that are already in the log.
     List<LogEntry> added =
         needsEmptyStep
             ? entries.stream()
@@ -711,7 +712,11 @@ public final class LogFiles implements LogReader, AutoCloseable {
     }
     for (LogEntry entry : entries) {
       if (entry.index() != before.index() + 1 || entry.term() < before.term()) {
-        Check.that(false, "log entry %s does not follow %s", entry, before);
+        Check.that(
+            false,
+            "cannot append entry %s after %s: its index is not the next one, or its term is lower",
+            entry,
+            before);
       }
       before = entry.position();
     }
@@ -733,8 +738,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     commitIndex = step.commitIndex();
   }
 
-  /// Continues the log in the next file. Sealing the old file makes the switch take effect: without
-  /// the seal, the next file is ignored.
+  /// Switches the log to the next file. The switch takes effect when the old file is sealed: if
+  /// that seal is missing at startup, the next file is ignored.
   private void roll() throws IOException {
     LogFile old = newest();
     Header before = header;
@@ -807,7 +812,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
         : earlier.thenRun(task);
   }
 
-  /// Sets the cluster to record in the header of each file that is started from now on.
+  /// Sets the cluster that will be recorded in the headers of new log files.
   public void setCluster(Cluster newCluster) {
     cluster = newCluster;
   }

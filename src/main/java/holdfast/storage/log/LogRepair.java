@@ -18,11 +18,12 @@ public final class LogRepair {
 
   private LogRepair() {}
 
-  /// The cluster and the position that the database has durably applied.
+  /// The cluster of the database, and the position of the last entry that was durably applied to
+  /// it.
   public record Applied(Cluster cluster, LogPosition position) {}
 
-  /// Opens the log as `LogFiles.open` does, and verifies the older files that the database still
-  /// needs.
+  /// Opens the log as `LogFiles.open` does, and verifies the older files that contain entries not
+  /// yet applied to the database.
   ///
   /// @param verifyAll whether to verify all other files, too
   public static LogFiles open(
@@ -39,8 +40,8 @@ public final class LogRepair {
       if (database.position().index() > 0
           && List.of("", database.cluster().id()).contains(entries.cluster().id())) {
         applied = database.position();
-        // Take the cluster from the database only if its key salt equals its cluster id, as it does
-        // after bootstrap. A difference would mean that one of them is corrupt.
+        // Copy the cluster id and key salt from the database only if they are equal, as they are
+        // after bootstrap. If they differ, one of the two values is corrupt.
         if (entries.cluster().equals(Cluster.UNKNOWN)
             && database.cluster().keySalt().equals(database.cluster().id())) {
           entries.setCluster(database.cluster());
@@ -62,7 +63,7 @@ public final class LogRepair {
     boolean isKnown = summary.knows(applied);
     if (entries.lostTailTerm() > 0 && applied.index() > entries.commitIndex() && !isKnown) {
       log.warn(
-          "the database has already applied entries of the corrupt record: the log continues after {}",
+          "the corrupt log record contained entries that were already applied to the database: starting a new log after {}",
           applied);
       entries.quarantineFiles(applied.index(), applied.index());
       entries.resetWithLostTail(summary.continuedTo(applied));

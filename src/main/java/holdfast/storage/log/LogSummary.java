@@ -22,11 +22,12 @@ public final class LogSummary {
   /// last entry that this log shares with a log from another timeline.
   private static final int TERMS_KEPT = 10_000;
 
-  /// The number of compacted membership entries that are remembered. The latest one is not enough,
-  /// because a snapshot in progress may need the membership at an earlier index.
+  /// The number of compacted membership entries that are remembered. Keeping only the latest entry
+  /// would not be enough, because a snapshot in progress may need the membership at an earlier
+  /// index.
   private static final int MEMBERSHIPS_KEPT = 4;
 
-  /// The first known index of each run of entries with the same term, mapped to that term.
+  /// Maps the first known index of each term to that term.
   private final TreeMap<Long, Long> terms = new TreeMap<>();
 
   /// The membership entries, by index.
@@ -71,9 +72,10 @@ public final class LogSummary {
     return Optional.ofNullable(memberships.lastEntry()).map(last -> last.getValue().position());
   }
 
-  /// Returns a copy that is extended to `position`, bridging entries that were lost. The lost
-  /// entries must not have changed the membership. If the term changed among them, it is unknown at
-  /// which index, so the copy forgets all earlier terms.
+  /// Returns a copy of this summary that ends at the later `position`, although the entries in
+  /// between were lost. The lost entries must not have changed the membership. If `position` has a
+  /// newer term, the index at which that term began is unknown, so the copy forgets all earlier
+  /// terms.
   LogSummary continuedTo(LogPosition position) {
     LogSummary copy = upTo(position.index() - 1);
     if (copy.last().term() != position.term()) {
@@ -97,7 +99,8 @@ public final class LogSummary {
     return Optional.empty();
   }
 
-  /// Returns the first position of each run of equal terms among the entries after `index`.
+  /// Returns the position of the first entry of each term, considering only the entries after
+  /// `index`.
   List<LogPosition> termsAfter(long index) {
     List<LogPosition> runs = new ArrayList<>();
     if (index < lastIndex) {

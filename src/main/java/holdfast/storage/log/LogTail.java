@@ -81,8 +81,8 @@ final class LogTail {
   /// Classifies these bytes.
   ///
   /// @param known the term and vote of the last intact record
-  /// @param wasErased false if the bytes may include remains of earlier torn records, which release
-  ///   1.0.0 did not erase
+  /// @param wasErased whether earlier torn records were erased. Release 1.0.0 did not erase them,
+  ///   so its files may contain their remains
   Kind kind(HardState known, boolean wasErased) {
     byte[] written = written();
     if (written.length == 0) {
@@ -91,8 +91,9 @@ final class LogTail {
     if (isBlank(written) || bytes.limit() < FRAME_BYTES + STEP_BYTES || isIncomplete(1)) {
       return Kind.TORN;
     }
-    // Use the smaller of the stated and the computed length. A corrupt length could extend into the
-    // zeros after the record, which would make the record look torn.
+    // Use the smaller of two lengths: the length stored in the record, and the length computed from
+    // its entries. If either is corrupt, it could reach into the zeros after the record, which
+    // would make the record look torn.
     long stated = bytes.getInt(LENGTH_AT);
     long counted = countedLength();
     long length = LogFile.padded(Math.min(stated, counted));
@@ -112,8 +113,8 @@ final class LogTail {
     return set < Long.BYTES;
   }
 
-  /// Returns whether the file ends within `length` bytes, or a sector that begins within them is
-  /// zero.
+  /// Returns whether a record of `length` bytes was only partly written: either the file ends
+  /// inside the record, or a sector that begins inside the record is all zeros.
   private boolean isIncomplete(long length) {
     if (length > bytes.limit()) {
       return true;
@@ -142,8 +143,9 @@ final class LogTail {
     return at - FRAME_BYTES;
   }
 
-  /// Returns whether the corrupt record was an empty step with the unchanged term and vote `known`.
-  /// It is enough that either its content or its checksum matches that of an empty step.
+  /// Returns whether the corrupt record was an empty step with the same term and vote as `known`.
+  /// The record is compared with what such a step would look like; a match of either the content or
+  /// the checksum is enough.
   private boolean isEmptyStep(HardState known) {
     ByteBuffer emptyStep = ByteBuffer.allocate(STEP_BYTES);
     new Step(known, bytes.getLong(COMMIT_INDEX_AT), List.of()).put(emptyStep);

@@ -21,8 +21,8 @@ public final class BackupFile {
 
   /// Provides the parts of the copy.
   public interface Parts<E extends Exception> {
-    /// Returns the part that follows the cursor `reached`. Pass an empty cursor to get the first
-    /// part.
+    /// Returns the part that follows the cursor passed as `reached`. Pass an empty cursor to get
+    /// the first part.
     SnapshotPart after(String reached) throws E, IOException;
   }
 

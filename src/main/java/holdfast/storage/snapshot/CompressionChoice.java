@@ -20,7 +20,8 @@ final class CompressionChoice {
 
   /// Records the timing of a part, and returns whether to compress it.
   ///
-  /// @param waitedNanos the time from returning the previous part until this one was requested
+  /// @param waitedNanos the time between the return of the previous part and the request for this
+  ///   part
   boolean shouldCompress(long waitedNanos, long readNanos) {
     balanceNanos =
         Math.clamp(

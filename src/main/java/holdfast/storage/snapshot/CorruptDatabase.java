@@ -40,7 +40,7 @@ final class CorruptDatabase implements AutoCloseable {
     this.model = model;
   }
 
-  /// Opens a copy of `source` at `scratch`, which `close` deletes.
+  /// Copies `source` to the path `scratch`, and opens the copy. `close` deletes the copy.
   ///
   /// @param model a database with the tables that `source` should have
   /// @throws DiskFailedException if SQLite cannot open even the repaired copy
@@ -181,8 +181,9 @@ final class CorruptDatabase implements AutoCloseable {
       return "typeof(%s) IN ('%s')".formatted(column, type.equals("any") ? "text', 'blob" : type);
     }
 
-    /// Reads the table, and skips corrupt pages: it tries keys at doubling distances until one is
-    /// readable, and scans from there in both directions.
+    /// Reads the table, skipping corrupt pages. To get past a corrupt page, it tries keys at
+    /// doubling distances until it finds a readable row, and then scans from that row in both
+    /// directions.
     Optional<Gap> run() {
       // Scan without key bounds first, because one out-of-order key would end a bounded scan early.
       if (scan("", Long.MIN_VALUE)) {

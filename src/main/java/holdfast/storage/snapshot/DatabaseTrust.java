@@ -29,8 +29,9 @@ public final class DatabaseTrust {
   /// file is deleted once the snapshot's rows are confirmed.
   static final String BEHIND = "behind.db";
 
-  /// The file name under which the last corrupt database is kept after a snapshot has replaced it.
-  /// It may still turn out to be the correct one, so only an operator deletes it.
+  /// The file name under which the most recent corrupt database is kept after a snapshot has
+  /// replaced it. The file is never deleted automatically, because its rows may still turn out to
+  /// be correct.
   static final String REPLACED = "replaced.db";
 
   private static final String UNCONFIRMED = "snapshot.unverified";
@@ -115,8 +116,8 @@ public final class DatabaseTrust {
     return confirmed.get() >= request && corruption.isEmpty();
   }
 
-  /// Returns the number of the last `requestComparison` call if the rows have not been confirmed
-  /// since, and otherwise 0.
+  /// Returns the number of the last `requestComparison` call, or 0 if the rows have been confirmed
+  /// since that call or there was no call.
   public long pendingRequest() {
     long last = requested.get();
     return last > confirmed.get() ? last : 0;
@@ -134,8 +135,8 @@ public final class DatabaseTrust {
     }
     try {
       DataDirectory.delete(data.file(BEHIND));
-      // Keep the quarantined databases if this server has ever left a timeline: they may contain
-      // messages from the network partition that no other server has.
+      // Keep the quarantined databases if this server has ever left a timeline. They may contain
+      // messages that were sent during the network partition and exist on no other server.
       if (!Files.exists(data.file(SqliteRescuedWrites.FILE))) {
         new SnapshotFiles(data).deleteAll(DataDirectory.QUARANTINE_PREFIX);
       }

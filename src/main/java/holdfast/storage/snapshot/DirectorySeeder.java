@@ -26,8 +26,8 @@ import java.util.List;
 public final class DirectorySeeder {
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// Columns that hold the time of a command. None of their values is later than the time of the
-  /// last command.
+  /// The columns that store the time at which a command was issued. No value in these columns is
+  /// later than the time of the last applied command.
   private static final List<String> TIMES =
       List.of(
           "account.created",
@@ -57,8 +57,8 @@ public final class DirectorySeeder {
   ///
   /// @param clusterId 128 random bits, in hex
   /// @param tokenKey the key that signs login tokens
-  /// @param createdAt when the new cluster was created, in ms since the epoch. Any later timestamp
-  ///   in the copied state means that the old cluster's clocks were ahead, and is reset to this
+  /// @param createdAt when the new cluster was created, in ms since the epoch. If the old cluster's
+  ///   clocks were fast, the copied state may contain later timestamps. Those are reset to this
   ///   time
   public record NewCluster(String clusterId, byte[] tokenKey, long createdAt) {
     private static final int ID_BYTES = 16;

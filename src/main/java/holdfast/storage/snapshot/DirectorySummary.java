@@ -93,8 +93,8 @@ public record DirectorySummary(
     return LogFiles.inspect(directory, _ -> Optional.empty());
   }
 
-  /// Returns the exception for a failed read. Even reading needs some disk space, for SQLite's WAL
-  /// index.
+  /// Returns the exception for a failed read. A full disk is a possible cause, because SQLite needs
+  /// disk space for its WAL index even to read.
   private static StoreException unreadable(Path file, Exception cause) {
     return cause instanceof DiskFullException
         ? new StoreException(

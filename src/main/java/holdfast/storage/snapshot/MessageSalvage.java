@@ -80,8 +80,8 @@ final class MessageSalvage {
     }
   }
 
-  /// Drops each message whose row names a different conversation than the old index does. If the
-  /// row is the corrupt one, keeping it would show the message to the wrong users.
+  /// Drops each message whose row and old index entry disagree about its conversation. The row may
+  /// be the one that is corrupt, and keeping it would then show the message to the wrong users.
   private void compareWithOldIndex() {
     Map<Long, Location> disputed = new HashMap<>();
     source.read(
@@ -107,8 +107,9 @@ final class MessageSalvage {
     });
   }
 
-  /// Compares one entry of the old index with the message rows, and adds a contradicting row to
-  /// `disputed`. If several rows contradict the entry, the entry itself is corrupt, and is ignored.
+  /// Compares one entry of the old index with the rows of the messages listed in it. If exactly one
+  /// row contradicts the entry and names another conversation, adds that row to `disputed`. If
+  /// several rows contradict the entry, the entry itself is corrupt and is ignored.
   private void compare(ResultSet entry, Map<Long, Location> disputed) throws SQLException {
     Map<Long, Location> contradicting = new HashMap<>();
     Map<Long, Location> indexed = locationsIn(entry);
@@ -150,9 +151,9 @@ final class MessageSalvage {
         .first(row -> new Location(row.getLong(1), row.getLong(2), row.getLong(3)));
   }
 
-  /// Finds the gaps in the seqs of each conversation. A jump in the seq does not count if the
-  /// following message drops back again, because that indicates one corrupt seq rather than lost
-  /// messages.
+  /// Finds the gaps in the seqs of each conversation. A jump in the seq is not treated as a gap if
+  /// the next message has a lower seq again, because that indicates one corrupt seq rather than
+  /// lost messages.
   private List<Gap> gaps() {
     List<Gap> gaps =
         target

@@ -18,12 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Replaces the data directories of an old cluster with those of a new one. The new ones are first
-/// written to `restore-unfinished`. Renaming that directory to `restore-ready` commits the
-/// replacement. From then on, each server installs its new directory at its next startup, unless
-/// `install` has already been called. An interruption at any point therefore leaves either the old
-/// cluster or the new one. It never leaves an empty directory, which would be mistaken for that of
-/// a new server.
+/// Replaces the data directories of an old cluster with those of a new cluster. The new directories
+/// are first written to `restore-unfinished`. Renaming that directory to `restore-ready` commits
+/// the replacement. From then on, each server installs its new directory at its next startup,
+/// unless `install` has already been called.
+///
+/// An interruption at any point therefore leaves either the old cluster or the new cluster. It
+/// never leaves an empty data directory, which would make the server start as if it were new.
 public final class NewDirectories {
   private static final String UNFINISHED = "restore-unfinished";
   private static final String READY = "restore-ready";
@@ -38,9 +39,9 @@ public final class NewDirectories {
     this.dataDir = dataDir;
   }
 
-  /// Creates the staging directory, and deletes the leftovers of an interrupted restore. The caller
-  /// must first install any directories that an earlier restore has committed. Any that are still
-  /// uninstalled are deleted, because they belong to servers that no longer exist.
+  /// Creates the staging directory, and deletes the leftovers of an interrupted restore. If an
+  /// earlier restore was committed, the caller must first install its directories. Directories that
+  /// remain uninstalled are assumed to belong to servers that no longer exist, and are deleted.
   ///
   /// @param dataDir the parent of the servers' data directories
   public static NewDirectories begin(Path dataDir) throws IOException {
@@ -106,8 +107,9 @@ public final class NewDirectories {
       if (!Files.exists(added)) {
         return Optional.empty();
       }
-      // The log is moved before the database. If it has already moved, an earlier attempt was
-      // interrupted, and `directory` holds no old data.
+      // The log is moved before the database. So if the new log is no longer in the staging
+      // directory, an earlier attempt was interrupted after moving it, and `directory` holds no old
+      // data.
       boolean isUntouched = LogFiles.existsIn(seeded);
       if (isUntouched && isUsed(directory)) {
         renamed =

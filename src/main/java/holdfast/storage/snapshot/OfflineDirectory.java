@@ -45,8 +45,8 @@ public record OfflineDirectory(
   ///   or if its log or database is missing, corrupt or in an unknown format
   public static OfflineDirectory inspect(Path directory, MembershipReader memberships)
       throws IOException, StoreException {
-    // A complete snapshot takes precedence, because it will be installed when the directory is
-    // opened.
+    // If a complete snapshot is waiting, read it instead of the database, because it will replace
+    // the database when the directory is opened.
     Path file = SnapshotFiles.waitingIn(directory).orElse(directory.resolve(DataDirectory.MAIN));
     if (!Files.isRegularFile(file)) {
       throw withoutDatabase(directory);

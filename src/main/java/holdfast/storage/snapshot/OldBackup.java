@@ -5,8 +5,8 @@ import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.util.List;
 
-/// Reads backups made by the last builds before release 1.0. Their tables have the current names,
-/// but may lack some columns, which then get their defaults.
+/// Reads backups made by the last builds before release 1.0. These backups use the current table
+/// names, but may lack some columns. Missing columns get their default values.
 final class OldBackup {
   private static final int SCHEMA_MIN = 8;
 

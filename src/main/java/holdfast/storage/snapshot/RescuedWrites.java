@@ -5,7 +5,7 @@ import holdfast.chat.Command;
 import java.util.List;
 import java.util.Optional;
 
-/// The client writes that only this server had when it moved to a later timeline. They are
+/// The client writes that existed only on this server when it moved to a later timeline. They are
 /// resubmitted one at a time, in order. Writes that cannot be resubmitted are kept for the
 /// operator. Every change is on disk when the method returns. Used by the replica thread.
 public interface RescuedWrites {
@@ -15,7 +15,8 @@ public interface RescuedWrites {
   /// Returns the next write to resubmit: the first that is neither applied nor unreplayable.
   Optional<RescuedCommand> next();
 
-  /// Returns the write in the form to submit now, with its original request id and digest.
+  /// Returns the write with its ids translated to the current timeline, ready to be resubmitted.
+  /// Its request id and digest are unchanged.
   ///
   /// The write may refer to objects by their ids in the lost timeline. Those ids are replaced with
   /// the new ids that the objects got when earlier rescued writes were resubmitted. Call this only
@@ -45,11 +46,11 @@ public interface RescuedWrites {
   ///
   /// @param position its sequence number among this server's rescued writes
   /// @param oldId its id in the lost timeline, which is also the id of the object that it created
-  /// @param firstPosition the position of the first write in the batch that it was rescued with.
-  ///   The search for the writes that created its lost ids starts there
-  /// @param since the id of the last command that both timelines share. A duplicate of the write
-  ///   may have been applied after that command. If the deduplication table no longer reaches back
-  ///   far enough to tell, the write is rejected
+  /// @param firstPosition the position of the first write that was rescued in the same batch. To
+  ///   translate an id used by this write, the rescued writes are searched from that position on
+  /// @param since the id of the last command that is common to both timelines. A duplicate of the
+  ///   write may have been applied after that command. If the deduplication table no longer reaches
+  ///   back far enough to rule that out, the write is rejected
   record RescuedCommand(
       long position, long oldId, long firstPosition, Command.Write command, long since) {}
 

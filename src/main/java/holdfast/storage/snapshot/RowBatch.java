@@ -21,7 +21,7 @@ import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 
 /// An ordered batch of changes to a database copy: rows to add, and keys of rows to delete. Its
-/// packed form is a zlib stream with a checksum followed by groups of rows.
+/// packed form is a zlib stream that contains a checksum, followed by groups of rows.
 final class RowBatch {
   /// The operation to apply to the rows of a group. The names are part of the packed form.
   enum Action {

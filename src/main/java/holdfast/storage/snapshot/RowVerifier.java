@@ -8,21 +8,22 @@ import java.util.HashMap;
 import java.util.Map;
 
 /// Verifies the messages of a snapshot against the sender's conversation index. Only the sender can
-/// do this, because the receiver builds its index from the rows that it gets. A corrupt
-/// conversation id would thus go unnoticed on the receiver, which would show the message to the
-/// wrong users. Not thread-safe.
+/// do this, because the receiver builds its index from the received rows. Without this check, a
+/// corrupt conversation id would go unnoticed, and the receiver would show the message to the wrong
+/// users. Not thread-safe.
 final class RowVerifier {
-  /// The number of message ids that one index lookup reads and caches. Reading ahead pays off,
+  /// The number of message ids that are read and cached per index lookup. Reading ahead pays off,
   /// because a snapshot visits the messages of each conversation in order.
   private static final int WINDOW_IDS = 120;
 
-  /// The number of conversations whose ids are cached, which takes at most 8 MiB.
+  /// The maximum number of conversations whose message ids are cached. This limits the cache to 8
+  /// MiB.
   private static final int WINDOWS_MAX = 8_192;
 
   private final Path database;
 
-  /// The cached ids by conversation. The id for a seq never changes, so they stay valid across
-  /// transactions.
+  /// The cached message ids of each conversation. They stay valid across transactions, because the
+  /// id for a given seq never changes.
   private final Map<ConversationId, Window> windows = new HashMap<>();
 
   /// The ids of consecutive messages of one conversation.
@@ -39,8 +40,8 @@ final class RowVerifier {
   /// Verifies the conversation and seq of a message. A mismatch is reported as index corruption.
   ///
   /// @param index the index as seen by the transaction that read the row
-  /// @throws DiskFailedException if row and index disagree, unless other servers have confirmed the
-  ///   rows
+  /// @throws DiskFailedException if the row and the index disagree. It is not thrown if other
+  ///   servers have confirmed the rows, because the fault is then in the index
   void verify(IndexRows index, long id, long low, long high, long seq) {
     boolean isPossible = low >= 0 && high > 0 && low <= high && seq > 0;
     if ((isPossible && isIndexed(index, new ConversationId(low, high), seq, id))

@@ -124,8 +124,8 @@ public final class Salvage {
     return Stream.of(constants).map(Enum::name).collect(Collectors.joining("', '", "('", "')"));
   }
 
-  /// Returns whether `file` is a Holdfast database that is corrupt, or that a server has found
-  /// corrupt before. May read the whole file.
+  /// Returns whether `file` is a Holdfast database that needs salvaging: either it is corrupt, or a
+  /// server has reported it as corrupt. May read the whole file.
   public static boolean isNeeded(Path file) throws IOException {
     if (Schema.MAIN.versionInHeader(file).isEmpty()) {
       return false;
@@ -249,8 +249,8 @@ public final class Salvage {
     insert.update();
   }
 
-  /// Derives the position of the last command from the rows, if the stored one is missing or
-  /// inconsistent.
+  /// Repairs the position of the last applied command. If the stored position is missing or
+  /// inconsistent, derives it from the rows.
   private void repairState() {
     boolean isValid =
         target

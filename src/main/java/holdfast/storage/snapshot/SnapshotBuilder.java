@@ -28,8 +28,8 @@ import java.util.Optional;
 public final class SnapshotBuilder implements AutoCloseable {
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// The number of bytes between two fsyncs of a copy. More would delay the fsyncs of the server's
-  /// log.
+  /// A copy is fsynced each time this many bytes have been written. Larger fsyncs would delay
+  /// appends to the server's log.
   static final int SYNC_BYTES = 4 << 20;
 
   private static final List<String> CRASH_SAFE =
@@ -65,7 +65,7 @@ public final class SnapshotBuilder implements AutoCloseable {
     this(file, space, CRASH_SAFE);
   }
 
-  /// Begins a copy that cannot be resumed, because a crash may corrupt it. The caller must fsync
+  /// Begins a copy that is not crash-safe, and therefore cannot be resumed. The caller must fsync
   /// `file` as it grows.
   static SnapshotBuilder disposable(Path file, SpareSpace space) throws IOException {
     DataDirectory.delete(file);

@@ -5,8 +5,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/// The progress of a snapshot transfer. The receiver stores it as opaque text, which only senders
-/// parse.
+/// The progress of a snapshot transfer. The receiver stores the cursor as opaque text; only senders
+/// parse it.
 ///
 /// Rows are sent in the order of the commands that created them. Command ids ascend in log order,
 /// so a single id describes what has arrived.
@@ -15,13 +15,14 @@ import java.util.function.LongFunction;
 /// @param term the sender's term at that time
 /// @param schema the schema version of the copy; a sender with a different schema version starts
 ///   over
-/// @param begunId the id of the sender's last applied command when the copy began. Messages that
-///   were changed up to that command need not be sent again
+/// @param begunId the id of the sender's last applied command when the copy began. The copy already
+///   reflects all message changes up to that command, so only later changes cause a message to be
+///   sent again
 /// @param id the copy contains the rows of all commands up to this id
 /// @param readIndex the applied index at which the last part was read
 /// @param digest the running digest at `readIndex`, in hex
 /// @param withLog whether the copy includes log entries
-/// @param chunk the number of chunks of the sender's `SnapshotTail` that have arrived
+/// @param chunk the number of `SnapshotTail` chunks received so far
 public record SnapshotCursor(
     String sender,
     long term,

@@ -14,8 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 
-/// The snapshot files of a data directory: the incoming snapshot, and a complete one that will be
-/// installed at the next startup.
+/// Manages the snapshot files of a data directory: the snapshot that is being received, and the
+/// fully received snapshot that will be installed at the next startup.
 final class SnapshotFiles {
   /// The file name prefix of the temporary files of `SnapshotTail`.
   static final String TAIL = "snapshot-tail-";
@@ -79,10 +79,11 @@ final class SnapshotFiles {
     data.sync();
   }
 
-  /// Deletes files left over from the previous process. A partly received snapshot is deleted only
-  /// if disk space is low. A fully received snapshot is always kept, because the log may already
-  /// depend on it. Call this before writing to the directory, because the leftover files may have
-  /// filled the disk.
+  /// Deletes the snapshot files left over from the previous process. Call this before writing to
+  /// the directory, because the leftover files may have filled the disk.
+  ///
+  /// A partly received snapshot is deleted only if disk space is low. A snapshot that awaits
+  /// installation is always kept, because the log may already have been adjusted to match it.
   static void cleanUp(DataDirectory data, SpareSpace space) throws IOException {
     SnapshotFiles files = new SnapshotFiles(data);
     files.deleteAll(TAIL);
@@ -100,8 +101,8 @@ final class SnapshotFiles {
     }
   }
 
-  /// Copies a database and its write-ahead log, skipping either if it does not exist. Nothing may
-  /// write to the database meanwhile.
+  /// Copies a database file and its write-ahead log. A file that does not exist is skipped. Nothing
+  /// may write to the database meanwhile.
   static void copyDatabase(Path from, Path to) throws IOException {
     for (String suffix : List.of("", "-wal")) {
       if (Files.exists(DataDirectory.withSuffix(from, suffix))) {
@@ -110,8 +111,8 @@ final class SnapshotFiles {
     }
   }
 
-  /// Copies a file to a new one that only its owner can access, and fsyncs the copy. The source
-  /// must not change meanwhile.
+  /// Copies `from` to the new file `to`, and fsyncs the copy. Only its owner can access the copy.
+  /// The source must not change meanwhile.
   static void copy(Path from, Path to) throws IOException {
     DataDirectory.create(to);
     try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);

@@ -84,8 +84,9 @@ public final class SnapshotInstall {
       files.recordInstalled(position.index());
       DataDirectory.delete(data.search());
       Path kept = data.file(differs ? DatabaseTrust.REPLACED : DatabaseTrust.BEHIND);
-      // Keep the current database under another name. If it is itself an unconfirmed snapshot, do
-      // not let it overwrite the database that was kept before it.
+      // Keep the current database under another name. The exception is a database that itself came
+      // from a snapshot and is still unconfirmed: it must not overwrite an older database that is
+      // already kept under that name.
       if (hasRows && !(trust.isUnconfirmed() && Files.exists(kept))) {
         files.rename(data.main(), kept);
       }
@@ -150,11 +151,12 @@ public final class SnapshotInstall {
   }
 
   /// Rejects a snapshot that this server cannot use. If the snapshot is from a later timeline,
-  /// returns the last entry that both logs contain.
+  /// returns the last entry common to this server's log and the sender's log.
   ///
   /// A server with an empty log accepts a snapshot from any timeline, because it has nothing to
-  /// lose. A restored cluster depends on this. It commits nothing in its new timeline until a
-  /// majority has the restored state, so its first snapshots are still from the earlier timeline.
+  /// lose. A restored cluster needs this exception. Such a cluster cannot commit an entry in its
+  /// new timeline until a majority has the restored state, so its first snapshots still belong to
+  /// the earlier timeline.
   static Optional<LogPosition> checkUsable(LogFiles own, LogSummary theirs) throws StoreException {
     int timelineOrder =
         own.last().index() == 0
@@ -190,7 +192,7 @@ public final class SnapshotInstall {
     return entries;
   }
 
-  /// Drops the tables that only a snapshot has.
+  /// Drops the tables in which a snapshot carries the sender's log.
   public static void dropCopiedLog(Sqlite database) {
     database.run("DROP TABLE IF EXISTS copied_summary");
     database.run("DROP TABLE IF EXISTS copied_log");

@@ -50,9 +50,9 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// The size of a chunk of the tail, as a multiple of `partBytes`.
   private static final int CHUNK_TABLES = 2;
 
-  /// The length of a pause while clients are writing, as a multiple of the preceding read. The
-  /// factor is high because the pause must also offset the work of sending and storing the part,
-  /// which is not measured and may run on this machine.
+  /// While clients are writing, the source pauses after each read. The pause lasts this many times
+  /// as long as the read did. The factor is high because sending and storing the part also take
+  /// work, which is not measured and may happen on this machine.
   private static final int PAUSE_FACTOR = 5;
 
   /// A value that is lower than every key.
@@ -124,7 +124,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// The applied state that the open transaction sees.
   private record AppliedPoint(long index, long id, String digest) {}
 
-  /// @param term identifies this server in cursors, together with its member key
+  /// @param term this server's term, which is stored in cursors together with its member key
   /// @param withLog whether the snapshot includes the log up to the last applied command
   /// @param tableBytes the maximum size of each table's rows in a part; the rows of one command are
   ///   never split
@@ -224,7 +224,8 @@ final class SnapshotSource implements SnapshotStore.Source {
     long begunId = begins ? now.id() : cursor.begunId();
     long copied = EntryId.indexOf(cursor.id());
     RowBatch rows = new RowBatch();
-    // Delete any rows that the receiver has from an incomplete tail.
+    // Make the receiver delete its rows after the cursor. It has such rows if an earlier transfer
+    // of the tail was interrupted.
     appended.keySet().forEach(table -> rows.deleteAfter(table, cursor.id()));
     rows.deleteAfter("copied_log", copied);
     long upTo = now.id();
@@ -283,9 +284,10 @@ final class SnapshotSource implements SnapshotStore.Source {
     rows.add(table, id, row);
   }
 
-  /// Adds the log entries after the index `copied`. If some of them have been compacted away, the
-  /// batch first deletes the entries that the receiver already has, so that its log has no gap.
-  /// Returns the id of the last added entry, or `upTo` if there is none.
+  /// Adds the log entries that follow the receiver's last entry, whose index is `copied`. If some
+  /// of them have been compacted away, the batch first deletes the entries that the receiver
+  /// already has, so that its log has no gap. Returns the id of the last added entry, or `upTo` if
+  /// no entry was added.
   private long appendLog(RowBatch rows, long copied, long upTo) {
     long last = EntryId.indexOf(upTo);
     long after = copied;

@@ -14,7 +14,7 @@ import java.util.Optional;
 public interface SnapshotStore {
   /// Reads this server's applied state in parts. Not thread-safe.
   interface Source extends AutoCloseable {
-    /// Returns the part that follows the receiver's cursor `reached`, or empty if the receiver is
+    /// Returns the next part for a receiver whose cursor is `reached`, or empty if the receiver is
     /// ahead of this server's applied state. Pauses while clients are writing.
     ///
     /// @param continues whether the receiver's rows match this server's history; if not, the
@@ -35,11 +35,11 @@ public interface SnapshotStore {
     void close();
   }
 
-  /// Begins to read the state.
+  /// Opens a source that reads this server's applied state as a snapshot.
   ///
   /// @param term the primary's term, for `SnapshotCursor`
   /// @param withLog whether to include the log up to the last applied command. The receiver needs
-  ///   it if any member is in another timeline or may start one
+  ///   the log if any member is in another timeline or may start a new timeline
   Source source(long term, boolean withLog);
 
   /// Returns the last log index of the most recently installed snapshot, or 0 if there is none.
@@ -67,8 +67,8 @@ public interface SnapshotStore {
   /// Closes the incoming snapshot, which can be resumed later.
   void pause();
 
-  /// Deletes temporary snapshot data if free disk space is so low that the server's log could run
-  /// out. The receiving thread calls this regularly.
+  /// Deletes temporary snapshot data if the disk is so full that the server's log could run out of
+  /// space. The receiving thread calls this regularly.
   ///
   /// @throws DiskFullException if an incoming snapshot was deleted; the message says how much space
   ///   is needed

@@ -10,8 +10,8 @@ public final class SnapshotTables {
   public static final List<String> APPEND_ONLY =
       List.of("mark", "room_event", "request", "message_change", "mention", "announcement", "file");
 
-  /// Tables whose rows change only together with a new row of `message_change` for their message.
-  /// Their keys ascend, too.
+  /// The tables of messages and their reactions, both keyed by message id. Every change to one of
+  /// their rows also adds a `message_change` row for the affected message.
   public static final List<String> OF_MESSAGES = List.of("message", "reaction");
 
   /// Small tables that are copied as a whole.

@@ -83,7 +83,8 @@ final class SnapshotTail implements AutoCloseable {
     try {
       while (bytes.hasRemaining()) {
         if (file.orElseThrow().read(bytes, start + bytes.position()) < 0) {
-          throw new IOException("the file is too short");
+          throw new IOException(
+              "the temporary file with the last part of the snapshot is truncated");
         }
       }
     } catch (IOException e) {

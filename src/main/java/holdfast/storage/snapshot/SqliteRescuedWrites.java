@@ -35,7 +35,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
       "it depends on a write that could not be resubmitted, or an operator has to make this decision again";
 
   /// The value of the column `done` for an applied write; a waiting write has 0. Applied writes are
-  /// kept as long as any write is waiting, because it may refer to their ids.
+  /// kept as long as any write is waiting, because a waiting write may refer to objects that they
+  /// created.
   private static final int APPLIED = 1;
 
   /// The value of the column `done` for an unreplayable write.
@@ -60,8 +61,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
     this.timelines = timelines;
     file = Files.exists(data.file(FILE)) ? Optional.of(open(data)) : Optional.empty();
     if (file.isPresent()) {
-      // Forget the recorded timeline move. If it failed, this server continues in its old timeline,
-      // and the next attempt must not be skipped as a duplicate.
+      // Delete the record of the last timeline move. If that move failed, this server is still in
+      // its old timeline, and the record would make `add` skip the next attempt as a duplicate.
       rows().run("DELETE FROM move");
       waiting = rows().number("SELECT count(*) FROM rescued WHERE done = 0");
       unreplayableCount = rows().number("SELECT count(*) FROM unreplayable");
@@ -84,8 +85,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
         rows.inTransaction(() -> Schema.RESCUED.create(rows));
       }
       Schema.RESCUED.upgrade(rows, rows.file());
-      // Applied writes are kept while others wait, because those may refer to objects that they
-      // created.
+      // Delete the applied writes only when no write is waiting, because a waiting write may refer
+      // to objects that they created.
       rows.run("DELETE FROM rescued WHERE NOT EXISTS (SELECT 1 FROM rescued WHERE done = 0)");
       return rows;
     } catch (StoreException | RuntimeException e) {
@@ -190,13 +191,14 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
     return command;
   }
 
-  /// Translates an `id` that the write `referrer` uses into the current timeline. Returns empty if
-  /// it has no equivalent.
+  /// Translates an `id` that appears in the write `referrer` into the current timeline. Returns
+  /// empty if the id has no equivalent there.
   ///
-  /// An id from the lost timeline is translated by finding the rescued write that created it. That
-  /// write was rescued in the same batch as `referrer` or a later one, unless it had been compacted
-  /// out of the log. The rescued writes are searched even if the id seems to belong to the current
-  /// history, because an entry that was never committed can have the same id as one that was.
+  /// An id from the lost timeline is translated by finding the rescued write that created it.
+  /// Unless that write had been compacted out of the log, it was rescued in the same batch as
+  /// `referrer` or in a later batch. The rescued writes are searched even if the id seems to belong
+  /// to the current history, because an uncommitted entry can have the same id as a committed
+  /// entry.
   private Optional<Long> currentId(long id, RescuedCommand referrer, ChatMachine machine) {
     Optional<RescuedCommand> creator =
         rows()
@@ -212,8 +214,8 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
         .flatMap(SqliteRescuedWrites::createdId);
   }
 
-  /// Translates the request key of a rescued write. The recursion terminates, because a write's
-  /// account was created before the write.
+  /// Translates the account id in a rescued write's request key into the current timeline. The
+  /// recursion through `currentId` terminates, because an account is always older than its writes.
   private Optional<RequestKey> currentKey(RescuedCommand creator, ChatMachine machine) {
     return IdTranslation.of(
         creator.command().request(),

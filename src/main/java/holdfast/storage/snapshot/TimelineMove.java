@@ -28,14 +28,16 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Rescues the writes that only this server has when it moves to a later timeline (survivor rule
-/// 7). These are the client writes after the last common log entry, in log order.
+/// Rescues the writes that exist only on this server when it moves to a later timeline (survivor
+/// rule 7). These are the client writes after the last common log entry, in log order.
 ///
-/// Writes that were rejected in the old timeline are dropped: their clients know that, and nothing
-/// depends on them. Writes whose outcome is unknown (`LostOutcomes`) are only listed for the
-/// operator. Of the writes that have been compacted out of the log, only sent messages are rescued,
-/// from their rows. The effects of the others remain in the old database, which is kept next to the
-/// new one.
+/// Writes that were rejected in the old timeline are dropped, because their clients know of the
+/// rejection and nothing depends on them. Writes whose outcome is unknown (`LostOutcomes`) are
+/// listed for the operator instead of being resubmitted.
+///
+/// Some writes may have been compacted out of the log. Those that sent a message are reconstructed
+/// from the message rows. The effects of the other compacted writes remain only in the old
+/// database, which is kept next to the new database.
 final class TimelineMove {
   private static final Logger log = LoggerFactory.getLogger(TimelineMove.class);
   private static final int CACHE_KIB = 8 * 1024;
@@ -119,7 +121,8 @@ final class TimelineMove {
     }
   }
 
-  /// Keeps the old database under a second name, which remains when the snapshot replaces it.
+  /// Keeps the old database under a second file name, so that it survives when the snapshot
+  /// replaces the database.
   private static void keepOldDatabase(Path own, LogPosition start) throws StoreException {
     Path kept = own.resolveSibling("holdfast-before-%d.db".formatted(idOf(start)));
     try {
@@ -130,7 +133,7 @@ final class TimelineMove {
       throw StoreException.rejected("cannot keep %s as %s: %s".formatted(own, kept, e));
     }
     log.warn(
-        "this server ran alone for longer than its log reaches back: accounts and rooms created in that time exist only in {}",
+        "some writes made while this server ran alone are no longer in its log: the accounts and rooms created by those writes exist only in {}",
         kept);
   }
 
@@ -138,7 +141,8 @@ final class TimelineMove {
     try {
       Files.createLink(kept, own);
     } catch (UnsupportedOperationException | IOException e) {
-      // The file system does not support hard links, or an interrupted copy already has this name.
+      // Fall back to copying. Either the file system does not support hard links, or an interrupted
+      // copy has left a file at this path.
       SnapshotFiles.copy(own, kept);
     }
   }

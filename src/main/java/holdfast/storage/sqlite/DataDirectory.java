@@ -59,7 +59,8 @@ public final class DataDirectory implements AutoCloseable {
     this.lockFile = lockFile;
   }
 
-  /// Locks the directory for a server. Fails if the current OS user must not run a server there.
+  /// Locks the directory for a server. Fails if the current OS user is not allowed to run a server
+  /// in this directory.
   public static DataDirectory lockForServer(Path directory) throws IOException, StoreException {
     Optional<String> rejection = FileOwner.accessProblem(directory);
     if (rejection.isPresent()) {
@@ -135,12 +136,12 @@ public final class DataDirectory implements AutoCloseable {
         text.matches("[0-9]+") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty());
   }
 
-  /// Returns whether any process has locked `directory`. Does not modify it.
+  /// Returns whether any process has locked `directory`. Does not modify the directory.
   public static boolean isLocked(Path directory) throws IOException {
     return lockHolder(directory).isPresent();
   }
 
-  /// Returns the process that has locked `directory`, if any. Does not modify it.
+  /// Returns the process that has locked `directory`, if any. Does not modify the directory.
   static Optional<LockHolder> lockHolder(Path directory) throws IOException {
     Path file = directory.resolve("lock");
     if (!Files.exists(file)) {
@@ -179,7 +180,8 @@ public final class DataDirectory implements AutoCloseable {
     return file("search.db");
   }
 
-  /// Returns the exception that prevents startup with a corrupt file. The file is left unchanged.
+  /// Returns the exception to throw when the server cannot start because `file` is corrupt. The
+  /// file is left unchanged.
   public static StoreException corruptionError(Path file, String reason) {
     return new StoreException(
         Kind.REJECTED,

@@ -42,8 +42,9 @@ public final class DiskFailedException extends RuntimeException implements DataL
     return corruptFile.isPresent() && getCause() instanceof RuntimeException;
   }
 
-  /// Returns advice for the operator if the log is corrupt. Other failures need none: the next
-  /// startup replaces a corrupt database, and a failed disk may work again by then.
+  /// Returns advice for the operator if the log is corrupt. Other failures need no advice, because
+  /// a restart may fix them: startup replaces a corrupt database, and a failed disk may work again
+  /// by then.
   @Override
   public Optional<String> remedy() {
     return corruptFile

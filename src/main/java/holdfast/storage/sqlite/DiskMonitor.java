@@ -58,9 +58,9 @@ public final class DiskMonitor {
     return hasFreeSpace(directory) && probeWrite(directory.resolve("any"));
   }
 
-  /// Returns whether a trial write next to `file` finds enough space. This detects an exhausted
-  /// quota, which the free space does not reflect. Synchronized, because concurrent probes would
-  /// take space from each other.
+  /// Tries a test write next to `file`, and returns whether there was enough space for it. This
+  /// detects an exhausted disk quota, which does not show in the reported free space. Synchronized,
+  /// because concurrent test writes would compete for the space.
   static synchronized boolean probeWrite(Path file) {
     Path probe = file.resolveSibling("room-probe");
     try (FileChannel written =

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 ///
 /// @param pid empty if the process holds the lock but has not written its id yet
 public record LockHolder(OptionalLong pid) {
-  /// Returns the process that has locked `directory`, if any. Does not modify it.
+  /// Returns the process that has locked `directory`, if any. Does not modify the directory.
   public static Optional<LockHolder> of(Path directory) throws IOException {
     return Files.isDirectory(directory) ? DataDirectory.lockHolder(directory) : Optional.empty();
   }

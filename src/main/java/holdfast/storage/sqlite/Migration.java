@@ -2,8 +2,9 @@ package holdfast.storage.sqlite;
 
 import java.util.List;
 
-/// A schema change that is applied with a log entry, so that every server makes it at the same log
-/// index. It runs on the replica thread, so it must not read or rewrite the large table `message`.
+/// A schema change that is triggered by a log entry, so that every server changes its schema at the
+/// same log index. A migration blocks the replica thread, so it must not read or rewrite the large
+/// table `message`.
 ///
 /// @param commandVersion the migration runs when a log entry raises the command version to this
 ///   value

@@ -26,7 +26,8 @@ final class NativeLibrary {
   /// The driver's system property for the directory that contains the library.
   private static final String LIBRARY_PATH_PROPERTY = "org.sqlite.lib.path";
 
-  /// The driver's system property for the directory in which it cleans up after killed processes.
+  /// The system property that names the driver's temporary directory, where the driver deletes
+  /// library copies left by killed processes.
   private static final String TEMP_DIRECTORY_PROPERTY = "org.sqlite.tmpdir";
 
   private static boolean loaded;
@@ -87,8 +88,8 @@ final class NativeLibrary {
     }
   }
 
-  /// Copies the library to a new subdirectory of each candidate in turn, until `loader` can load
-  /// it. Returns the loaded copy.
+  /// Tries each of `directories` in turn: copies the library into a new subdirectory, and calls
+  /// `loader` on the copy. Returns the first copy that loads.
   static Path copyAndLoad(List<Path> directories, Consumer<Path> loader) throws IOException {
     List<String> reasons = new ArrayList<>();
     for (Path directory : directories) {

@@ -14,8 +14,9 @@ public final class Pacer {
   /// full, and it would never fill if the sender paused after every small part.
   static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
 
-  /// The maximum length of a pause. Pauses are proportional to the preceding step, which can appear
-  /// very long if the process was suspended during it.
+  /// The maximum length of a pause. A limit is needed because a pause is proportional to the
+  /// duration of the preceding step, and that duration can be huge if the process was suspended
+  /// during the step.
   static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
   private final LongSupplier dataVersion;

@@ -125,8 +125,8 @@ public final class Schema {
     return version > baseVersion() ? migrationTo(version).commandVersion() : 1;
   }
 
-  /// Returns the default value of a column as an SQL literal, or empty if no migration adds that
-  /// column.
+  /// If the column was added by a migration, returns its default value as an SQL literal. Otherwise
+  /// returns empty.
   public Optional<String> defaultOfAdded(String table, String column) {
     return migrations.stream()
         .flatMap(migration -> migration.columns().stream())
@@ -208,8 +208,8 @@ public final class Schema {
     }
   }
 
-  /// Returns the table and index definitions that a database should have at the given schema
-  /// version, but lacks.
+  /// Returns the table and index definitions that belong to the given schema version but are
+  /// missing from the database.
   private List<Definition> missing(Sqlite sqlite, int version) {
     List<Definition> found = definitions(sqlite);
     return definitions(sqlite, version).stream().filter(one -> !found.contains(one)).toList();

@@ -132,9 +132,10 @@ final class SchemaSteps {
         high INTEGER NOT NULL, PRIMARY KEY (account, low, high)) STRICT, WITHOUT ROWID;
       """;
 
-  /// Schema version 2, from release 1.1. Each server runs this step when it is upgraded, and so at
-  /// a different log index. The step must therefore not change any replicated row. It fills only
-  /// `reply`, which is derived data; the other new tables stay empty until all members have them.
+  /// Schema version 2, from release 1.1. Each server runs this step when it is upgraded, so servers
+  /// run it at different log indexes. The step must therefore not change any replicated row. It
+  /// fills only `reply`, which is derived data; the other new tables stay empty until all members
+  /// have been upgraded.
   private static final String MAIN_2 =
       """
       -- flag: see MessageFlag.

@@ -34,13 +34,14 @@ public final class Sqlite implements AutoCloseable {
   /// found when the affected page is read, or by `check`.
   public static final long CHECKED_BYTES_MAX = 32L << 20;
 
-  /// How long a connection waits for a lock, in milliseconds. In WAL mode only opening, closing,
-  /// recovery and other writers take locks that others must wait for.
+  /// How long a connection waits for a lock, in milliseconds. In WAL mode, a connection has to wait
+  /// only while another connection is opening, closing or recovering the database, or while two
+  /// connections try to write.
   private static final int BUSY_TIMEOUT_MS = 5_000;
 
-  /// The size to which a write-ahead log is truncated after a long read has let it grow. This is
-  /// more than the log's usual size, so that the file normally need not grow again: a growing file
-  /// takes longer to fsync.
+  /// The size to which a write-ahead log is truncated after it has grown during a long read. This
+  /// is more than the log's usual size, so that the file normally need not grow again: a growing
+  /// file takes longer to fsync.
   static final long WAL_BYTES_KEPT = 64L << 20;
 
   /// How often the `interruptIf` condition is tested: once per this many SQLite instructions, or
@@ -138,7 +139,8 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Opens a scratch copy of a corrupt file. Its schema may be invalid, and is writable.
+  /// Opens a scratch copy of a corrupt file. The connection tolerates an invalid schema, and may
+  /// modify the schema table.
   public static Sqlite openCorrupt(Path file) {
     Sqlite sqlite = connect(file, url(file));
     try {

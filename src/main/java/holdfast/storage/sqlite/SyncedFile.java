@@ -11,7 +11,7 @@ import java.nio.file.Path;
 public final class SyncedFile implements AutoCloseable {
   private final Path path;
 
-  /// The open file. It is not a FileChannel, because interrupting the thread would close a channel.
+  /// The open file. A FileChannel is not used, because interrupting the thread would close it.
   private final RandomAccessFile file;
 
   public SyncedFile(Path path) throws IOException {
