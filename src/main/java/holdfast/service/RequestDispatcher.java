@@ -260,9 +260,9 @@ final class RequestDispatcher implements ChatService {
   private void write(Responder responder, ClientRequest.Write write) {
     ClientConnection connection = responder.connection();
     if (gate.isStalled()) {
-      // The replica thread is stalled, so it cannot record this rejection and hold back the
-      // connection's later writes. Close the connection, so that none of those writes is applied
-      // before the client has retried this one.
+      // Normally, the replica thread records a rejected write and holds back the connection's later
+      // writes until the client has retried it. A stalled replica thread cannot do that. Close the
+      // connection, so that no later write is applied before this write.
       responder.reject(RequestGate.diskStalled());
       connection.closeWith(
           ErrorCode.SHUTTING_DOWN, "the disk of this server does not respond; use another server");
@@ -314,8 +314,8 @@ final class RequestDispatcher implements ChatService {
     limits.checkNames(connection.allowance());
   }
 
-  /// Rejects a username that equals the cluster's name. On IRC, the servers send their own messages
-  /// under that name.
+  /// Rejects a username that equals the cluster's name. IRC clients see that name as the sender of
+  /// server notices, so a user with the same name could impersonate the server.
   private void checkNotClusterName(String username) throws RequestRejectedException {
     if (username.equals(NameSyntax.fold(info.clusterName()))) {
       throw new RequestRejectedException(

@@ -157,7 +157,7 @@ public final class Services {
     files.close();
   }
 
-  /// Stops the threads that serve requests, and waits for the ones that use the data directory to
+  /// Stops the threads that serve requests. If a thread uses the data directory, waits for it to
   /// finish.
   public void close(Duration timeout) {
     admin.close(timeout);

@@ -25,17 +25,18 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's socket. Its estimated memory use is charged to the `ConnectionBudget`. The socket
-/// is read in turns, which a [ReadScheduler] hands out, with one read per turn. Without turns,
-/// Jetty would keep reading a socket for as long as bytes arrive, so a few clients could occupy all
-/// threads. Thread-safe.
+/// One client's socket. Its estimated memory use is charged to the `ConnectionBudget`. A
+/// [ReadScheduler] gives each socket turns, and the socket is read only once per turn. Without
+/// turns, Jetty would keep reading a socket for as long as bytes arrive, so a few clients could
+/// occupy all threads. Thread-safe.
 public final class ClientEndPoint extends SocketChannelEndPoint {
   /// The memory charged for a connection until its first byte is read.
   static final int SILENT_BYTES = 4 << 10;
 
   /// The memory charged for a connection after its first byte, doubled for TLS. An attacker can
-  /// make Jetty hold at most about twice the charged amount. That is safe, because the charges of
-  /// unauthenticated clients are limited to a quarter of the heap.
+  /// make Jetty hold up to about twice the charged amount. That is safe: unauthenticated clients
+  /// may be charged at most a quarter of the heap in total, so they can occupy at most about half
+  /// of it.
   static final int ACTIVE_BYTES = 64 << 10;
 
   /// The memory charged for a signed-in WebSocket, which holds no request headers and is idle most
@@ -47,8 +48,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   /// The number of bytes that Jetty needs to distinguish TLS from plain text.
   private static final int DETECTION_BYTES = 2;
 
-  /// Time allowed for a connection that exceeds the connection limit to send its request and read
-  /// the rejection.
+  /// How long a connection stays open if it exceeds the connection limit. This gives the client
+  /// time to send its request and read the rejection.
   private static final Duration REJECTION_TIMEOUT = Duration.ofSeconds(2);
 
   /// Represents the absence of a deadline.

@@ -170,8 +170,8 @@ public final class Exchange {
     }
   }
 
-  /// Collects a body during the connection's turns, so that no virtual thread has to decrypt or
-  /// parse it.
+  /// Collects a request body on the threads of the [ReadScheduler], so that no virtual thread has
+  /// to decrypt or parse it.
   private final class BodyReader implements Runnable {
     private final int bytesMax;
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
@@ -338,10 +338,10 @@ public final class Exchange {
     return sender == Sender.HANDLER;
   }
 
-  /// Completes the response with an explicit last write, even if it is empty. Without that write,
-  /// Jetty 12.1 would add one itself, in a race with the thread that returns from `Handler.handle`.
-  /// Both would complete the stream, and the second completion would discard the connection's next
-  /// request.
+  /// Completes the response with an explicit last write, even if there are no bytes left to send.
+  /// Otherwise, Jetty 12.1 would do the last write itself, in a race with the thread that returns
+  /// from `Handler.handle`. The stream could then be completed twice, and the second completion
+  /// would discard the connection's next request.
   private void sendLast(ByteBuffer bytes) {
     CompletableFuture<Void> _ =
         send(true, bytes).whenComplete((_, failure) -> finish(Optional.ofNullable(failure)));
@@ -408,8 +408,8 @@ public final class Exchange {
     }
   }
 
-  /// Sends an error if the handler has not started its response. Returns false, so that Jetty
-  /// leaves the request to this exchange.
+  /// Sends an error if the handler has not started its response. Always returns false, which tells
+  /// Jetty not to fail the request itself.
   private boolean onIdleTimeout() {
     if (claimForExchange()) {
       sendError(503, "timed out; try again, or use another server");

@@ -15,8 +15,8 @@ import org.eclipse.jetty.server.internal.HttpConnection;
 ///
 /// Jetty limits only the total size of the headers. A short header takes 25 times its size in
 /// memory, so many short headers could take 400 KB per connection. Jetty has no setting or listener
-/// for limiting their number, which is why this class, and no other, uses Jetty's internal
-/// packages. `FloodIT` fails without this class.
+/// for limiting the number of headers, so this class has to use Jetty's internal packages. No other
+/// class may use them. `FloodIT` fails without this class.
 final class Http1Factory extends HttpConnectionFactory {
   Http1Factory(HttpConfiguration configuration) {
     super(configuration);

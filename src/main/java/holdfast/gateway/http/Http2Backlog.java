@@ -13,10 +13,10 @@ import org.eclipse.jetty.http2.frames.DataFrame;
 import org.eclipse.jetty.http2.frames.Frame;
 import org.eclipse.jetty.http2.frames.HeadersFrame;
 
-/// Charges the memory budget for each frame that an HTTP/2 connection receives. A charge is
-/// released when the response to the frame is written, or when the frame's stream has ended. A
-/// fixed charge per connection would not be enough: if a client stops reading, Jetty still accepts
-/// its frames and queues them without limit. The charges are generous upper bounds. Thread-safe.
+/// Charges the memory budget for each frame received on an HTTP/2 connection. A charge is released
+/// when the response to the frame is written, or when the frame's stream has ended. A fixed charge
+/// per connection would not be enough: if a client stops reading, Jetty still accepts its frames
+/// and queues them without limit. The charges are generous upper bounds. Thread-safe.
 final class Http2Backlog implements HTTP2Session.FrameListener {
   /// The charge for a control frame or a header field.
   static final int ITEM_BYTES = 256;
@@ -51,7 +51,8 @@ final class Http2Backlog implements HTTP2Session.FrameListener {
   public synchronized void onIncomingFrame(Session from, Frame frame) {
     switch (frame) {
       case HeadersFrame head -> add(head.getStreamId(), STREAM_BYTES + bytesOf(head.getMetaData()));
-      // Even a short unread frame retains the whole buffer in which it arrived.
+      // Charge a whole input buffer, because even a short frame keeps its buffer alive until the
+      // frame is read.
       case DataFrame data -> add(data.getStreamId(), JettyServer.INPUT_BUFFER_BYTES);
       default -> add(NO_STREAM, ITEM_BYTES);
     }
@@ -82,7 +83,7 @@ final class Http2Backlog implements HTTP2Session.FrameListener {
   }
 
   /// Releases the charges for control frames and ended streams. Call this only if no earlier write
-  /// is waiting for the client.
+  /// to the socket is still pending.
   synchronized void releaseFinished() {
     release(stream -> session.getStream(stream) == null);
   }

@@ -139,8 +139,9 @@ final class JettyServer {
             0, BUFFER_STEP_BYTES, BUFFER_BYTES_MAX, -1, POOLED_BYTES_MAX, POOLED_BYTES_MAX));
   }
 
-  /// Returns the connection factories. Every connection starts with the first one, and plain text
-  /// continues with the second.
+  /// Returns the connection factories. Jetty starts every connection with the first factory. If TLS
+  /// is configured, that factory detects TLS, and passes plain-text connections on to the second
+  /// factory.
   private static List<ConnectionFactory> protocols(HttpServer.Settings settings) {
     ConnectionFactory http1 = new Http1Factory(configuration());
     return settings
@@ -209,14 +210,15 @@ final class JettyServer {
     }
   }
 
-  /// Hands a new socket to Jetty. Blocks while Jetty has too many earlier sockets to register.
+  /// Hands a new socket to Jetty. Blocks while `HAND_OVERS_MAX` earlier sockets are still waiting
+  /// for Jetty to register them.
   void serve(SocketChannel socket, ConnectionLimit.Ticket ticket) {
     try {
       socket.configureBlocking(false);
       socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
       socket.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
     } catch (IOException e) {
-      log.debug("a client disconnected at once: {}", e.getMessage());
+      log.debug("a client disconnected right after connecting: {}", e.getMessage());
       discard(socket, ticket);
       return;
     }

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /// first-served, so during a flood each step of a legitimate request would wait behind all of the
 /// attacker's connections. Thread-safe.
 final class ReadScheduler implements AutoCloseable {
-  /// While established connections are waiting, only one in this many turns goes to a new
-  /// connection. During a burst, most new connections therefore wait before their first turn, when
-  /// they have not yet allocated memory for TLS and HTTP.
+  /// While established connections are waiting, only one turn in every `TURNS_PER_NEW_CONNECTION`
+  /// goes to a new connection. During a burst, most new connections therefore wait for their first
+  /// turn. That is cheap, because they have not yet allocated memory for TLS and HTTP.
   private static final int TURNS_PER_NEW_CONNECTION = 8;
 
   /// The number of tasks between two calls of `backPressure`.

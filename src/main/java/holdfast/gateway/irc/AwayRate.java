@@ -8,7 +8,8 @@ final class AwayRate {
   /// Minimum interval between notifications.
   private static final long NOTIFY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Minimum interval between notifications that include a reason, which could be used for spam.
+  /// Minimum interval between notifications that include the away message. It is long because the
+  /// message is free text, which could be used for spam.
   private static final long REASON_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private long notifiedNanos = System.nanoTime() - NOTIFY_INTERVAL_NANOS;
@@ -36,7 +37,8 @@ final class AwayRate {
     notification.run();
   }
 
-  /// Returns whether the notification may include the reason, and if so starts a new interval.
+  /// Returns whether a notification may include the away message now. If it may, restarts the
+  /// interval `REASON_INTERVAL_NANOS`.
   synchronized boolean takeReason() {
     long now = System.nanoTime();
     if (now - reasonNanos < REASON_INTERVAL_NANOS) {

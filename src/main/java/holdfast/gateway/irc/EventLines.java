@@ -38,8 +38,9 @@ record EventLines(
           Capability.MULTILINE,
           Capability.SERVER_TIME);
 
-  /// A room message longer than this is encoded once for all receivers. The receiver-specific parts
-  /// follow in separate lines.
+  /// Maximum length of a room message that is formatted separately for different receivers. A
+  /// longer message is encoded only once for all receivers, and its receiver-specific parts are
+  /// sent after it as separate lines.
   private static final int PERSONAL_CHARS_MAX = 400;
 
   /// Returns the format that is specific to `client`.
@@ -53,9 +54,9 @@ record EventLines(
     return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
-  /// Returns the format that shows `message` correctly and that as many clients as possible can
-  /// share. A message with files needs a format per session, because file links are signed per
-  /// session. A direct message, or one that notifies the receiver, needs a format per nick.
+  /// Returns the most widely shared format that still shows `message` correctly. A message with
+  /// files needs a format per session, because file links are signed per session. A direct message,
+  /// or a message that notifies the receiver, needs a format per nick.
   EventLines sharedFor(ServerEvent.Message message) {
     if (isLong(message)) {
       return forAllClients();
@@ -94,8 +95,8 @@ record EventLines(
     return ServerLine.encode(lines(event), capabilities);
   }
 
-  /// Returns the lines of an event, or no lines for the event types that `EventStream` formats
-  /// separately for each client.
+  /// Returns the lines of an event. Returns an empty list for event types that `EventStream`
+  /// formats separately for each client.
   List<ServerLine> lines(ServerEvent event) {
     String server = shared.name();
     return switch (event) {
@@ -299,8 +300,8 @@ record EventLines(
     return isClear ? text : other + ": " + text;
   }
 
-  /// Returns whether `text` contains the receiver's nick as a word, which is what makes IRC clients
-  /// alert.
+  /// Returns whether `text` contains the receiver's nick as a word. IRC clients alert their user
+  /// only if it does.
   private boolean hasNick(String text) {
     return Pattern.compile("(?i)(?<![\\w-])" + Pattern.quote(nick) + "(?![\\w-])")
         .matcher(text)

@@ -16,7 +16,8 @@ import java.util.function.Function;
 /// only the messages that it missed are replayed. Other missed events are skipped, because the
 /// client is sent the current state of its rooms at sign-in.
 final class EventStream {
-  /// The age, in minutes, from which a deleted message's age is shown in hours.
+  /// The notice about a deleted message gives the message's age in minutes below this value, and in
+  /// hours otherwise.
   private static final int MINUTES_MAX = 120;
 
   private static final byte[] NOTHING = {};
@@ -258,8 +259,8 @@ final class EventStream {
     return NOTHING;
   }
 
-  /// Returns the lines that report a deletion and can be sent now. Lines that require looking up
-  /// the message are sent later.
+  /// Returns the lines that report a deletion. If a line needs a message to be looked up first, it
+  /// is not returned, but sent later in the background.
   private List<ServerLine> deleted(ServerEvent.MessageDeleted event) {
     String source = client.shared().source(event.by());
     String target = EventLines.of(client).target(event.conversation(), event.by());
@@ -332,8 +333,8 @@ final class EventStream {
     return known.map(shown -> List.of(line.apply(shown.id().toString()))).orElse(List.of());
   }
 
-  /// Looks up a message in the background, and then sends the lines about it. The message may have
-  /// been deleted.
+  /// Looks up a message in the background, and then sends the lines that `lines` builds from it.
+  /// `lines` is called even if the message is marked as deleted.
   private void lookUp(
       String conversation, long seq, Function<OkPayload.HistoryMessage, List<ServerLine>> lines) {
     client.sendUnsolicited(reply -> {

@@ -74,7 +74,8 @@ final class History {
       reply.fail(COMMAND, "INVALID_PARAMS", what.isEmpty() ? "*" : what, "Unknown command");
       return;
     }
-    // The references come between the target, which TARGETS does not have, and the limit.
+    // `first` is the index of the first reference. It follows the target parameter, which TARGETS
+    // does not have. `last` is the index of the limit.
     int first = what.equals("TARGETS") ? 1 : 2;
     int last = what.equals("BETWEEN") ? 4 : 3;
     if (line.params().size() <= last) {
@@ -134,7 +135,8 @@ final class History {
         all.addAll(since(seq, limit - all.size()));
         yield all;
       }
-      // BETWEEN excludes both ends, and applies the limit from the first reference.
+      // This is BETWEEN. It excludes both ends, and counts the limit starting at the first
+      // reference.
       default -> {
         long one = firstFrom(first);
         long two = firstFrom(from.get(1));
@@ -231,8 +233,8 @@ final class History {
     return low;
   }
 
-  /// Returns the message with this seq, or else the newest one before it. The message may be
-  /// deleted.
+  /// Returns the message with this seq, or else the newest message before it. The result may be a
+  /// deleted message.
   Optional<HistoryMessage> atOrBefore(long seq) throws RejectedException {
     return page(Optional.of(seq + 1), Optional.empty(), 1).messages().stream().findFirst();
   }
@@ -274,9 +276,10 @@ final class History {
     return found;
   }
 
-  /// Adds a message to `found`, unless the message is deleted. Returns false without adding it if
-  /// `found` is full. A message with the same timestamp as the previous one is added even then: a
-  /// client may request the next page by timestamp, and would miss the rest of that millisecond.
+  /// Adds a message to `found`, unless the message is deleted. Returns false, and adds nothing, if
+  /// `found` is full. As an exception, a full list still accepts a message with the same timestamp
+  /// as its last message. A client may request the next page by timestamp, and would otherwise miss
+  /// the remaining messages of that millisecond.
   private static boolean add(List<HistoryMessage> found, int limit, HistoryMessage next) {
     int text = found.stream().mapToInt(message -> message.text().length()).sum();
     if ((found.size() >= limit || text >= TEXT_MAX) && found.getLast().time() != next.time()) {

@@ -31,7 +31,7 @@ final class IrcClient {
   /// Estimated memory of a queued or running task, including its thread's stack.
   private static final int TASK_BYTES = 3 << 10;
 
-  /// Maximum number of queued tasks. A client whose events cause more is disconnected.
+  /// Maximum number of queued tasks. A client is disconnected if it would exceed this limit.
   private static final int TASKS_MAX = 4_096;
 
   /// Interval at which a waiting thread checks whether the connection is closed.
@@ -67,8 +67,8 @@ final class IrcClient {
   private volatile boolean isRegistered;
   private volatile Profiles.Profile profile = new Profiles.Profile("", "", Optional.empty());
 
-  /// The labeled reply in progress, if any. Events caused by that reply's write are added to the
-  /// reply.
+  /// The labeled reply in progress, if any. If the labeled command made a write, the events of that
+  /// write are sent as part of this reply.
   private volatile Optional<Reply> labeledReply = Optional.empty();
 
   /// The account that is signed in.

@@ -21,15 +21,16 @@ import java.util.concurrent.TimeUnit;
 /// The IRC protocol on one connection. Each line is handled completely before the next one is read,
 /// so commands take effect in order, even while a password is being hashed.
 public final class IrcConnection implements LineHandler, ClientProtocol {
-  /// Maximum length of a line. A longer line closes the connection, whereas a line that exceeds
-  /// only IRC's much lower limit is just skipped.
+  /// Maximum length of a line; a longer line closes the connection. IRC's own limit,
+  /// `ClientLine.BYTES_MAX`, is much lower, but a line that exceeds only that limit is just
+  /// skipped.
   public static final int LINE_BYTES_MAX = 64 << 10;
 
   /// Estimated memory of this connection's objects, and of the input it may retain before sign-in.
   private static final int OVERHEAD_BYTES = 6 << 10;
 
-  /// The HTTP methods. A line that starts with one closes the connection, so that a web page cannot
-  /// make a browser send IRC commands to this port.
+  /// The HTTP methods. A line that starts with an HTTP method closes the connection, so that a web
+  /// page cannot make a browser send IRC commands to this port.
   private static final Set<String> HTTP =
       Set.of("GET", "POST", "PUT", "HEAD", "OPTIONS", "DELETE", "PATCH", "CONNECT");
 

@@ -65,12 +65,12 @@ final class Reply {
   /// The name of the batch, once part of a labeled reply has been sent.
   private Optional<String> batch = Optional.empty();
 
-  /// For a labeled reply, the log position of its last write. The events that this write causes are
-  /// sent as part of the reply.
+  /// For a labeled reply, the log position of the last write made by the command. The events caused
+  /// by that write are sent as part of the reply.
   private volatile Optional<String> index = Optional.empty();
 
   /// Whether a write was abandoned after a minute of retries. The connection must then be closed,
-  /// because the session accepts no later write until the abandoned one succeeds.
+  /// because the session would reject all later writes until the abandoned write has succeeded.
   private boolean hasGivenUp;
 
   private volatile boolean isFinished;
@@ -300,8 +300,8 @@ final class Reply {
       throws RejectedException {
     boolean isLogin = request instanceof ClientRequest.Login;
     long wantedMs = rejected.retryAfterMs().orElse(0);
-    // Do not retry a login that must wait long, as it must after wrong passwords. The IRC client
-    // would time out first.
+    // Do not retry a login if the server demands a long delay, as it does after several wrong
+    // passwords. The IRC client would time out before the retry.
     if (!rejected.code().retry()
         || (isLogin && wantedMs > LOGIN_DELAY_MAX_MS)
         || System.nanoTime() - begunNanos >= RETRY_TIMEOUT.toNanos()) {

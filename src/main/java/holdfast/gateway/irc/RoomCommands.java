@@ -99,8 +99,8 @@ final class RoomCommands {
     }
   }
 
-  /// Joins a room, and creates it if it does not exist. If the room cannot be found but its name is
-  /// taken, it is a private room.
+  /// Joins a room, and creates it if it does not exist. If joining reports that the room does not
+  /// exist, but creating it reports that the name is taken, the room is private.
   private void join(String room) {
     try {
       if (enter(new ClientRequest.JoinRoom(client.newWrite(), room), room)
@@ -122,8 +122,8 @@ final class RoomCommands {
     }
   }
 
-  /// Joins or creates a room. Returns false if the room to join does not exist, or the room to
-  /// create already does.
+  /// Joins or creates a room. Returns false if a join fails because the room does not exist, or if
+  /// a creation fails because the room already exists.
   private boolean enter(ClientRequest.RoomWrite write, String room) throws RejectedException {
     try {
       // Send the JOIN line as soon as the OK arrives. The event for this join follows the OK, and
@@ -352,8 +352,8 @@ final class RoomCommands {
 
   // ---- MODE
 
-  /// Handles MODE for a room or a user. Every user has the mode `+i` (invisible), because
-  /// unauthenticated clients can never list users.
+  /// Handles MODE for a room or a user. Every user is reported to have the mode `+i` (invisible).
+  /// That is accurate, because unauthenticated clients can never list users.
   void mode(ClientLine line) {
     String target = line.params().getFirst();
     if (target.startsWith("#")) {
@@ -414,7 +414,8 @@ final class RoomCommands {
     }
   }
 
-  /// Bans or unbans the account that the mask's nick names. The rest of the mask is ignored.
+  /// Bans or unbans the account given by the nick in a `nick!user@host` mask. The rest of the mask
+  /// is ignored.
   private void ban(String room, boolean isAdded, String mask) {
     Optional<String> who = NameSyntax.account(mask.split("[!@]", 2)[0]);
     if (who.isEmpty()) {

@@ -150,8 +150,8 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
     boolean isAction =
         text.startsWith(ClientLine.ME) && !text.substring(ClientLine.ME.length()).isBlank();
     List<String> lines = new ArrayList<>();
-    // Split at no more than `MULTILINE_LINES_MAX` lines, and join the rest with spaces. A message
-    // may have thousands of lines, and each IRC line has a large overhead.
+    // Split the text into at most `MULTILINE_LINES_MAX` parts, and replace any further newlines
+    // with spaces. A message may have thousands of lines, and each IRC line has a large overhead.
     for (String part : text.split("\n", Capability.MULTILINE_LINES_MAX)) {
       String line = part.replace('\n', ' ');
       if (!line.isBlank()) {

@@ -39,7 +39,7 @@ final class SignIn {
   /// A longer nick is rejected immediately. Account names have at most 32 characters.
   private static final int NICK_MAX = 64;
 
-  /// The highest number that is appended to a guest's name to find a variant that is not taken.
+  /// The highest number that is appended to a guest's name in search of a free name.
   private static final int NUMBER_MAX = 9;
 
   /// The user name from USER is truncated to this length.
@@ -343,8 +343,8 @@ final class SignIn {
     }
   }
 
-  /// Signs in with the value of PASS: either `NAME:PASSWORD`, or the password of the account that
-  /// NICK names.
+  /// Signs in with the value of PASS. The value is either `NAME:PASSWORD` or just a password, in
+  /// which case the nick is the account name.
   private void signInWithPassword(Reply reply, String given) {
     String[] parts = given.split(":", 2);
     boolean hasName =
@@ -357,7 +357,8 @@ final class SignIn {
     }
   }
 
-  /// Signs in as a guest under the nick. If the nick is taken, the client may send another one.
+  /// Signs in as a guest, with the nick as the name. If the nick is taken, the client may send
+  /// another NICK.
   private void signInAsGuest(Reply reply, String wanted) {
     for (String name : guestNames(wanted)) {
       try {

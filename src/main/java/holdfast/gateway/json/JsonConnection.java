@@ -134,8 +134,9 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
       consecutive = 0;
     }
 
-    /// Records an invalid line. Returns true if the connection must be closed: if no valid frame
-    /// has arrived yet, or after `LINES_MAX` consecutive invalid lines. Blank lines are ignored.
+    /// Records an invalid line, and returns true if the connection must be closed. That is the case
+    /// if no valid frame has arrived yet, or after `LINES_MAX` consecutive invalid lines. Blank
+    /// lines are ignored.
     boolean shouldClose(byte[] line) {
       if (isBlank(line)) {
         return false;

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 /// The HTTP port for health checks and metrics. It has its own threads and memory budget, so that
 /// it responds regardless of client load. Each connection serves one request.
 public final class HttpPort implements AutoCloseable {
-  /// Maximum number of connections. Beyond it, the oldest connection of the address with the most
-  /// connections is evicted, so that slow clients cannot lock out fast ones such as a load
+  /// Maximum number of connections. Beyond that, the address with the most connections loses its
+  /// oldest connection. Slow clients therefore cannot lock out other clients, such as a load
   /// balancer's health check.
   static final int CONNECTIONS_MAX = 64;
 

@@ -3,9 +3,9 @@ package holdfast.gateway.web;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Limits concurrent downloads. An account's quota shrinks as fewer slots are free. The accounts
-/// that hold the most slots are therefore rejected first, and the last slots go to accounts that
-/// hold none. Thread-safe.
+/// Limits concurrent downloads. An account's quota shrinks as the number of free slots drops. The
+/// accounts that hold the most slots are therefore rejected first, and the last free slots go to
+/// accounts that have no slot yet. Thread-safe.
 final class DownloadSlots {
   private static final int ACCOUNT_SLOTS_MAX = 24;
 

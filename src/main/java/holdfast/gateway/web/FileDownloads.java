@@ -116,8 +116,9 @@ public final class FileDownloads {
   private void send(Exchange exchange, long account, FileLinks.Granted granted)
       throws IOException, RequestRejectedException, InterruptedException {
     MediaType type = files.typeOf(account, granted.file());
-    // Do not send a file to an `<img>` element unless it is a safe image. Release 1.0 marked even
-    // oversized files as images, and a browser would decode them regardless of the content type.
+    // Do not send a file to an `<img>` element unless it is an image that is safe to decode.
+    // Messages sent with release 1.0 mark even oversized images as displayable, so the web client
+    // may request them. The browser would then decode the file regardless of its content type.
     if (!type.isImage() && exchange.header("Accept").orElse("").startsWith("image/")) {
       exchange.respondText(406, "this file is not an image, or is too large to display");
       return;
@@ -179,7 +180,7 @@ public final class FileDownloads {
     try {
       for (long at = range.first(); at <= range.last(); at += CHUNK_BYTES) {
         if (System.nanoTime() - deadline > 0) {
-          throw new IOException("the receiver is too slow");
+          throw new IOException("download aborted: the client is too slow");
         }
         int length = (int) Math.min(range.last() + 1 - at, CHUNK_BYTES);
         exchange.write(ByteBuffer.wrap(files.read(account, file, at, length)), STALL_TIMEOUT);

@@ -57,13 +57,15 @@ final class WebFiles implements AutoCloseable {
           "woff2", "font/woff2",
           "txt", "text/plain; charset=utf-8");
 
-  /// The end of a statement that imports JSON. Older browsers do not support this, so it is
-  /// rewritten to import `NAME.json.js`, a module that exports the JSON.
+  /// The end of a JavaScript statement that imports a JSON file. Older browsers do not support such
+  /// imports, so the statement is rewritten to import `NAME.json.js`, a module that exports the
+  /// JSON.
   private static final String JSON_IMPORT = ".json' with { type: 'json' }";
 
   private static final String JSON_MODULE = ".json.js";
 
-  /// The absolute path by which sources import libraries. It is rewritten to a versioned path.
+  /// The start of the absolute path under which the web client's scripts import libraries. It is
+  /// rewritten to a relative path, which resolves to `/assets/VERSION/lib/`.
   private static final String LIBRARY_IMPORT = "'/lib/";
 
   /// The placeholder in the service worker's source that is replaced with `Catalog.version`.
@@ -85,8 +87,8 @@ final class WebFiles implements AutoCloseable {
   /// The number of hex digits in a content digest.
   private static final int TAG_LENGTH = 16;
 
-  /// Two threads, so that building the emoji list, which takes a second, does not delay other
-  /// files.
+  /// The number of threads that load files. Building the emoji list takes a second, and with a
+  /// single thread it would delay all other files.
   private static final int THREADS = 2;
 
   /// Maximum number of requests that wait for a file to be loaded. A browser requests about a

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 /// The origins that this cluster's web client may be loaded from, and the servers that the web
 /// client may connect to.
 public final class WebOrigins {
-  /// Maximum length of the Content-Security-Policy. If the policy would be longer, the entries for
-  /// the request's host are left out. The reason is that nginx considers a server failed if its
-  /// response headers exceed 4 KiB.
+  /// Maximum length of the Content-Security-Policy. It is limited because nginx treats a server as
+  /// failed if its response headers exceed 4 KiB. A longer policy is shortened by leaving out the
+  /// entries derived from the request's `Host` header.
   private static final int POLICY_CHARACTERS_MAX = 3_000;
 
   /// Matches an `Origin` header as browsers send it.

@@ -54,8 +54,8 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
 
   /// @param idleMax the time after which a silent WebSocket is closed
   /// @param ready whether the server can serve clients
-  /// @param showsOwnCertificate whether browsers get the cluster's certificate rather than a public
-  ///   one
+  /// @param showsOwnCertificate whether browsers get a certificate issued by the cluster rather
+  ///   than by a public CA
   /// @throws IOException if the program's jar cannot be opened
   public WebSite(
       ChatService chat,

@@ -343,9 +343,9 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   }
 
   /// Sends the close frame, and leaves the socket open until the client sends its own close frame.
-  /// The status is always reported to Jetty as normal, because Jetty would otherwise close the
-  /// socket at once. If the socket still had unread input, the kernel would then discard the last
-  /// outgoing messages.
+  /// Jetty is told that the status is normal even if it is not, because Jetty closes the socket at
+  /// once after an abnormal status. Closing a socket that has unread input makes the kernel discard
+  /// the last outgoing messages.
   private void sendClose() {
     CloseStatus status =
         new CloseStatus(closeCode) {

@@ -47,13 +47,13 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
 
   private static final Duration PARSE_TIMEOUT = Duration.ofSeconds(10);
 
-  /// Headers that carry a delivery id, which stays the same when the sender retries. The first one
-  /// present is used.
+  /// Headers that carry a delivery id, which stays the same when the sender retries. If a request
+  /// has several of these headers, the first in this list is used.
   private static final List<String> DELIVERY_IDS =
       List.of("idempotency-key", "webhook-id", "x-github-delivery", "x-gitlab-event-uuid");
 
-  /// The success body must be exactly these bytes: Alertmanager and Grafana treat anything else as
-  /// a failure.
+  /// The body of a successful response. It must be exactly these bytes, because Alertmanager and
+  /// Grafana treat anything else as a failure.
   private static final byte[] POSTED = "ok".getBytes(StandardCharsets.US_ASCII);
 
   private static final Response.Rejected CLOSED =
@@ -164,8 +164,8 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
 
   // ---- the session's view
 
-  /// Returns whether the sender has given up. Its next post with the same text is then treated as a
-  /// retry.
+  /// Returns whether the sender has stopped waiting for the response. The sender's next post with
+  /// the same text is then treated as a retry.
   @Override
   public boolean isClosed() {
     return bodyBytes > 0 ? exchange.isAbandoned() : !exchange.connection().isOpen();

@@ -43,10 +43,10 @@ import org.slf4j.LoggerFactory;
 /// primary role and database checks itself, and delegates all other requests. Thread-safe; blocks
 /// the calling virtual thread.
 public final class AdminHandler {
-  /// Time allowed for the target of a transfer to catch up.
+  /// Time allowed for the target of a primary transfer to catch up.
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
-  /// Time allowed for the target of a transfer to be elected once it has caught up.
+  /// Time allowed for the target of a primary transfer to be elected once it has caught up.
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
   /// How long CHECK waits for this server to apply the log up to the requested index.
@@ -78,7 +78,8 @@ public final class AdminHandler {
   private final Optional<CertificateOrders> certificates;
 
   /// @param certificates empty if this server does not order certificates
-  /// @param hasSecret whether a cluster secret is configured, which servers on other machines need
+  /// @param hasSecret whether a cluster secret is configured; without a secret, servers on other
+  ///   machines cannot be added
   public AdminHandler(
       Node node,
       Clients clients,
@@ -134,9 +135,9 @@ public final class AdminHandler {
         () -> dispatch(connection, login.account(), request));
   }
 
-  /// Returns the connection's login if it belongs to an administrator who may make this request
-  /// now, and throws otherwise. For a change, the state machine checks the role again when the
-  /// command is applied.
+  /// Checks that the connection is logged in as an administrator who may make this request now, and
+  /// returns the login. If the request is a change, the state machine checks the administrator role
+  /// again when it applies the command.
   private Login requireAdministrator(ClientConnection connection, ClientRequest.Operator request)
       throws RequestRejectedException, InterruptedException {
     Optional<Login> login = connection.login();
@@ -387,7 +388,7 @@ public final class AdminHandler {
     }
   }
 
-  /// Ends the backup of a connection that has closed, if it has one.
+  /// Ends the backup that a closed connection was fetching, if any.
   public void onClosed(ClientConnection connection) {
     backups.onClosed(connection);
   }

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends a backup of the database in parts. The operator's command-line tool assembles the parts,
-/// so this server needs no disk space for a copy. Serves one backup at a time. The state of that
-/// backup is owned by the operator thread.
+/// so this server needs no disk space for a copy. Only one backup can be in progress at a time, and
+/// its state is owned by the operator thread.
 final class BackupRequests {
   private static final Logger log = LoggerFactory.getLogger(BackupRequests.class);
 
@@ -26,9 +26,10 @@ final class BackupRequests {
   private final ClusterViews views;
   private final OperatorThread thread;
 
-  /// The open connections that have requested a part. Only these queue a cleanup task on the
-  /// operator thread when they close. If every connection did, tasks would pile up while that
-  /// thread is busy, which can last minutes. Thread-safe.
+  /// The open connections that have requested a part of a backup. When a connection closes, a
+  /// cleanup task is queued on the operator thread only if the connection is in this set. That
+  /// thread can be busy for minutes, so a task for every closed connection would pile up.
+  /// Thread-safe.
   private final Set<ClientConnection> requesters = ConcurrentHashMap.newKeySet();
 
   private Optional<Backup> current = Optional.empty();
@@ -105,7 +106,7 @@ final class BackupRequests {
     current = Optional.of(new Backup(connection, store.snapshots().source(0, false)));
   }
 
-  /// Ends the backup of a connection that has closed, if it has one.
+  /// Ends the backup that a closed connection was fetching, if any.
   void onClosed(ClientConnection connection) {
     if (!requesters.remove(connection)) {
       return;

@@ -61,9 +61,9 @@ final class DifferenceRequests {
   }
 
   /// Handles ACCEPT_DATABASE, which declares the database of server `chosen` to be correct. If this
-  /// server is the chosen one, it clears its corruption mark. Otherwise, it marks its own database
-  /// as corrupt, provided that it differs from the chosen database and checksum voting has found no
-  /// majority.
+  /// server is `chosen`, it stops treating its database as corrupt. Any other server marks its own
+  /// database as corrupt, but only if that database differs from the chosen database and checksum
+  /// voting has found no majority.
   OkPayload accept(ServerId chosen) throws RequestRejectedException, InterruptedException {
     if (node.views().current().membership().member(chosen).isEmpty()) {
       throw new RequestRejectedException(

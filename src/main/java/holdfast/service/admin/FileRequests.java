@@ -26,9 +26,10 @@ import java.util.function.Predicate;
 /// Reports file storage usage to operators and administrators. Thread-safe; blocks the calling
 /// virtual thread.
 ///
-/// To delete many files, a client first shows the user the totals, which come with the first page.
-/// It then passes each page to REMOVE_FILES. Later pages contain only older messages, so files that
-/// are sent in the meantime are never deleted unseen.
+/// To delete many files, a client lists them page by page. The first page includes the total number
+/// and size of the files, which the client shows to the user. The client then passes each page to
+/// REMOVE_FILES. Pages go from newer to older messages, so a file that is sent in the meantime
+/// appears on no later page and is not deleted.
 final class FileRequests {
   private static final int ACCOUNTS_MAX = 200;
 

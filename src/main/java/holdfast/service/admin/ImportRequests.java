@@ -47,9 +47,10 @@ import java.util.stream.Stream;
 
 /// Handles the requests of an import. Thread-safe; blocks the calling virtual thread.
 ///
-/// Every command gets a new request id. With a reused id, a second attempt at an import would get
-/// the stored rejection of the first attempt. Request ids are not needed for deduplication, because
-/// the import rules recognize items that were already imported.
+/// Every command gets a new request id. If ids were reused, a command that was rejected once would
+/// count as a duplicate when the import is run again, and would get the same rejection. Request ids
+/// are not needed for deduplication, because the state machine recognizes items that were already
+/// imported.
 final class ImportRequests {
   private static final int PAGE_ITEMS = 500;
   private static final int PAGE_MESSAGES = 2_000;
@@ -57,8 +58,8 @@ final class ImportRequests {
   /// Maximum number of imports in a status response, which must fit into a frame.
   private static final int SOURCES_MAX = 2_000;
 
-  /// The payload digest of every command. A digest is only compared when a request id is reused,
-  /// which never happens here.
+  /// A placeholder for the payload digest in every command's request key. Digests are compared only
+  /// when a request id is reused, which an import never does.
   private static final Digest NO_PAYLOAD = new Digest(0, 0);
 
   private final ReplicaExecutor replicaExecutor;
@@ -318,8 +319,8 @@ final class ImportRequests {
         .toList();
   }
 
-  /// Returns the commands that end the import of a conversation. For a direct conversation, they
-  /// first mark it as read for both accounts.
+  /// Returns the commands that end the import of a conversation. For a direct conversation, the
+  /// list starts with commands that mark the conversation as read for both accounts.
   private List<Command.Write> commands(ImportAdmin.EndImport request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
@@ -337,8 +338,9 @@ final class ImportRequests {
     return new Command.ImportMember(UNSTAMPED, key(), conversation, account, isOwner);
   }
 
-  /// Submits the commands in order, without waiting between them, and then waits until they are
-  /// applied here. An `EndImport` is submitted only after the earlier commands have succeeded.
+  /// Submits the commands in order, without waiting between them, and then waits until this server
+  /// has applied them. The exception is an `EndImport`, which is submitted only after the earlier
+  /// commands have succeeded.
   private OkPayload log(ClientConnection connection, List<Command.Write> commands)
       throws RequestRejectedException, InterruptedException {
     List<WriteFuture> pending = new ArrayList<>();

@@ -29,8 +29,8 @@ final class MemberRequests {
   private final boolean hasSecret;
 
   /// @param requestChange submits a change to the current primary
-  /// @param hasSecret whether there is a cluster secret; without one, all servers must be on
-  ///   loopback
+  /// @param hasSecret whether there is a cluster secret; without a secret, all servers must use
+  ///   loopback addresses
   MemberRequests(
       Function<MemberChange, CompletableFuture<ChangeResult>> requestChange, boolean hasSecret) {
     this.requestChange = requestChange;

@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles operators' requests for last-survivor mode: making this server continue without the
-/// others, and listing or deleting the writes of a lost timeline that could not be replayed.
-/// Thread-safe; blocks the calling virtual thread.
+/// Handles operators' requests for last-survivor mode. An operator can make this server continue
+/// without the other servers, and can list or delete unreplayable writes. Those are writes from a
+/// lost timeline that could not be replayed. Thread-safe; blocks the calling virtual thread.
 final class SurvivorRequests {
   /// `PAGE_COMMANDS` and `PAGE_BYTES` limit the number and total size of the commands in one
   /// response, which must fit into a frame.
@@ -40,7 +40,8 @@ final class SurvivorRequests {
     this.views = views;
   }
 
-  /// Makes this server continue without the other servers, and returns OK once it does.
+  /// Makes this server continue without the other servers, and returns OK once that change has
+  /// taken effect.
   OkPayload survive() throws RequestRejectedException, InterruptedException {
     log.warn("operator requested that server {} continue alone", self);
     CompletableFuture<ChangeResult> result = new CompletableFuture<>();

@@ -54,8 +54,8 @@ final class UserRequests {
   /// the administrator's account id.
   static final long OPERATOR = 0;
 
-  /// In the password hasher's fair queue, all operators and administrators count as this one
-  /// address.
+  /// The client address under which the requests of all operators and administrators are queued in
+  /// the password hasher, which serves addresses round-robin.
   private static final String HASHING_ORIGIN = "operator";
 
   private final ReplicaExecutor replicaExecutor;
@@ -229,8 +229,8 @@ final class UserRequests {
     return Queries.codes(reads.inviteCodes(room, request.after(), request.limit()));
   }
 
-  /// Returns the id of the room that a new invite code is for, or 0 if it is for no room.
-  /// Administrators may not name a room, because they could then use the code to enter that room
+  /// Returns the id of the room for a new invite code, or 0 if the code belongs to no room.
+  /// Administrators may not specify a room, because they could then use the code to enter that room
   /// themselves.
   private long roomOfCode(long by, Optional<String> name)
       throws RequestRejectedException, InterruptedException {
@@ -242,7 +242,8 @@ final class UserRequests {
     return name.isPresent() ? room(by, name.get()) : 0;
   }
 
-  /// Resolves a room name. An administrator can find a private room only as one of its members.
+  /// Returns the id of the room `name`. A private room is reported as missing to an administrator
+  /// who is not a member of it.
   private long room(long by, String name) throws RequestRejectedException, InterruptedException {
     return consistency
         .confirmed(() -> reads.roomNamed(name), Optional::isEmpty)

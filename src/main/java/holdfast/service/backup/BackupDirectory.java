@@ -31,8 +31,8 @@ import java.util.stream.Stream;
 /// newest backup can be found after a restart, and by other servers that share the directory.
 ///
 /// The name ends with `.incomplete.backup` until `files/` contains every file that the backup
-/// refers to. Because the name records it, a backup is still known to be incomplete after a crash,
-/// and operators and other servers can see that too.
+/// refers to. Keeping this state in the file name means that it survives a crash, and that
+/// operators and other servers can see it.
 final class BackupDirectory {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -131,7 +131,7 @@ final class BackupDirectory {
   /// The newest complete backup of this cluster is always kept. So is the newest complete backup of
   /// every other cluster that has accounts. This protects an operator who reinstalls after losing
   /// the data disk: the empty backups of the new cluster would otherwise displace the last good
-  /// backup of the old one.
+  /// backup of the old cluster.
   ///
   /// @param due when the newest backup was due
   void prune(Instant due, String clusterId) throws IOException {
@@ -155,9 +155,9 @@ final class BackupDirectory {
     BackupFiles.prune(FileDirectory.in(directory), usersOfFiles());
   }
 
-  /// Returns all backups that may refer to files in `files/`, including manual backups and those of
-  /// other clusters. An unreadable backup is included too, unless it keeps its files in a directory
-  /// of its own.
+  /// Returns all backups that may refer to files in `files/`, including manual backups and the
+  /// backups of other clusters. An unreadable backup is included too, unless it keeps its files in
+  /// a directory of its own.
   private List<Path> usersOfFiles() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files

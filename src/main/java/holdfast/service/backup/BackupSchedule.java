@@ -30,7 +30,7 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   /// Grace period after startup in which STATUS does not warn about an overdue backup.
   static final long STARTUP_GRACE_MS = TimeUnit.HOURS.toMillis(1);
 
-  /// A server that lags by more than this takes its turn after those that are up to date.
+  /// Maximum lag of a server that counts as up to date when the order of turns is decided.
   private static final long LAG_MAX_MS = TimeUnit.SECONDS.toMillis(10);
 
   private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);

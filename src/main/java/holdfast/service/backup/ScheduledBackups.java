@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 /// server's turn. A failed backup does not affect the server, and is retried.
 ///
 /// A backup is incomplete as long as some attached files are missing from it. Those files are added
-/// as this server fetches them from the others. If that takes too long, the next server in line
-/// makes another backup.
+/// as this server fetches them from the other servers. If that takes too long, the next server in
+/// line makes another backup.
 public final class ScheduledBackups {
   private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
 
@@ -66,7 +66,7 @@ public final class ScheduledBackups {
   /// The newest backup in the directory, if it is incomplete.
   private Optional<Backup> incomplete = Optional.empty();
 
-  /// Empty until the backup thread has learned which cluster this server belongs to.
+  /// The id of this server's cluster. Empty until the backup thread has learned it.
   private Optional<String> clusterId = Optional.empty();
 
   // The current warnings. `failure` is about the directory or the last attempt, `missingFiles`

@@ -42,14 +42,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps this server's file directory consistent with its database. It fetches files that are
-/// missing or that other servers offer, deletes the files of deleted messages and files that were
-/// never sent, and verifies every copy once a month. It runs on its own thread and polls the
+/// Keeps this server's file directory consistent with its database. It fetches missing files and
+/// files offered by other servers. It deletes the files of deleted messages, and uploads that were
+/// never sent. It also verifies every copy once a month. It runs on its own thread and polls the
 /// database, so it adds no work to the replica thread. Non-private methods may be called from any
 /// platform thread.
 ///
 /// The directory is divided into *shards* by the first byte of the file id. A shard is compared
-/// with the database whenever either of the two may have changed. This one mechanism repairs a new
+/// with the database whenever either of the two may have changed. The same comparison repairs a new
 /// server, a server that was offline, and a server with a corrupt copy.
 final class FileKeeper implements Workers.Work {
   private static final Logger log = LoggerFactory.getLogger(FileKeeper.class);
@@ -57,7 +57,7 @@ final class FileKeeper implements Workers.Work {
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long FAILURE_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// Maximum back-off before asking again for files that no server had.
+  /// Maximum back-off between attempts to fetch a file that no other server could supply.
   private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
   /// Files must be missing for this long before STATUS warns.
@@ -72,8 +72,8 @@ final class FileKeeper implements Workers.Work {
   private static final long SCRUB_SHARD_MS = TimeUnit.DAYS.toMillis(30) / SHARDS;
   private static final long SCRUB_BYTES_PER_SECOND = 5_000_000;
 
-  /// Maximum size of a small file. Before a download, small files are verified without waiting in
-  /// the queue for large files.
+  /// Files up to this size count as small. When a small file must be verified before a download, it
+  /// bypasses the queue in which large files wait to be hashed.
   private static final long SMALL_BYTES_MAX = 1L << 20;
 
   private static final int PAGE_ROWS = 500;
@@ -85,8 +85,8 @@ final class FileKeeper implements Workers.Work {
 
   private static final int PIECE_BYTES_MIN = 4 << 10;
 
-  /// Maximum extra time that fetching a piece may take, compared with the fastest piece so far.
-  /// Pieces grow while they stay within this limit, and shrink otherwise. This bounds how long a
+  /// Maximum time by which fetching a piece may exceed the fastest fetch so far. The piece size
+  /// grows while fetches stay within this limit, and shrinks otherwise. This bounds how long a
   /// heartbeat or a log entry waits behind a piece on the same link.
   private static final long PIECE_DELAY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -112,8 +112,8 @@ final class FileKeeper implements Workers.Work {
 
   private final VerifiedCopies verified;
 
-  /// Bytes that the files of messages count against the quota, by shard. Includes files that this
-  /// server is missing.
+  /// The total size of the files attached to messages, by shard, as counted against the quota.
+  /// Includes files that this server is missing.
   private final Map<String, Long> sentBytes = new ConcurrentHashMap<>();
 
   /// The number of files that this server is missing, and the id of the last command that the count
@@ -124,7 +124,8 @@ final class FileKeeper implements Workers.Work {
 
   // The remaining fields are owned by the keeper's thread.
 
-  /// Files of messages that this server is missing, newest first. The quota bounds their number.
+  /// The files that are attached to messages but missing on this server, newest first. The quota
+  /// bounds their number.
   private final NavigableSet<MissingFile> missing =
       new TreeSet<>(
           Comparator.comparingLong(MissingFile::message)
@@ -144,8 +145,8 @@ final class FileKeeper implements Workers.Work {
 
   private final Deque<StoredFile> toScrub = new ArrayDeque<>();
 
-  /// The id of the last command that the keeper has seen. Every shard that this command or an
-  /// earlier one changed is in `dirty`, or has already been compared.
+  /// The id of the last applied command that the keeper has seen. Every shard changed by a command
+  /// up to this id is either in `dirty` or has already been compared with the database.
   private long followedId;
 
   private List<ServerId> linked = List.of();
@@ -177,8 +178,8 @@ final class FileKeeper implements Workers.Work {
   }
 
   /// Protects the local copy of `file` from deletion for an hour, even if no message refers to it.
-  /// That is long enough for a pending SEND to be either committed or lost. Returns false if there
-  /// is no copy. If it returns true, the copy is durable.
+  /// That is long enough for a pending SEND to be either committed or lost. Returns true if there
+  /// is a copy, which is then also durable.
   boolean lease(StoredFile file) throws IOException {
     leases.lock();
     try {
@@ -238,7 +239,7 @@ final class FileKeeper implements Workers.Work {
     return List.copyOf(unsent.keySet());
   }
 
-  /// Returns the bytes that the files of all messages count against the quota.
+  /// Returns the total size of the files attached to messages, as counted against the quota.
   long sentBytes() {
     return sentBytes.values().stream().mapToLong(Long::longValue).sum();
   }
@@ -465,7 +466,7 @@ final class FileKeeper implements Workers.Work {
   ///
   /// No other message can refer to the file, because an id is used only once. However, the row may
   /// be corrupt, and the file may be the only copy. The file is therefore deleted only if its
-  /// message was deleted, or if the file that the row describes is also present and intact.
+  /// message was deleted, or if a file that does match the row is also present and intact.
   ///
   /// Otherwise, the file is quarantined: it stays on disk under its name but is never served. It
   /// becomes valid again if the row is repaired.
@@ -512,7 +513,8 @@ final class FileKeeper implements Workers.Work {
     try {
       consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     } catch (RequestRejectedException e) {
-      log.debug("unsent files are kept: {}", e.getMessage());
+      log.debug(
+          "keeping expired unsent files, because no read index was confirmed: {}", e.getMessage());
       return;
     }
     if (views.hasRescuedWrites() || reads.files(rows -> rows.mayReplay(views.time()))) {
@@ -567,8 +569,8 @@ final class FileKeeper implements Workers.Work {
 
   // ---- fetching
 
-  /// Fetches a piece of the urgent file with the fewest bytes left, so that a screenshot does not
-  /// wait for a large file.
+  /// Fetches a piece of an urgent file. Picks the file with the fewest bytes left, so that a small
+  /// file such as a screenshot does not wait behind a large file.
   private boolean fetchUrgent() throws IOException, InterruptedException {
     Optional<StoredFile> next =
         urgent.keySet().stream().min(Comparator.comparingLong(this::bytesLeft));
@@ -632,7 +634,8 @@ final class FileKeeper implements Workers.Work {
   ///
   /// @param withoutCopy the members that have just reported that they have no intact copy
   private void markIfLost(StoredFile file, Set<ServerId> withoutCopy) {
-    // A file that has only been offered belongs to no message yet, so it cannot be lost.
+    // An urgent file may just have been offered by another server, before its message was
+    // committed. No message refers to such a file yet, so it does not count as lost.
     if (withoutCopy.containsAll(peers.others()) && !urgent.containsKey(file)) {
       lost.add(file);
     }

@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 /// Sends requests about files to the other servers and waits for their responses. Frames may be
 /// lost, so every request is either resent or fails after a timeout. Thread-safe.
 final class FilePeers {
-  /// How long this server relies on a FILE_HELD confirmation. The confirming server keeps the file
-  /// for much longer; see `FileKeeper.lease`.
+  /// How long a FILE_HELD confirmation from another server stays valid. The confirming server keeps
+  /// the file for much longer; see `FileKeeper.lease`.
   private static final long HELD_VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /// Interval at which an offer is resent.
@@ -38,7 +38,7 @@ final class FilePeers {
   private final Map<ServerId, PeerFrame.FileReport> reports = new HashMap<>();
   private final Map<ServerId, PeerFrame.FilePiece> pieces = new HashMap<>();
 
-  /// A file that this server has and offers to the others.
+  /// The state of a file that this server is offering to the other servers.
   private static final class Offer {
     final long startNanos = System.nanoTime();
 

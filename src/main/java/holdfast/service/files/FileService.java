@@ -70,7 +70,7 @@ public final class FileService {
   /// of downloads, so that no download is rejected after it has started.
   private static final int CLIENT_TASKS_MAX = 512;
 
-  /// Maximum number of queued requests from other servers. Further ones are dropped, and their
+  /// Maximum number of queued requests from other servers. Further requests are dropped, and their
   /// senders retry.
   private static final int PEER_TASKS_MAX = 64;
 
@@ -239,8 +239,8 @@ public final class FileService {
   }
 
   /// Returns the attachments for the files of a SEND by `account`. First waits until a majority of
-  /// the voters has the files on disk. Those voters then keep the files for long enough to commit
-  /// the message.
+  /// the voters has the files on disk. Those voters keep the files long enough for the message to
+  /// be committed.
   public List<Attachment> attach(long account, List<ClientRequest.SentFile> files)
       throws RequestRejectedException, InterruptedException {
     List<Attachment> attachments;
@@ -429,8 +429,8 @@ public final class FileService {
   }
 
   /// Returns true if any message has a file. Confirms a read index first if there is a primary.
-  /// Without a primary, a stale result is harmless: the member's removal will fail anyway, with a
-  /// more useful error than this check could give.
+  /// Without a primary, the result may be stale, but that is harmless. The caller is about to
+  /// remove a member, which fails without a primary anyway, and with a more useful error.
   private boolean hasFiles() throws InterruptedException {
     if (views.current().primary().isPresent()) {
       try {
@@ -444,8 +444,8 @@ public final class FileService {
     return !reads.files(FileRows::prefixes).isEmpty();
   }
 
-  /// Checks whether `server` has the files of all commands up to `asOf`. Returns empty if it does,
-  /// and otherwise the reason why it may not.
+  /// Checks whether `server` has the files of all commands up to the id `asOf`. Returns empty if it
+  /// has them all. Otherwise, returns the reason why that could not be confirmed.
   private Optional<String> gapOf(ServerId server, long asOf) throws InterruptedException {
     Optional<PeerFrame.FileReport> report =
         server.equals(settings.self()) ? Optional.of(keeper.report()) : peers.report(server);

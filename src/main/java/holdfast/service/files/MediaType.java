@@ -31,7 +31,8 @@ public record MediaType(String name, long pixels) {
   /// dimensions.
   private static final int SEGMENTS_MAX = 1_000;
 
-  /// The types that browsers display or play, and never execute.
+  /// The signatures of the recognized media types, by type name. Browsers display or play these
+  /// types, and never execute them.
   private static final Map<String, Pattern> SIGNATURES =
       Map.ofEntries(
           signature("image/png", "\\x89PNG\r\n\\x1a\n....IHDR"),

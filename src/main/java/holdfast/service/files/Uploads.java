@@ -20,27 +20,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Tracks the uploads in progress on this server, and enforces the quotas. An upload counts against
-/// its account's quota with its full announced size. Against the cluster-wide `files.limit`, it
-/// counts only with the bytes that have arrived. Servers check the quotas independently, so
-/// concurrent uploads can exceed them slightly. Thread-safe.
+/// Tracks the uploads in progress on this server, and enforces the quotas. The account's quota is
+/// charged the full announced size of an upload. The cluster-wide `files.limit` is charged only the
+/// bytes that have arrived. Servers check the quotas independently, so concurrent uploads can
+/// exceed them slightly. Thread-safe.
 final class Uploads {
   private static final long ACCOUNT_DAY_BYTES_MAX = 20 * StoredFile.BYTES_MAX;
 
-  /// Determines an account's quota: at most `1 / ACCOUNT_SHARE` of `files.limit`, and no more than
-  /// the space that is still free. The quota therefore shrinks as the space fills up, and the
-  /// accounts that store the most are rejected first.
+  /// The divisor for an account's quota. An account may store at most `files.limit / ACCOUNT_SHARE`
+  /// bytes, and no more than the space that is still free. The quota therefore shrinks as the space
+  /// fills up, so uploads are rejected first for the accounts that store the most.
   private static final int ACCOUNT_SHARE = 10;
 
-  /// Maximum number of concurrent uploads per account. A further upload cancels the one that has
-  /// been idle longest.
+  /// Maximum number of concurrent uploads per account. A further upload cancels the account's
+  /// longest-idle upload.
   private static final int ACCOUNT_UPLOADS_MAX = 4;
 
   /// Maximum number of files that one account may upload within a day without sending them.
   private static final int ACCOUNT_UNSENT_MAX = 200;
 
-  /// The total number of uploads and unsent files at which this server counts as crowded. Each
-  /// uninvited account may then have only `CROWDED_UNSENT_MAX` of them.
+  /// The total number of uploads and unsent files at which this server counts as crowded. On a
+  /// crowded server, each uninvited account is limited to `CROWDED_UNSENT_MAX` uploads and unsent
+  /// files.
   private static final int UNINVITED_PENDING_MAX = 10_000;
 
   /// Maximum number of uploads and unsent files per uninvited account while this server is crowded.
@@ -104,9 +105,9 @@ final class Uploads {
         return new Progress(size, stored);
       }
       if (reads.files(rows -> rows.isSent(id))) {
-        // A message with this file has already been sent, so report the upload as complete. If the
-        // client now retries that SEND, the bytes are not needed. Any other SEND with this file is
-        // rejected.
+        // A message with this file has already been sent, so report the upload as complete without
+        // storing anything. The bytes are not needed: a retry of that SEND is recognized as a
+        // duplicate, and any other SEND with this file is rejected.
         return new Progress(size, Optional.empty());
       }
       upload = begin(key, size, isImported);
@@ -128,7 +129,8 @@ final class Uploads {
       FileDirectory.PartialFile draft = upload.draft;
       upload.activeNanos = System.nanoTime();
       if (!upload.equals(uploads.get(key))) {
-        // The upload was completed or cancelled meanwhile. The next request finds out which.
+        // The upload was completed or cancelled in the meantime. Report no progress: the client's
+        // next UPLOAD either finds the complete file or starts over.
         return new Progress(0, Optional.empty());
       }
       if (at == draft.length()) {
@@ -259,7 +261,7 @@ final class Uploads {
         account.uninvited()
             && own.files >= CROWDED_UNSENT_MAX
             && uploads.size() + keeper.unsent().size() >= UNINVITED_PENDING_MAX,
-        "too many files are waiting to be sent; send yours first");
+        "this server has too many unsent uploads; send the files that you have already uploaded first");
     rejectIf(
         usage.recent() + own.bytes + bytes > ACCOUNT_DAY_BYTES_MAX
             || own.files >= ACCOUNT_UNSENT_MAX,
@@ -284,8 +286,8 @@ final class Uploads {
   }
 
   /// Returns how many bytes of `files.limit` are still available to this account. Uninvited
-  /// accounts may not use the last fifth of the limit, because one person can create any number of
-  /// such accounts.
+  /// accounts may not use the last fifth of the limit. Otherwise, one person could fill all the
+  /// space by creating many such accounts.
   private long freeBytes(Account account) {
     return (account.uninvited() ? settings.nearlyFullBytes() : settings.limitBytes())
         - keeper.sentBytes()

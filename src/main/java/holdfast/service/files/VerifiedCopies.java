@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
 
-/// The copies whose SHA-256 this process has verified, and that have not been modified since.
-/// Thread-safe.
+/// Remembers which local files have passed a SHA-256 check in this process and have not been
+/// modified since. Thread-safe.
 final class VerifiedCopies {
   /// Maximum number of entries. The least recently used copy is evicted, and verified again on its
   /// next use.

@@ -144,8 +144,8 @@ public final class AccountWrites {
 
   /// Throws unless either the old or the new password matches the account. An unauthenticated
   /// client must prove that it knows the account's current password before it may learn whether its
-  /// request is a duplicate. If the request is a duplicate, the current password is already the new
-  /// one.
+  /// request is a duplicate. The new password is accepted too, because if the request is a
+  /// duplicate, the original request has already changed the password.
   private void requireEitherPassword(
       Login owner, PasswordVerifier.Attempt old, PasswordVerifier.Attempt next)
       throws RequestRejectedException, InterruptedException {
@@ -207,8 +207,8 @@ public final class AccountWrites {
     WriteHandler.awaitResponse(responder.connection().lastWrite());
   }
 
-  /// Waits until the login session has been recorded in the replicated state. LOGIN responds
-  /// without waiting for that.
+  /// Waits until the login session has been recorded in the replicated state. The session may not
+  /// be recorded yet, because LOGIN responds without waiting for that write.
   private void awaitLogged(Responder responder, Login login)
       throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> logged =
@@ -252,8 +252,8 @@ public final class AccountWrites {
     gate.checkAvailable();
     RequestKey key = writeHandler.key(register, 0, Optional.of(register.username()));
     boolean isOwnName = login.username().equals(register.username()) && isGuest(login);
-    // If the local database already has the name, it is taken, unless this request is a duplicate
-    // of the one that registered it.
+    // If the local database already has an account with this name, reject the request. The
+    // exception is a duplicate of the request that created the account.
     if (!isOwnName && reads.accountNamed(register.username()).isPresent()) {
       Optional<ChatMachine.EarlierRequest> remembered =
           replicaExecutor.call((driver, _) -> driver.pendingWrites().duplicates().findEarlier(key));

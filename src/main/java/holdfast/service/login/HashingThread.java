@@ -17,8 +17,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /// new ones, so that sign-ins do not wait behind registrations. Each queue is served round-robin by
 /// address. Thread-safe.
 final class HashingThread implements AutoCloseable {
-  /// Maximum number of tasks in each queue. When a queue is full, one task is rejected from the
-  /// address that has the most queued tasks.
+  /// Maximum number of tasks in each queue. When a queue is full, the address with the most queued
+  /// tasks has one of them rejected.
   static final int QUEUE_MAX = 64;
 
   /// One in every `NEW_EVERY` tasks is taken from the queue of new passwords, even if sign-ins are

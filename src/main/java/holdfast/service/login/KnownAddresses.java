@@ -26,9 +26,10 @@ import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Remembers the addresses from which each account has logged in on this server. The pairs are
-/// stored in a file, so that `LoginThrottle` still recognizes them after a restart. The file
-/// contains keyed hashes, not addresses. A login never waits for the disk. Thread-safe.
+/// Remembers the addresses from which each account has logged in on this server. The (account,
+/// address) pairs are stored in a file, so that `LoginThrottle` still recognizes them after a
+/// restart. The file contains keyed hashes, not addresses. A login never waits for the disk.
+/// Thread-safe.
 public final class KnownAddresses {
   /// Maximum number of account and address pairs. Beyond that, the least recently used pair is
   /// evicted.
@@ -63,7 +64,7 @@ public final class KnownAddresses {
     this.key = key;
     this.saver = saver;
     try (var stored = Files.lines(file, StandardCharsets.ISO_8859_1)) {
-      // A crash may have torn a line.
+      // Skip malformed lines, which a crash during a write can leave behind.
       stored
           .filter(line -> LINE.matcher(line).matches())
           .forEach(line -> {
@@ -158,8 +159,8 @@ public final class KnownAddresses {
     Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /// Formats pairs as lines. Each line starts with its newline, so that a line left incomplete by a
-  /// crash does not corrupt the next one.
+  /// Formats pairs as lines. The newline is written before each line rather than after it. If a
+  /// crash leaves a line incomplete, the next pair therefore still starts on a new line.
   private static String text(List<Long> pairs) {
     return pairs.stream()
         .map(pair -> "\n" + HexFormat.of().toHexDigits(pair))

@@ -32,9 +32,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Handles LOGIN. A login is a read, so it can succeed without a primary. A rejection must be
-/// confirmed with a read index, because this server may lag. Thread-safe; blocks the calling
-/// virtual thread.
+/// Handles LOGIN. A login is a read, so it can succeed without a primary. Before a login is
+/// rejected, however, a read index is confirmed and the credentials are checked again, because this
+/// server may lag. Thread-safe; blocks the calling virtual thread.
 public final class LoginHandler {
   /// Maximum number of logins that use the database or the replica thread at the same time. Further
   /// logins wait for a slot. This keeps the requests of connected clients fast when all clients of
@@ -44,17 +44,18 @@ public final class LoginHandler {
   /// How long a login waits for a slot before it fails with BUSY.
   private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(4);
 
-  /// Maximum delay between the end of a connection and the update of `last_seen`. LOGIN includes
-  /// announcements from this long before `last_seen`, so an announcement may be shown twice but is
-  /// never missed.
+  /// Maximum delay between the end of a connection and the update of the account's `last_seen`.
+  /// Because `last_seen` can be late by this much, LOGIN also returns the announcements made up to
+  /// this long before `last_seen`. An announcement may therefore be shown twice, but is never
+  /// missed.
   private static final long SEEN_LATE_MS_MAX = TimeUnit.SECONDS.toMillis(5);
 
-  /// The LOGIN response includes at most `ANNOUNCEMENTS_MAX` announcements, none older than this.
+  /// Maximum age of an announcement in the LOGIN response.
   private static final long ANNOUNCED_MS_MAX = TimeUnit.DAYS.toMillis(7);
 
   private static final int ANNOUNCEMENTS_MAX = 10;
 
-  /// Maximum number of password resets that the notice at sign-in lists. SESSIONS lists all resets.
+  /// Maximum number of password resets listed in the notice at sign-in. SESSIONS lists all resets.
   private static final int RESETS_NAMED_MAX = 3;
 
   private static final DateTimeFormatter RESET_TIME =
@@ -221,7 +222,8 @@ public final class LoginHandler {
     Optional<EventCursor.Position> resumed = cursor.filter(this::isInCurrentTimeline);
     EventCursor.Position from =
         resumed.orElseGet(() -> new EventCursor.Position(now, MissedEvents.WHOLE_COMMAND));
-    // Using a token does not extend its lifetime.
+    // For a login by token, keep the token's claims, so that using a token does not extend its
+    // lifetime.
     String token =
         request.token().isPresent()
             ? tokens.signAgain(tokenKey(), request.token().get())
@@ -255,9 +257,10 @@ public final class LoginHandler {
         sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
   }
 
-  /// Returns the connection's current login if this sign-in merely renews it, and `Login.NONE`
-  /// otherwise. Only administrators renew logins: they often have to re-enter their password on an
-  /// open connection, and should keep their login session and its push subscription when they do.
+  /// Returns the connection's current login if the new sign-in should continue that login's
+  /// session, and `Login.NONE` otherwise. A session is continued only for administrators. They
+  /// often have to re-enter their password on an open connection, and should not lose their login
+  /// session and its push subscription each time.
   private Login renewed(Responder responder, Account account) {
     return responder
         .connection()
@@ -267,10 +270,10 @@ public final class LoginHandler {
         .orElse(Login.NONE);
   }
 
-  /// Returns the notice that an administrator has reset the account's password, if one has. The
-  /// notice is repeated at every sign-in with a password. If it were shown only once, the
-  /// administrator could hide it by signing in before the user. Clients that resume from a cursor,
-  /// as IRC clients always do, get the notice only while the reset is recent.
+  /// Returns a notice that an administrator has reset the account's password, or empty if that has
+  /// never happened. The notice is repeated at every sign-in with a password. If it were shown only
+  /// once, the administrator could hide it by signing in before the user. Clients that resume from
+  /// a cursor, as IRC clients always do, get the notice only while the reset is recent.
   private Optional<OkPayload.Announcement> resetNotice(Account account, boolean isResumed) {
     List<AdminAction> resets = reads.admin(admin -> admin.resets(account.id()));
     if (resets.isEmpty()
@@ -293,8 +296,8 @@ public final class LoginHandler {
             resets.getFirst().time()));
   }
 
-  /// Returns the announcements since the account was last connected, up to the command `until`.
-  /// Later ones arrive as events.
+  /// Returns the announcements made since the account was last connected, up to the command with
+  /// the id `until`. Later announcements arrive as events.
   private List<OkPayload.Announcement> announcements(Account account, long until) {
     long since = Math.max(account.lastSeen() - SEEN_LATE_MS_MAX, views.time() - ANNOUNCED_MS_MAX);
     return reads.announcementsSince(since, ANNOUNCEMENTS_MAX).stream()

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /// addresses from which the account has never logged in. The owner's usual addresses are exempt
 /// from the shared counter, so an attacker cannot lock the owner out. Thread-safe.
 ///
-/// Attempts in flight count as potential failures. If they would reach the limit by failing, a new
-/// attempt waits for their results.
+/// Attempts in flight count as potential failures. If there are enough of them to reach the
+/// limit, a new attempt first waits for their results.
 final class LoginThrottle {
   /// Length of the window in which failures are counted.
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -79,7 +79,8 @@ final class LoginThrottle {
             .thenComparing(Source::username)
             .thenComparing(Source::origin);
 
-    /// Lets `HashMap` use a tree, which keeps lookups fast if clients choose colliding names.
+    /// Orders the keys, so that `HashMap` can store colliding keys in a tree. Lookups then stay
+    /// fast even if an attacker chooses usernames with equal hash codes.
     @Override
     public int compareTo(Source other) {
       return ORDER.compare(this, other);
@@ -120,11 +121,12 @@ final class LoginThrottle {
     this.nanoTime = nanoTime;
   }
 
-  /// One attempt in flight. It does not count if it is closed without a result.
+  /// A login attempt in flight. If it is closed without a call to `failed` or `succeeded`, it
+  /// counts as neither.
   final class Attempt implements AutoCloseable {
-    /// The counters that this attempt affects. The first is the one for the client's address. For a
-    /// password from an unknown address, the second is the counter that all unknown addresses
-    /// share.
+    /// The counters affected by this attempt. The first counter belongs to the client's address. A
+    /// password attempt from an unknown address also has a second counter, which is shared by all
+    /// unknown addresses.
     private final List<Source> sources;
 
     private Attempt(List<Source> sources) {

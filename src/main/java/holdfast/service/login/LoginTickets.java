@@ -96,8 +96,8 @@ public final class LoginTickets {
     return PREFIX + tokens.sign(tokenKey(), fields);
   }
 
-  /// Uses a ticket and returns the token of the login session that it begins. A wrong ticket counts
-  /// as a wrong password for the account that it names.
+  /// Uses a ticket to start a login session, and returns the session's token. An invalid ticket
+  /// counts as a wrong password for the account whose id is in the ticket.
   public String redeem(String ticket, String origin, Use use)
       throws RequestRejectedException, InterruptedException {
     long named = accountNamedBy(ticket).orElseThrow(LoginHandler::badCredentials);

@@ -26,8 +26,8 @@ import java.util.Optional;
 /// Handles the logins that need a write first: guest logins and logins with a ticket. Both then
 /// continue as a login by token. Thread-safe; blocks the calling virtual thread.
 public final class LoginWrites {
-  /// How long to wait for a name that a disconnected guest still holds. The primary releases it
-  /// within about a second.
+  /// How long a guest login waits for its name to become free if a disconnected guest still has
+  /// that name. The primary deletes the disconnected guest within about a second.
   private static final Duration NAME_TIMEOUT = Duration.ofSeconds(4);
 
   /// How long to wait for the name's current holder to go offline. A guest who reconnects
@@ -84,10 +84,10 @@ public final class LoginWrites {
 
   /// Creates a guest account and returns its id.
   ///
-  /// This always uses a new random request_id. The client's own id could be guessed, and a
-  /// duplicate request would then give the attacker the account. A retry therefore cannot recover
-  /// the account after a lost response, but that account has no connection, so its name is soon
-  /// free again.
+  /// The write always gets a new random request_id. An attacker could guess an id chosen by the
+  /// client, and take over the account by sending a duplicate request. The drawback is that a
+  /// client cannot recover the account by retrying after a lost response. That account has no
+  /// connection, however, so its name is soon free again.
   private long enter(ClientConnection connection, ClientRequest.Login request)
       throws RequestRejectedException, InterruptedException {
     String username = request.username().orElseThrow();

@@ -71,10 +71,10 @@ public final class PasswordVerifier {
     }
   }
 
-  /// Creates a check of the password that a logged-in user re-enters for a sensitive request. This
-  /// guards against another person using the device. The check can be run twice: first against the
-  /// local database, which may lag, and again after a read index is confirmed. The returned object
-  /// is not thread-safe.
+  /// Creates a check of the password that a logged-in user re-enters for a sensitive request.
+  /// Asking for the password again protects the account from another person with access to the
+  /// device. The check can be run twice: first against the local database, which may lag, and again
+  /// after a read index is confirmed. The returned object is not thread-safe.
   ///
   /// @param origin the client's address; see `ClientChannel.origin`
   public Attempt attempt(String password, String origin) {

@@ -12,9 +12,10 @@ import holdfast.storage.Reads;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// Rejects registrations that the state machine would reject, before this server spends a password
-/// hash on them. Also throttles the guessing of invite codes. The state machine checks again when
-/// the command is applied. Thread-safe; blocks the calling virtual thread.
+/// Checks registrations before their passwords are hashed, so that no hash is computed for a
+/// registration that the state machine would reject. The state machine checks again when the
+/// command is applied. This class also throttles the guessing of invite codes. Thread-safe; blocks
+/// the calling virtual thread.
 public final class RegistrationGate {
   /// The pseudo-account whose preferences hold the cluster's settings.
   private static final long CLUSTER = 0;

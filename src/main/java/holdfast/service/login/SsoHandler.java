@@ -99,17 +99,17 @@ public final class SsoHandler {
   }
 
   /// Returns the start time to record for the login session, based on when the provider last asked
-  /// the user for credentials. If the provider merely reused an old session of its own, this time
-  /// is old enough that the sign-in does not count as recent.
+  /// the user for credentials. Sensitive requests require a recent start time, so they are rejected
+  /// if the provider reused an old session without asking for credentials.
   private long begin(Person person) {
     long now = views.time();
-    // Backdate by up to twice `RECENT_MS`, so that an old sign-in is not recent even on a server
-    // whose cluster time lags slightly.
+    // Limit the backdating to twice `RECENT_MS`. That is far enough back that an old sign-in does
+    // not count as recent, even on a server whose cluster time lags slightly.
     return Math.clamp(person.authenticatedAt().orElse(now), now - 2 * Login.RECENT_MS, now);
   }
 
-  /// Redeems the code. Counts every failure against the client's address, because each one costs a
-  /// request to the provider.
+  /// Redeems the authorization code. Every failure counts against the client's address, because
+  /// each attempt costs a request to the provider.
   private Person redeem(ClientRequest.SsoToken request, String origin)
       throws RequestRejectedException, InterruptedException {
     OidcProvider configured = provider();
@@ -192,8 +192,9 @@ public final class SsoHandler {
   }
 
   /// Creates an app password, with which a single sign-on user can log in over IRC or the console.
-  /// The password is the token of a new login session, which this method starts with a ticket. It
-  /// can therefore be listed and revoked, and it expires, like the session of any other device.
+  /// This method issues and redeems a ticket to start a new login session, and the app password is
+  /// that session's token. Like the session of any other device, it can be listed and revoked, and
+  /// it expires.
   private OkPayload appPassword(ClientConnection connection, ClientRequest request)
       throws RequestRejectedException, InterruptedException {
     Login login = RequestGate.requireLogin(connection);

@@ -17,8 +17,8 @@ import org.jose4j.lang.JoseException;
 /// Fetches and caches the provider's endpoints and keys (OpenID Connect Discovery). Concurrent
 /// callers share one fetch, and a failure is cached, too. Thread-safe.
 final class Discovery {
-  /// How long a failure is cached. This limits the requests that unauthenticated clients can
-  /// trigger.
+  /// How long a failed fetch is cached. Without this, unauthenticated clients could make this
+  /// server flood a failing provider with requests.
   private static final Duration FAILURE_LIFETIME = Duration.ofSeconds(1);
 
   private final String issuer;

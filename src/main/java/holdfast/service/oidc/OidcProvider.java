@@ -47,8 +47,8 @@ public final class OidcProvider implements Workers.Work {
   /// Interval between polls while the provider is failing.
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
 
-  /// Maximum number of codes that this server redeems at the same time. Further ones wait up to
-  /// `SLOT_TIMEOUT`.
+  /// Maximum number of authorization codes that this server redeems at the same time. Further
+  /// sign-ins wait for up to `SLOT_TIMEOUT`.
   private static final int CONCURRENT_MAX = 32;
 
   private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(2);
@@ -76,7 +76,8 @@ public final class OidcProvider implements Workers.Work {
   private final LogThrottle failureLog = new LogThrottle(LOG_INTERVAL);
   private final LogThrottle rejectionLog = new LogThrottle(LOG_INTERVAL);
 
-  /// The last failure, until a poll or a sign-in succeeds.
+  /// The STATUS warning about the provider's last failure. It is cleared when a poll or a sign-in
+  /// succeeds.
   private volatile Optional<String> warning = Optional.empty();
 
   /// The response of the token endpoint.
@@ -110,7 +111,8 @@ public final class OidcProvider implements Workers.Work {
     boolean needsGroups = config.allow().uses("groups") && metadata.scopes().contains("groups");
     Map<String, String> query = new LinkedHashMap<>();
     query.put("response_type", "code");
-    // A fragment is not sent to servers, so the code stays out of the access logs of proxies.
+    // Have the provider return the authorization code in the URL fragment. Browsers do not send
+    // fragments to servers, so the code stays out of the access logs of proxies.
     query.put("response_mode", "fragment");
     query.put("client_id", config.clientId());
     query.put("redirect_uri", request.redirectUri());
@@ -231,7 +233,7 @@ public final class OidcProvider implements Workers.Work {
       HttpRequest.Builder get = HttpRequest.newBuilder(metadata.userinfo().get());
       claims.putAll(http.send(get.header("Authorization", "Bearer " + accessToken)).json());
       if (!idClaims.get("sub").equals(claims.get("sub"))) {
-        throw new ProviderException("its UserInfo and its ID token name different subjects");
+        throw new ProviderException("its UserInfo and its ID token have different subjects");
       }
       isAllowed |= config.allow().admits(claims);
     }

@@ -30,13 +30,14 @@ public final class MessagePurge implements Workers.Work {
 
   private static final long BATCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /// Number of searches for messages to purge per retention period. For a period of one day, that
-  /// is one every ten minutes.
+  /// How many times the primary searches for messages to purge in each retention period. For a
+  /// period of one day, that is once every ten minutes.
   private static final int CHECKS = 144;
 
   /// Maximum number of times that the same batch is proposed before it is postponed to the next
-  /// check. A proposal can have no effect: for example, the state machine ignores purges while a
-  /// member that has lost its vote may still return with writes that refer to these messages.
+  /// check. The limit is needed because a proposal may have no effect. For example, a server that
+  /// has lost its vote may still return with writes that refer to these messages, and the state
+  /// machine ignores purges for as long as that is possible.
   private static final int PROPOSALS_MAX = 10;
 
   private final Reads reads;

@@ -16,24 +16,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 
-/// The push notifications that the primary has yet to send in its current term. Decides when each
-/// one is due, and reports the progress from which the next primary can continue (`PushProgress`).
-/// Uses no clock or I/O. Owned by one thread.
+/// The push notifications that the primary has yet to send in its current term. The queue decides
+/// when each notification is due. It also reports its progress (`PushProgress`), so that the next
+/// primary knows where to continue. Uses no clock or I/O. Owned by one thread.
 final class PushQueue {
   /// Maximum number of queued notifications per account. Beyond that, one of the same account's
   /// notifications is dropped, so a flood of messages to one account does not affect other
   /// accounts.
   static final int PER_ACCOUNT_MAX = 32;
 
-  /// Maximum number of accounts with queued notifications. Further accounts get none.
+  /// Maximum number of accounts with queued notifications. Beyond that, notifications for further
+  /// accounts are dropped.
   private static final int ACCOUNTS_MAX = 20_000;
 
-  /// Maximum number of deliveries in flight. Each account has at most one.
+  /// Maximum number of deliveries in flight. Each account has at most one delivery in flight.
   private static final int DELIVERIES_MAX = 64;
 
-  /// Maximum number of accounts whose backlog of notifications is reported individually in a
-  /// heartbeat. If more accounts have a backlog, the next primary must start further back and sends
-  /// more duplicates.
+  /// Maximum number of accounts for which a heartbeat reports the oldest unsent notification. If
+  /// more accounts have unsent notifications, the heartbeat reports an earlier position for all
+  /// remaining accounts, so the next primary sends more duplicates.
   static final int BACKLOGS_MAX = 32;
 
   private final long unreadDelayMs;
@@ -58,7 +59,8 @@ final class PushQueue {
   record Notification(Receiver receiver, int failures, long notBefore, Set<Long> served) {}
 
   /// The due notifications of one account in one conversation, newest first. A device shows only
-  /// one notification per conversation, so only the newest one that is still relevant is sent.
+  /// one notification per conversation, so the delivery sends only the newest notification that is
+  /// still relevant.
   record Delivery(long account, List<Notification> notifications) {}
 
   /// @param inherited the progress of earlier primaries
@@ -94,9 +96,10 @@ final class PushQueue {
     cursor = slice.upTo();
   }
 
-  /// Returns the index of the notification to drop from a full queue. Prefers one that lies between
-  /// two other notifications for the same conversation: the older one is due sooner, and the newer
-  /// one supersedes it. If there is no such notification, picks the oldest.
+  /// Returns the index of the notification to drop from a full queue. Prefers a notification that
+  /// has both an older and a newer notification for the same conversation. Dropping it loses
+  /// nothing: the older notification alerts the user sooner, and the newer notification would
+  /// replace it anyway. If there is no such notification, picks the oldest.
   private static int leastNeeded(List<Notification> own) {
     Map<ConversationId, List<Integer>> indexes = new HashMap<>();
     for (int i = 0; i < own.size(); i++) {

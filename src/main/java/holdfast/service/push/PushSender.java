@@ -45,9 +45,9 @@ import org.slf4j.LoggerFactory;
 
 /// Sends push notifications for new messages while this server is primary. It polls the database
 /// for committed messages, so it adds no work to the write path. Heartbeats carry its progress to
-/// the backups, so that the next primary can continue where this one stopped. The next primary may
-/// resend the notifications of the last second, but the web client's service worker shows
-/// duplicates without alerting the user again.
+/// the backups, so that the next primary can continue where the previous primary stopped. The next
+/// primary may resend the notifications of the last second, but the web client's service worker
+/// shows duplicates without alerting the user again.
 public final class PushSender implements Workers.Work {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
@@ -90,13 +90,13 @@ public final class PushSender implements Workers.Work {
   /// Results of deliveries, waiting for this worker's thread to apply them to the queue.
   private final Queue<Runnable> results = new ConcurrentLinkedQueue<>();
 
-  /// Present while this server is primary in `term`.
+  /// The notifications to send. Present only while this server is primary in `term`.
   private Optional<PushQueue> queue = Optional.empty();
 
   private long term;
 
-  /// The most recent failure to reach a push service on a notification's final attempt. It is
-  /// cleared as soon as any push service responds.
+  /// The most recent loss of a notification because its push service was still unreachable on the
+  /// final attempt. It is cleared as soon as any push service responds.
   private volatile Optional<Outage> outage = Optional.empty();
 
   private record Outage(String host, long time) {}
@@ -313,8 +313,9 @@ public final class PushSender implements Workers.Work {
     if (GONE.contains(status)) {
       Digest digest = Digest.of(Digest.bytesOf(device.endpoint()));
       RequestKey key = new RequestKey(account, Optional.empty(), "~" + UUID.randomUUID(), digest);
-      // The time is 0 because the primary sets it. If this proposal is lost, the next notification
-      // to this device causes it to be proposed again.
+      // The argument 0 is a placeholder for the command's timestamp, which the primary assigns. A
+      // lost proposal is harmless: the next notification to this device fails in the same way, and
+      // the command is proposed again.
       propose.accept(new Command.EndPush(0, key, device.endpoint()));
     } else if (status >= REDIRECTS_FROM) {
       logFailure(device, "HTTP status " + status);

@@ -52,15 +52,15 @@ import javax.crypto.spec.SecretKeySpec;
 /// 8291) and signs the request with the cluster's VAPID key (RFC 8292). Thread-safe.
 ///
 /// Browsers bind each subscription to the VAPID key, so the key must stay the same when
-/// `cluster.secret` changes. It is therefore derived from the random key in the bootstrap entry,
-/// which only `restore` replaces.
+/// `cluster.secret` changes. It is therefore derived from the random key in the bootstrap entry.
+/// That key changes only when an operator runs `restore`.
 public final class WebPush implements AutoCloseable {
   /// How long a push service keeps a message for a device that is offline.
   static final Duration TTL = Duration.ofDays(1);
 
   /// The hosts to which notifications may be sent: the push services of Google, Mozilla, Apple and
-  /// Microsoft. Users choose the endpoint URL, so allowing arbitrary hosts would let them make the
-  /// servers send requests to their internal network.
+  /// Microsoft. Users choose the endpoint URL. If any host were allowed, a user could make a server
+  /// send requests into its internal network.
   private static final TrustedHosts SERVICES =
       new TrustedHosts(
           Pattern.compile(
@@ -76,8 +76,9 @@ public final class WebPush implements AutoCloseable {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
 
-  /// The lifetime of a VAPID token. RFC 8292 allows at most 24 hours. With half of that, tokens are
-  /// accepted whether this server's clock is ahead or behind.
+  /// The lifetime of a VAPID token. RFC 8292 allows at most 24 hours. Using half of that leaves a
+  /// margin in both directions, in case this server's clock is ahead of or behind the push
+  /// service's clock.
   private static final Duration TOKEN_LIFETIME = Duration.ofHours(12);
 
   /// Messages are padded to this size, which hides the length of their text.
@@ -149,7 +150,7 @@ public final class WebPush implements AutoCloseable {
     if (endpoint(subscription).isEmpty()) {
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN,
-          "the servers send only to the push services of Google, Mozilla, Apple and Microsoft");
+          "notifications can be sent only to the push services of Google, Mozilla, Apple and Microsoft");
     }
     try {
       encrypt(subscription, new byte[0]);

@@ -59,7 +59,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /// Serves reads from the local database. If a rejection may be due to replication lag, the caller
-/// must confirm it with a read index. Thread-safe; blocks on the read pool.
+/// must confirm a read index and run the query again. Thread-safe; blocks on the read pool.
 public final class Queries {
   /// Maximum length of the last message in a CONVERSATIONS response.
   private static final int EXCERPT_CODE_POINTS = 200;
@@ -227,9 +227,9 @@ public final class Queries {
     return new OkPayload.History(shown.messages(), shown.more(), page.next());
   }
 
-  /// Lists the accounts that a message addresses but cannot reach. A direct message addresses its
-  /// receiver. A room message addresses the accounts that it mentions, and the author of the
-  /// message that it replies to.
+  /// Handles UNREACHED: lists the intended recipients of a message who cannot receive it. For a
+  /// direct message, the intended recipient is the other account. For a room message, they are the
+  /// mentioned accounts and, if it is a reply, the author of the original message.
   private OkPayload unreached(ClientRequest.Unreached request, Login login)
       throws RequestRejectedException {
     ConversationId conversation = names.conversationOfMessage(request.conversation(), login);
@@ -426,8 +426,8 @@ public final class Queries {
     return new OkPayload.SearchResults(found, next, next.isPresent(), false);
   }
 
-  /// Lists saved messages, newest first. Omits those that the account can no longer read, so a page
-  /// may be empty even though more follow.
+  /// Lists saved messages, newest first. Omits messages that the account can no longer read, so a
+  /// page may be empty even though more pages follow.
   private OkPayload saved(ClientRequest.Saved request, Login login) {
     long last = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
     List<OkPayload.FoundMessage> found = new ArrayList<>();
@@ -518,7 +518,7 @@ public final class Queries {
         /* mentions= */ message.isImported() ? mentions(message.text()) : List.of());
   }
 
-  /// Returns the names that an imported message mentions. They must be parsed from the text:
+  /// Returns the names mentioned in an imported message. The names must be parsed from the text:
   /// imported messages notify no one, so no mentions are stored for them.
   private List<String> mentions(String text) {
     if (!Mentions.mayBeIn(text)) {

@@ -54,8 +54,8 @@ public final class ReadHandler {
   static final class ReadSlots {
     static final int RUNNING_MAX = 16;
 
-    /// Maximum number of waiting reads. When the queue is full, one read is rejected from the
-    /// account that has the most waiting reads.
+    /// Maximum number of waiting reads. When the queue is full, the account with the most waiting
+    /// reads has one of them rejected.
     static final int WAITING_MAX = 8_192;
 
     // Guarded by this object's lock.

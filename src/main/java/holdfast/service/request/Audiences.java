@@ -12,9 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides whom a new room message notifies. The result is stored in the command rather than
-/// computed by the state machine, so any release may change these rules. The result is omitted
-/// until all members can read command version 2. Thread-safe; may block on the read pool.
+/// Computes the audience of a new room message, which is the set of accounts to notify. The
+/// audience is stored in the command rather than computed by the state machine, so a new release
+/// can change these rules without making replicas diverge. Commands carry no audience until all
+/// servers can read command version 2. Thread-safe; may block on the read pool.
 public final class Audiences {
 
   private final NameCache names;
@@ -27,10 +28,10 @@ public final class Audiences {
     this.views = views;
   }
 
-  /// Returns the audience of a member's message. Returns empty without blocking if the message has
-  /// no `@` and no parent.
+  /// Returns the audience of a room member's message. Returns empty without blocking if the message
+  /// has no `@` and is not a reply.
   ///
-  /// @param parent the message being replied to, whose thread followers are notified
+  /// @param parent the message being replied to; the followers of its thread are notified
   public Optional<Audience> ofMessage(String text, Optional<Message> parent) {
     if ((parent.isEmpty() && !Mentions.mayBeIn(text)) || !views.mayLog(Command.VERSION_1_1)) {
       return Optional.empty();

@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Resolves the names in requests to ids, and throws if a name is unknown. The name may still exist
-/// in log entries that this server has not applied yet. Thread-safe; may block on the read pool.
+/// Resolves the names in requests to ids, and throws if a name is not in the local database. If
+/// this server lags, such a name may nevertheless exist in the cluster. Thread-safe; may block on
+/// the read pool.
 public final class NameResolver {
   /// Maximum number of rooms listed in the error about an ambiguous title.
   private static final int MATCHES_SHOWN_MAX = 10;
@@ -60,7 +61,8 @@ public final class NameResolver {
 
   /// Resolves the conversation in which the caller will look up a message. For a private room, this
   /// method also rejects non-members, so that they cannot learn which messages exist. For a public
-  /// room, membership is checked later, so an error about a missing message takes precedence.
+  /// room, membership is checked only later. A non-member who refers to a missing message therefore
+  /// gets NO_SUCH_MESSAGE rather than NOT_A_MEMBER.
   public ConversationId conversationOfMessage(String name, Login login)
       throws RequestRejectedException {
     ConversationId conversation = conversation(name, login);
@@ -79,8 +81,9 @@ public final class NameResolver {
     return id.get();
   }
 
-  /// Returns the id of the open room `name`. A private room is reported as missing to everyone
-  /// except its members and invited users, so that its existence is not revealed.
+  /// Returns the id of the room `name`, or throws if there is no such room or it has been closed. A
+  /// private room is reported as missing to everyone except its members and invited users, so that
+  /// its existence is not revealed.
   public long room(String name, Login login) throws RequestRejectedException {
     Optional<Long> found = findRoom(name, login);
     if (found.isEmpty()) {
@@ -124,7 +127,7 @@ public final class NameResolver {
   }
 
   /// Reads a room from the database. Performs the same reads for a missing room as for a private
-  /// one, so that the response time does not reveal which it is.
+  /// room, so that the response time does not reveal whether a private room exists.
   private Optional<Long> uncachedRoom(String name, Login login) {
     Optional<Room> room = reads.roomNamed(name);
     if (room.isPresent() && !room.get().isPrivate()) {

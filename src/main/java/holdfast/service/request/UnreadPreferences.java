@@ -12,7 +12,7 @@ public final class UnreadPreferences {
 
   private UnreadPreferences() {}
 
-  /// Returns the usernames whose messages the account does not see.
+  /// Returns the usernames that the account has chosen to ignore.
   public static List<String> ignored(Map<String, String> preferences) {
     String names = preferences.getOrDefault(IGNORE, "").strip();
     return names.isEmpty() ? List.of() : List.of(names.split(" +", -1));

@@ -28,16 +28,16 @@ public final class FileLinks {
 
   private static final int ID_BYTES = 16;
 
-  /// The length of a link's fields in each release. Links of release 1.0 lack `session` and
-  /// `begin`, and links of release 1.1 lack `begin`. A server issues an older format until all
-  /// members can read the next one. Links in any format are accepted until they expire.
+  /// The total length of a link's fields in each release. Links of release 1.0 lack `session` and
+  /// `begin`, and links of release 1.1 lack `begin`. A server issues links in the newest format
+  /// that all servers can read. Links in any format are accepted until they expire.
   private static final int FIELDS_BYTES_1_0 = 2 * Long.BYTES + Integer.BYTES + ID_BYTES;
 
   private static final int FIELDS_BYTES_1_1 = FIELDS_BYTES_1_0 + Long.BYTES;
   private static final int FIELDS_BYTES = FIELDS_BYTES_1_1 + Long.BYTES;
 
-  /// A link stays the same for a week, so that browsers can cache the file, and remains valid
-  /// during the following week.
+  /// The interval at which the link to a file changes. Browsers can cache the file for as long as
+  /// its link stays the same. An old link remains valid for one more week.
   private static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
 
   private final LoginTokens tokens;
@@ -83,7 +83,8 @@ public final class FileLinks {
             .putLong(login.begin())
             .array();
 
-    // The caller is logged in, so the key is known.
+    // The token key is unknown only before the bootstrap entry is applied, and no client can be
+    // logged in then.
     return PREFIX
         + tokens.sign(views.tokenKey().orElseThrow(), Arrays.copyOf(fields, issuedBytes()));
   }

@@ -63,8 +63,8 @@ public final class LoginTokens {
     return PREFIX + sign(key, fields);
   }
 
-  /// Signs the fields of a token, a ticket or a file link. Each kind has a different length, so
-  /// that one cannot be passed off as another.
+  /// Signs the fields of a token, a ticket or a file link. The fields of the three kinds differ in
+  /// length, so a signed value of one kind is never accepted as another kind.
   ///
   /// @param key the token key from the replicated state
   public String sign(byte[] key, byte[] fields) {

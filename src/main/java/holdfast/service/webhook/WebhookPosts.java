@@ -41,10 +41,10 @@ import java.util.regex.Pattern;
 /// Most senders provide no request id, so retries must be recognized by their text. However, a
 /// sender may also post the same text twice on purpose. A post therefore counts as a retry only if
 /// an earlier attempt with the same text may have gone unanswered: that attempt failed on this
-/// server, its connection was lost, or the server that handled it is gone. A retry is submitted
-/// under the request id of the earlier attempt.
+/// server, its connection was lost, or the server that handled it has since become unreachable or
+/// restarted. A retry is submitted under the request id of the earlier attempt.
 public final class WebhookPosts {
-  /// A post with the same text counts as a retry only within this time.
+  /// Maximum time after an attempt in which a post with the same text can count as its retry.
   private static final long RETRY_WINDOW_MS = 60_000;
 
   /// Number of the room's newest messages that are searched for an earlier attempt.
@@ -111,8 +111,9 @@ public final class WebhookPosts {
   public OkPayload post(
       ClientConnection connection, RequestHeader header, String secret, ChatSession.PostText body)
       throws RequestRejectedException, InterruptedException {
-    // Confirm a read index first. The local database then has every webhook, and also every post
-    // that another server committed before it failed.
+    // Confirm a read index first, so that the local database is up to date. It must contain the
+    // webhook, which may be new, and any earlier attempt that another server committed before it
+    // failed.
     consistency.confirm(READ_INDEX_TIMEOUT);
     Webhook webhook =
         reads

@@ -25,9 +25,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Builds the command for a write request. The command's time is left for the primary to set. Names
-/// are resolved to ids, because commands refer to accounts, rooms and messages by immutable ids
-/// (DESIGN, "Determinism and time"). Thread-safe; may block on the read pool.
+/// Builds the command for a write request. The command's timestamp is left unset, because the
+/// primary assigns it. Names are resolved to ids, because commands refer to accounts, rooms and
+/// messages by immutable ids (DESIGN, "Determinism and time"). Thread-safe; may block on the read
+/// pool.
 public final class WriteCommands {
   /// Variation selector for the coloured form of the previous character.
   private static final int EMOJI_SELECTOR = 0xFE0F;
@@ -35,7 +36,7 @@ public final class WriteCommands {
   /// Variation selector for the black and white form.
   private static final int TEXT_SELECTOR = 0xFE0E;
 
-  /// Combining character that draws a key around the previous one.
+  /// Combining character that draws a keycap around the previous character.
   private static final int KEYCAP = 0x20E3;
 
   private static final int ASCII_END = 0x80;

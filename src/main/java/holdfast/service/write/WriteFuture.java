@@ -33,8 +33,8 @@ public final class WriteFuture implements WriteReply {
     result.completeExceptionally(rejection);
   }
 
-  /// Waits for the outcome. This returns within `requestTimeout`, after which `PendingWrites` fails
-  /// the write.
+  /// Waits for the outcome. The wait is bounded, because `PendingWrites` fails the write after
+  /// `requestTimeout`.
   public Result await() throws RequestRejectedException, InterruptedException {
     try {
       return result.get();

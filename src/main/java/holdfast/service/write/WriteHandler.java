@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /// Turns a write request into a command, submits it to the replica thread, and sends the response.
 /// Thread-safe.
 public final class WriteHandler {
-  /// Placeholder for a command's time, which the primary sets.
+  /// Placeholder for a command's timestamp. The primary replaces it with the cluster time.
   public static final long UNSTAMPED = 0;
 
   private static final int NEW_ID_BYTES = 16;
@@ -55,8 +55,8 @@ public final class WriteHandler {
   private final TokenIssuer tokens;
   private final SecureRandom random = new SecureRandom();
 
-  /// Builds a command, leaving its time for the primary to set. May block, and may be called again
-  /// after it has thrown.
+  /// Builds a command whose timestamp is `UNSTAMPED`. May block, and may be called again after it
+  /// has thrown.
   public interface CommandBuilder {
     Command.Write build(RequestKey key) throws RequestRejectedException, InterruptedException;
   }
@@ -121,8 +121,8 @@ public final class WriteHandler {
       return false;
     }
     RequestKey key = key(write, login.account(), Optional.empty());
-    // Use a dummy future instead of calling `beginWrite`. If the write is not a duplicate, the
-    // future is never completed, and later requests must not wait for it.
+    // Use a dummy future instead of calling `beginWrite`. Later requests wait for the future from
+    // `beginWrite`, which would never complete if the write is not a duplicate.
     return respondIfDuplicate(
         write, key, replyTo(responder, write, key, new CompletableFuture<>()));
   }
@@ -135,7 +135,7 @@ public final class WriteHandler {
     try {
       write.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      log.debug("no response to a write", e);
+      log.debug("stopped waiting for the response to a write", e);
     }
   }
 
@@ -192,8 +192,8 @@ public final class WriteHandler {
         consistency.since(write.header()));
   }
 
-  /// Creates a request_id for a write that has none. With an id, this server can safely forward the
-  /// write to the primary more than once.
+  /// Creates a request_id for a write that the client sent without an id. The id lets this server
+  /// safely forward the write to the primary more than once.
   public String newRequestId() {
     byte[] bytes = new byte[NEW_ID_BYTES];
     random.nextBytes(bytes);
@@ -201,8 +201,8 @@ public final class WriteHandler {
   }
 
   /// Builds the command, and retries up to twice if a name is not found. The first retry waits for
-  /// the connection's previous write, which may create the name. The second waits for a read index,
-  /// because this server may lag.
+  /// the connection's previous write, which may create the room or account with that name. The
+  /// second retry waits for a read index, because this server may lag.
   private Command.Write resolve(
       CommandBuilder builder, RequestKey key, CompletableFuture<Void> earlier)
       throws RequestRejectedException, InterruptedException {
@@ -228,7 +228,7 @@ public final class WriteHandler {
   }
 
   /// If `write` is a duplicate, responds with the outcome of the original and returns true. This
-  /// works even if a room, account or message that the write names no longer exists.
+  /// works even if the write refers to a room, account or message that no longer exists.
   private boolean respondIfDuplicate(ClientRequest.Write write, RequestKey key, WriteReply reply)
       throws RequestRejectedException, InterruptedException {
     if (write.header().requestId().isEmpty()) {
@@ -288,8 +288,8 @@ public final class WriteHandler {
       @Override
       public void failed(RequestRejectedException rejection) {
         if (rejection.code() != ErrorCode.TIMEOUT) {
-          // This write will not revoke any tokens. After a TIMEOUT it still might, so it then
-          // remains a pending revocation.
+          // The write has definitely failed, so it will not revoke any tokens. After a TIMEOUT, by
+          // contrast, it may still be applied, so it must remain a pending revocation.
           connection.pendingRevocations().remove(key.requestId());
         }
         responder.reject(rejection);
@@ -316,8 +316,8 @@ public final class WriteHandler {
           responder.ok(new OkPayload.Sent(send.to(), sent.seq(), sent.time(), index, acked));
       case Outcome.Done done when write instanceof ClientRequest.Register register ->
           responder.ok(new OkPayload.Registered(register.username(), index, acked));
-      // Issue a token only to a logged-in client. Otherwise, anyone who guessed the request id
-      // could get one by sending a duplicate.
+      // Issue a token only if the client is logged in, in which case the request has no username.
+      // Otherwise, anyone who guessed the request id could get a token by sending a duplicate.
       case Outcome.Done(long generation)
           when write instanceof ClientRequest.SetPassword set && set.username().isEmpty() ->
           responder.handle(() ->

@@ -21,7 +21,7 @@ final class AlertmanagerFormat {
   private static final Set<String> PROMINENT = Set.of("summary", "description");
 
   /// Matches Grafana's default title. The default title and the default message are left out of the
-  /// post, because they only repeat the alerts.
+  /// post, because they contain nothing that the list of alerts does not.
   private static final Pattern DEFAULT_TITLE =
       Pattern.compile("\\[(FIRING:\\d++(, RESOLVED:\\d++)?|RESOLVED)] .*+");
 

@@ -152,8 +152,7 @@ final class GitHubFormat {
         prefixed("Severity: ", severity));
   }
 
-  /// Reads an event about a pull request, an issue or a discussion, or about a comment or review on
-  /// one.
+  /// Reads an event about a pull request, an issue, a discussion, a comment or a review.
   private static ProjectEvent conversation(String event, Json body) {
     Json subject = body.object("pull_request", "issue", "discussion");
     Json remark = body.object("comment", "review", "answer");

@@ -59,7 +59,8 @@ final class GitLabFormat {
                       subject.is("active") ? "turned on" : "turned off"));
           default -> subject.isObject() ? other(kind, body, subject) : administrative(kind, body);
         };
-    // An administrative event names the affected user, not the one who acted.
+    // Omit the actor for an administrative event. Its user fields identify the affected user, not
+    // the user who made the change.
     return event.text(project, body.text("object_kind").isEmpty() ? "" : actor);
   }
 

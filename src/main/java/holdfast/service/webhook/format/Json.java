@@ -21,7 +21,8 @@ record Json(JsonNode node) {
   private static final int DEPTH_MAX = 64;
   private static final int TOKENS_MAX = 50_000;
 
-  /// Accepts raw newlines in strings, which scripts leave there when they build JSON by hand.
+  /// The JSON parser. It accepts unescaped newlines in strings, because scripts that build JSON by
+  /// hand often do not escape them.
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
               new IsolatedJsonFactory(

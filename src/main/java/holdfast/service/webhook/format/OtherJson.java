@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The fallback for JSON of any other sender, such as Sentry, Uptime Kuma, Healthchecks or a
-/// script.
+/// Formats the JSON of senders that have no format class of their own, such as Sentry, Uptime Kuma,
+/// Healthchecks or a script.
 ///
 /// A body may hold cookies or tokens, so a field is shown only if its name is well known, or if its
 /// value is too short to be a secret.
@@ -28,8 +28,8 @@ final class OtherJson {
             + "|(alert|event|error|long)(message|msg|description)|activity(text|subtitle)"),
     NAME("name|(alert|alarm|check|rule|monitor|job|task|display)(friendly)?name"),
     LINK("weburl|htmlurl|permalink|(rule|alert|full|incident|build|run)url|link|url"),
-    /// An outcome, such as `failed`. It is always shown, but a body that contains nothing else is
-    /// rejected.
+    /// An outcome, such as `failed`. A body that contains only an outcome is rejected, because it
+    /// does not say what the outcome refers to.
     STATUS(
         ".*(status|state|statevalue|level|severity|priority|result|outcome|conclusion|reason)"
             + "|ok|up|healthy|passed|succe(ss|ssful|eded)|resolved|phase|action|event"
@@ -42,7 +42,7 @@ final class OtherJson {
     /// A list of names and values.
     FACTS("facts|fields|evalmatches"),
     /// A wrapper object around the actual event. Its fields are read as if they were at the top
-    /// level. Objects in most other roles are unwrapped in the same way.
+    /// level. If a field with another role holds an object, that object is usually unwrapped too.
     ENVELOPE(
         "data|payload|issue|incident|alerts?|alarm|check|build|notification|metricalert|sections"
             + "|events|messages");
@@ -157,8 +157,8 @@ final class OtherJson {
   }
 
   /// Returns the coloured dot for the status fields, or the empty string if they disagree. Never
-  /// returns a green dot: the meaning of an unknown sender's fields is only a guess, so it could
-  /// wrongly signal success.
+  /// returns a green dot: the meaning of an unknown sender's fields is only a guess, and a wrong
+  /// guess must not make a failure look like a success.
   private String dot() {
     List<String> dots =
         values(Role.STATUS).map(StatusDot::ofStatus).filter(d -> !d.isEmpty()).distinct().toList();

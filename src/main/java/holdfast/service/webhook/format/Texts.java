@@ -10,10 +10,10 @@ final class Texts {
   /// Maximum length of a comment or description. Readers follow the link for the rest.
   private static final int EXCERPT_CHARACTERS_MAX = 1_000;
 
-  /// The longest name that is searched for in a text.
+  /// Maximum length of a name that `containsName` searches for.
   private static final int NAME_CHARACTERS_MAX = 100;
 
-  /// Replaces the middle of a text that is too long.
+  /// The marker that replaces the middle of a text that is too long.
   private static final String OMISSION = "\n… (too long: the middle is omitted) …\n";
 
   private Texts() {}
@@ -52,7 +52,8 @@ final class Texts {
     return join(": ", name, value);
   }
 
-  /// Formats `label (url)`. If one of the two is empty, or both are equal, returns just one.
+  /// Formats `label (url)`. If either is empty, returns the other. If they are equal, returns just
+  /// the URL.
   static String linked(String label, String url) {
     return label.isEmpty() || url.isEmpty() || label.equals(url)
         ? first(url, label)

@@ -85,7 +85,8 @@ public final class WebhookBody {
         throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST, "the form field `payload` is not URL-encoded");
       }
-      // A body without a usable field is plain text that only resembles a form, such as `load=9`.
+      // If the form has no usable field, fall through and read the body as plain text. Text such as
+      // `load=9` only resembles a form.
       if (hasPayload || !message.text().isEmpty()) {
         return message;
       }
@@ -158,6 +159,6 @@ public final class WebhookBody {
   private static RequestRejectedException noText() {
     return new RequestRejectedException(
         ErrorCode.BAD_REQUEST,
-        "the body has no text: send plain text, or JSON with a field text, title or message");
+        "the body has no text: send plain text, or JSON with a field named text, title or message");
   }
 }
