@@ -8,19 +8,20 @@ import java.util.Optional;
 
 /// The value of `oidc.allow`, which controls who may sign in through single sign-on.
 ///
-/// @param rules at least one must match; an empty list admits every user that the provider
-///   authenticates
+/// @param rules the rules, of which a user must match at least one. If the list is empty, every
+///   user authenticated by the provider may sign in
 public record AllowList(List<Rule> rules) {
   public AllowList {
     rules = List.copyOf(rules);
   }
 
-  /// Requires a claim to have a value, or to be a list that contains it.
+  /// A rule that matches if the user's `claim` equals `value`, or is a list that contains `value`.
   public record Rule(String claim, String value) {
     private boolean matches(Map<String, Object> claims) {
       Object found = claims.get(claim);
       if (claim.equals("email")) {
-        // Many providers let users enter any address, so it must be verified.
+        // Many providers let users enter any email address, so accept only an address that the
+        // provider has verified.
         return found instanceof String address
             && String.valueOf(claims.get("email_verified")).equals("true")
             && matchesAddress(address.toLowerCase(Locale.ROOT));

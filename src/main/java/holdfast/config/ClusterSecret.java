@@ -42,8 +42,8 @@ public final class ClusterSecret {
 
   /// The purpose of a derived key.
   public enum Use {
-    /// The private key of the certificate authority. It is longer than the curve's order, so that
-    /// the modulo bias is negligible.
+    /// The key material for the certificate authority's private key. It has more bits than the
+    /// curve's order, so that reducing it modulo that order causes negligible bias.
     AUTHORITY("P-256 key 1", 48),
     /// Authenticates servers to each other.
     PEERS("peers", 32),
@@ -55,8 +55,8 @@ public final class ClusterSecret {
     ADDRESSES("addresses", 32),
     /// Encrypts the private key of the public certificate.
     CERTIFICATES("certificates", 32),
-    /// The cluster's ACME account key. Like `AUTHORITY`, it is longer than the curve's order, so
-    /// that the modulo bias is negligible.
+    /// The key material for the cluster's ACME account key. Like `AUTHORITY`, it has more bits than
+    /// the curve's order, so that reducing it modulo that order causes negligible bias.
     ACME("acme", 48);
 
     private final String label;
@@ -103,7 +103,9 @@ public final class ClusterSecret {
   /// @param previous the secret that this one replaces, which stays valid during a rotation
   ClusterSecret(String text, Optional<ClusterSecret> previous) {
     Check.that(
-        hasValidLength(text), "a secret of %d characters is too short or too long", text.length());
+        hasValidLength(text),
+        "the cluster secret has an invalid length of %d characters",
+        text.length());
     this.text = text;
     this.previous = previous;
   }
@@ -160,7 +162,7 @@ public final class ClusterSecret {
               HKDFParameterSpec.expandOnly(
                   root.key(), use.label.getBytes(StandardCharsets.UTF_8), use.bytes));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java 25 has HKDF", e);
+      throw new IllegalStateException("this Java runtime does not support HKDF", e);
     }
   }
 

@@ -40,7 +40,8 @@ enum ConfigKey {
 
   // Rarely needed: the defaults suit nearly every cluster.
 
-  /// The name is part of the certificates, so it must not change once the cluster exists.
+  /// The cluster's name. It appears in the certificates, so it must not change once the cluster
+  /// exists.
   CLUSTER_NAME("cluster.name", Kind.NAME, "holdfast", 1, 64),
   CLUSTER_SECRET(
       "cluster.secret", Kind.TEXT, "", ClusterSecret.LENGTH_MIN, ClusterSecret.LENGTH_MAX),

@@ -35,7 +35,7 @@ final class ConfigReader {
   /// service.
   private static final Pattern SERVICE_ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
 
-  /// Variables of Holdfast that are not configuration keys.
+  /// Environment variables that Holdfast uses, but that do not correspond to configuration keys.
   private static final List<String> OTHER_VARIABLES = List.of("HOLDFAST_LOG", "HOLDFAST_JAVA_OPTS");
 
   private ConfigReader() {}
@@ -95,7 +95,7 @@ final class ConfigReader {
       if (ConfigKey.isLocal(value.key()) != isLocal) {
         throw value.invalidWithoutValue(
             isLocal
-                ? "only local.server and local.address belong here; move it to the file that all machines share"
+                ? "only local.server and local.address belong here; move this line to the file that all machines share"
                 : "this file is the same on all machines; move the line to " + localFile(file));
       }
       if (value.value().endsWith("\\")) {

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/// What a new machine needs to run server `id`: the cluster secret and the shared config file. It
-/// is encoded as one line of text for the operator to copy.
+/// The data that a new machine needs to run server `id`: the cluster secret and the shared config
+/// file. It is encoded as one line of text for the operator to copy.
 ///
 /// @param isMoved whether the server already has a data directory, moved from another machine
 /// @param file the content of the config file

@@ -55,8 +55,8 @@ public record HttpAddress(String host, OptionalInt port, int portOffset) {
             port);
   }
 
-  /// Returns the port that all servers on a machine share, if the machine has several servers and a
-  /// port is configured.
+  /// Returns the configured port if several servers on this machine share it. Returns empty if the
+  /// machine has only one server, or if no fixed port is configured.
   public OptionalInt sharedPort(boolean hasSeveral) {
     return hasSeveral && port.orElse(0) > 0 ? port : OptionalInt.empty();
   }

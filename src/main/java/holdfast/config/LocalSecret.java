@@ -45,9 +45,11 @@ public final class LocalSecret {
     return read(file);
   }
 
-  /// Returns the configured secret, or else the generated one, for an operator command.
+  /// Returns the cluster secret for use by an operator command. This is the configured secret, or
+  /// else the generated secret.
   ///
-  /// @throws ConfigException if this user cannot read it, or no server has created it yet
+  /// @throws ConfigException if this user cannot read the generated secret, or no server has
+  ///   created it yet
   public static ClusterSecret forCommand(ServerConfig config) throws ConfigException {
     Optional<ClusterSecret> configured = config.secret();
     if (configured.isPresent()) {

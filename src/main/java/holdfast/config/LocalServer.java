@@ -5,9 +5,9 @@ import holdfast.replication.log.ServerId;
 import java.util.Map;
 import java.util.Optional;
 
-/// The server that this machine runs, as declared by the operator. A machine behind NAT needs this
-/// declaration: the address in `server.N` is not one of its own, so it cannot recognize its server
-/// by address.
+/// The operator's declaration of which server runs on this machine. Normally a machine finds its
+/// server by looking for its own address in the `server.N` settings. Behind NAT that fails, because
+/// `server.N` has the public address, so the declaration is required.
 ///
 /// @param host the listen address, or empty to use the host of `server.N`
 /// @param ports the listen ports, or empty to use those of `server.N`

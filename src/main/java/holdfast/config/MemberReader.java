@@ -48,7 +48,7 @@ public final class MemberReader {
     return members;
   }
 
-  /// Parses the address of a server that is not in the file.
+  /// Parses the address of a server that is not listed in the config file.
   public static Member newMember(ConfigValue entry, ServerId id, boolean hasSecret)
       throws ConfigException {
     Member member = member(entry, id.value()).withVote(false);

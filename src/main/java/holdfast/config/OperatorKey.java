@@ -8,7 +8,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /// The key with which an operator command authenticates to a server, by HMAC challenge-response. It
-/// is derived from the cluster secret and the salt that the server supplies.
+/// is derived from the cluster secret and from a salt sent by the server.
 public final class OperatorKey {
   private static final String ALGORITHM = "HmacSHA256";
 

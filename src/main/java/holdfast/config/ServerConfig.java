@@ -308,7 +308,7 @@ public record ServerConfig(
           && address.filter(given -> !MemberReader.isLoopback(given.host())).isPresent()) {
         throw valueOf(ConfigKey.HTTP_ADDRESS)
             .invalid(
-                "not a loopback address, and there is no cluster.secret: without one, servers may be reachable only from their own machine");
+                "not a loopback address, and there is no cluster.secret: without a secret, servers are allowed to listen only on loopback addresses");
       }
       return address;
     }
@@ -400,8 +400,9 @@ public record ServerConfig(
       return new PrimaryPreference(false, order);
     }
 
-    /// Parses `survivor.takeover`. The delay must span several election timeouts, so that two
-    /// servers that can reach each other elect a primary before either of them continues alone.
+    /// Parses `survivor.takeover`. The delay must span several election timeouts. Two servers that
+    /// can reach each other then have time to elect a primary before either of them makes itself
+    /// the only voter.
     private Optional<Duration> takeover(Duration electionMax) throws ConfigException {
       ConfigValue entry = valueOf(ConfigKey.SURVIVOR_TAKEOVER);
       if (entry.value().equals("off")) {
@@ -455,7 +456,7 @@ public record ServerConfig(
         return Optional.empty();
       }
       if (!hasSecret) {
-        throw certificate.invalid("needs a cluster.secret: without one nothing is encrypted");
+        throw certificate.invalid("needs a cluster.secret, because TLS is off without a secret");
       }
       return Optional.of(new EncryptionConfig.CertificateFiles(path(certificate), path(key)));
     }
@@ -530,8 +531,8 @@ public record ServerConfig(
     }
 
     /// Resolves a path relative to the config file's directory. Rejects shell syntax such as a
-    /// leading `~` or `$`. It would be taken literally and name the wrong directory, and data
-    /// written there would seem lost once the setting is corrected.
+    /// leading `~` or `$`, because it is not expanded. Data would be written to an unintended
+    /// directory, and would seem lost once the operator corrected the setting.
     private Path path(ConfigValue entry) throws ConfigException {
       String value = entry.value();
       if (value.isEmpty()) {
@@ -539,7 +540,7 @@ public record ServerConfig(
       }
       if (SHELL_PREFIX.matcher(value).lookingAt()) {
         throw entry.invalid(
-            ", $ and quotes~only a shell expands ~, $ and quotes~, $ and quotes; write the full path, or ./"
+            "only a shell expands ~, $ and quotes; write the full path, or ./"
                 + value
                 + " if the name really starts that way");
       }
@@ -643,8 +644,8 @@ public record ServerConfig(
     }
 
     /// Returns true if the web port listens only on loopback although `server` has a network
-    /// address. The web client's URL must then not be advertised, because on another machine a
-    /// loopback URL would lead to a different server.
+    /// address. The web client's URL must then not be advertised: opened on another machine, a
+    /// loopback URL would lead to that machine instead of to `server`.
     public boolean isHidden(Member server) {
       return !isOpen() && !MemberReader.isLoopback(server.host());
     }

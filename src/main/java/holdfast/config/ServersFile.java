@@ -12,12 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Edits a config file, preserving comments and other settings. The file belongs to the operator,
-/// so only interactive commands that print their changes may use this class.
+/// Edits a config file, preserving comments and other settings. The file is maintained by the
+/// operator, so it must never change unnoticed. Use this class only in interactive commands that
+/// print what they have changed.
 public final class ServersFile {
   private ServersFile() {}
 
-  /// Replaces settings as `with` does, and writes the file.
+  /// Replaces settings in `file`, following the rules of [#with].
   ///
   /// @throws ConfigException if the result is not a valid configuration
   public static void replace(Path file, Predicate<String> replaced, Map<String, String> settings)
@@ -54,8 +55,8 @@ public final class ServersFile {
     return String.join("\n", lines) + "\n";
   }
 
-  /// Returns `text` with default settings appended. For each of `keys` that `text` does not set,
-  /// the line with that key is copied from `defaults`.
+  /// Returns `text` with default settings appended. For each key in `keys` that is missing from
+  /// `text`, the line with that key is copied from `defaults`.
   public static String withDefaults(String text, String defaults, List<String> keys) {
     List<String> added =
         keys.stream()

@@ -6,12 +6,13 @@ import holdfast.replication.log.ServerId;
 import java.util.List;
 import java.util.Optional;
 
-/// The work that the server must do after one step. One thread does it in the order of the
-/// components: send `sendBeforeSync`, make `hardState` and `entries` durable with one fsync, send
-/// `sendAfterSync`, then deliver the responses and apply commands up to `commitIndex`.
+/// The work that the server must do after one step. A single thread does it in this order: send
+/// `sendBeforeSync`, make `hardState` and `entries` durable with one fsync, send `sendAfterSync`,
+/// then deliver the responses and apply commands up to `commitIndex`.
 ///
-/// `sendBeforeSync` holds only a primary's REPLICATE, COMMIT, HEARTBEAT and TAKE_OVER, which make
-/// no claim about its own disk. It is empty if the step changes the hard state.
+/// `sendBeforeSync` holds only a primary's REPLICATE, COMMIT, HEARTBEAT and TAKE_OVER. These
+/// messages need not wait for the fsync, because they promise nothing about the sender's disk. The
+/// list is empty if the step changes the hard state.
 ///
 /// @param entries the entries to append, in order. If the log on disk already contains the first
 ///   entry's index, it must be truncated there first.

@@ -21,8 +21,9 @@ final class ElectionTimeout {
   /// detect a failed primary.
   static final int FACTOR_MAX = 5;
 
-  /// The timeout is this many round trips plus `HEARTBEATS` heartbeat intervals. TCP retransmits a
-  /// lost packet after a round trip plus 200 ms, and after twice that if it is lost again.
+  /// The number of round trips in the timeout, which is `ROUND_TRIPS` round trips plus `HEARTBEATS`
+  /// heartbeat intervals. This leaves time for TCP to retransmit a lost packet. The first
+  /// retransmission takes a round trip plus 200 ms, and the second takes twice as long.
   private static final int ROUND_TRIPS = 3;
 
   private static final int HEARTBEATS = 2;
@@ -69,7 +70,7 @@ final class ElectionTimeout {
   }
 
   /// Returns how long the other voter of a two-voter cluster must be silent before this server may
-  /// continue alone. The result is always longer than the election timeout.
+  /// continue as the only voter. The result is always longer than the election timeout.
   int survivorTicks() {
     return Math.max(settings.survivorTicks(), max() + 1);
   }
@@ -131,7 +132,7 @@ final class ElectionTimeout {
   /// unchanged until a quorum has responded.
   ///
   /// @param responsive the other voters that are responsive
-  /// @param needed how many of them form a quorum together with the primary
+  /// @param needed the number of other voters that the primary needs for a quorum
   void update(Collection<ServerId> responsive, int needed) {
     rank = 0;
     int[] trips =

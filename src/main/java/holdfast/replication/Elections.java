@@ -25,13 +25,14 @@ import java.util.function.Predicate;
 /// Holds this server's hard state and role, and handles every event that changes them (thesis §3.4,
 /// §4.2.3, §6.2, §9.6).
 final class Elections {
-  /// How long a server that has lost its database delays its own election after it has rejected a
-  /// candidate whose log is behind. The unit is the maximum election timeout.
+  /// How long a server that has lost its database delays its own election after denying its vote to
+  /// a candidate with an outdated log. The value is a multiple of the maximum election timeout.
   private static final int TIMEOUTS_AFTER_REJECTION = 2;
 
   /// How long a server that has lost its database delays its own election if it gets no vote
-  /// request. The unit is the maximum election timeout. The server cannot wait forever: if the only
-  /// database left is on a learner, no voter would ever start an election.
+  /// request. The value is a multiple of the maximum election timeout. The server cannot wait
+  /// forever: if only a learner still had a database, all voters would be waiting, and no primary
+  /// would be elected.
   private static final int TIMEOUTS_WITHOUT_CANDIDATE = 20;
 
   private final ServerId self;
@@ -62,7 +63,7 @@ final class Elections {
 
   private PrimaryPreference preference = PrimaryPreference.NONE;
 
-  /// The earliest tick at which this server may start an election if it has no database.
+  /// The earliest tick at which this server may start an election if it has lost its database.
   private long lastResortTick;
 
   /// Whether the last tick had `mayCampaign` set to false.
@@ -149,18 +150,19 @@ final class Elections {
 
   // ---- time and links
 
-  /// Advances the time.
+  /// Advances the election timer and, on a primary, the heartbeat timer.
   ///
   /// A primary that has lost contact with a quorum steps down, and starts a new election after a
   /// short delay. This helps when all servers were paused together: the backups still follow the
   /// old primary, and would wait for a full timeout before starting an election. If another primary
-  /// has been elected meanwhile, the early election is harmless, because the voters reject it.
+  /// has been elected meanwhile, the early election is harmless, because the voters deny their
+  /// votes.
   void onTick(Event.Tick tick) {
     int elapsed = tick.elapsed();
     int listened = tick.listened();
     Check.that(
         1 <= listened && listened <= elapsed,
-        "invalid tick: %d elapsed, %d listened",
+        "invalid tick event: elapsed is %d and listened is %d, but listened must be from 1 to elapsed",
         elapsed,
         listened);
     filter.onTick(listened);
@@ -172,7 +174,8 @@ final class Elections {
       return;
     }
     if (campaignBlocked) {
-      // Bootstrap the cluster as soon as that is allowed: there is no primary to wait for.
+      // Elections have just become allowed, so start one soon to bootstrap the cluster. There is no
+      // primary to wait for.
       campaignBlocked = false;
       timer.shorten();
     }
@@ -218,7 +221,8 @@ final class Elections {
     }
   }
 
-  /// Returns whether the servers that have a database have had enough time to win an election.
+  /// Returns whether this server may start an election even without a database, because the servers
+  /// that do have a database have had enough time to win.
   private boolean isLastResort() {
     return timer.now() >= lastResortTick;
   }
@@ -309,9 +313,10 @@ final class Elections {
     outbox.sendAfterSync(from, new PeerMessage.VoteResponse(hardState.term(), false, denial));
   }
 
-  /// Shortens the election timer if this server has just denied its vote to a candidate whose log
-  /// is behind, and that candidate now cannot win. The candidate cannot win if the voters other
-  /// than this server, the previous primary and the dead servers are too few for a quorum.
+  /// Shortens the election timer if this server has just denied its vote to a candidate with an
+  /// outdated log, and that candidate therefore cannot win. The candidate can expect no vote from
+  /// this server, from the previous primary or from a dead server. It cannot win if the remaining
+  /// voters are too few for a quorum.
   private void campaignSoonIfCandidateCannotWin(Optional<VoteDenial> denial) {
     if (denial.equals(Optional.of(VoteDenial.LOG_BEHIND)) && state instanceof Backup) {
       Set<ServerId> unavailable = silent();
@@ -373,7 +378,8 @@ final class Elections {
   private void record(
       Votes votes, ServerId from, PeerMessage.VoteResponse response, long requestedTerm) {
     if (response.denial().isPresent()) {
-      // STALE_TERM without a higher term is the response to a request from an earlier term.
+      // Ignore STALE_TERM. The response has no higher term, so the request that was denied must be
+      // from an earlier election.
       if (response.denial().get() != VoteDenial.STALE_TERM) {
         votes.denied(from, response.denial().get());
       }
@@ -395,7 +401,7 @@ final class Elections {
       case Candidate(var votes) -> {
         switch (votes.outcome(membership(), dead)) {
           case WON -> becomePrimary();
-          // Usually caused by a split vote, so there is no primary to follow.
+          // A lost election is usually caused by a split vote, so there is no primary to follow.
           case LOST -> endCandidacy(Backup.WITHOUT_PRIMARY, !votes.deniedForLog());
           case OPEN -> retrySoonIfSplit(votes);
         }
@@ -405,9 +411,10 @@ final class Elections {
     }
   }
 
-  /// Ends a lost pre-vote. This server follows the previous primary again only if a voter reported
-  /// it as alive. If the pre-vote failed because too many voters are dead, the primary has lost its
-  /// quorum too, and clients must learn that there is no primary.
+  /// Ends a lost pre-vote. This server resumes following the previous primary only if a voter
+  /// reported that the primary is alive. Otherwise it forgets the primary. This matters if the
+  /// pre-vote failed because too many voters are dead: the primary has then lost its quorum too,
+  /// and clients must be told that there is no primary.
   private void endPreVote(Votes votes, Backup before) {
     boolean primaryAlive = votes.deniedFor(VoteDenial.PRIMARY_ALIVE);
     boolean soon = (!primaryAlive || isDead(before.primary())) && !votes.deniedForLog();
@@ -422,8 +429,8 @@ final class Elections {
   }
 
   /// Schedules an early new election if the votes are split and only the previous primary, which
-  /// has probably failed, could still break the tie. If its vote does arrive before the new
-  /// election, it still counts.
+  /// has probably failed, could still break the tie. If that server's vote does arrive before the
+  /// new election starts, the vote is counted as usual.
   private void retrySoonIfSplit(Votes votes) {
     if (votes.deniedFor(VoteDenial.ALREADY_VOTED)
         && !votes.deniedForLog()
@@ -650,8 +657,9 @@ final class Elections {
   /// side effects.
   ///
   /// @param own the timeline of this server's term
-  /// @param latest the latest membership in its log
-  /// @param appliedIndex the highest index that this server has durably recorded as committed
+  /// @param latest the latest membership in this server's log
+  /// @param appliedIndex this server's applied index; entries up to it are known to be committed,
+  ///   even after a restart
   /// @param silent tests whether a server has been silent for `ReplicaSettings.survivorTicks`
   private record SoloRules(
       ServerId self,
@@ -659,18 +667,18 @@ final class Elections {
       Membership latest,
       long appliedIndex,
       Predicate<ServerId> silent) {
-    /// Returns the membership for a new timeline, or empty if creating one could lose committed
-    /// entries. Nothing is lost if there are exactly two voters: every commit then needs both, so
-    /// this server has every committed entry. The two-voter membership must also be committed, and
-    /// must be the latest one in the log.
+    /// Returns the membership for a new timeline, or empty if creating a timeline could lose
+    /// committed entries. Nothing is lost if there are exactly two voters: every commit then needs
+    /// both, so this server has every committed entry. The two-voter membership must also be
+    /// committed, and must be the latest one in the log.
     Optional<Membership> safeMembership() {
       boolean isSafe =
           latest.voters().size() == 2
               && latest.counts(self)
               && latest.isBootstrapped()
-              // The membership must be from this server's own timeline. If it is older, the log
-              // (copied from another server) may end before the first entry of that timeline
-              // (survivor rule 7b).
+              // The membership must be from this server's current timeline. An older membership may
+              // mean that the log was copied from another server and ends before the current
+              // timeline begins (survivor rule 7b).
               && Timeline.of(latest.term()).equals(own)
               && latest.index() <= appliedIndex;
       return isSafe && latest.voters().stream().allMatch(id -> id.equals(self) || silent.test(id))
@@ -678,8 +686,8 @@ final class Elections {
           : Optional.empty();
     }
 
-    /// Returns the membership for a new timeline that an operator forces. Committed entries may be
-    /// lost.
+    /// Returns the membership for a new timeline that is forced by an operator. Committed entries
+    /// may be lost.
     Optional<Membership> forcedMembership() {
       boolean known = latest.member(self).flatMap(Member::key).isPresent();
       return latest.isBootstrapped() && known ? Optional.of(alone()) : Optional.empty();

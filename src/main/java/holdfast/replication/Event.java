@@ -8,8 +8,9 @@ import java.util.Optional;
 /// The inputs of a replica, including the passage of time.
 public sealed interface Event {
   /// Reports that `elapsed` ticks have passed since the last `Tick`. A primary advances its clock
-  /// by all of them, and then checks that it still has a quorum. Other roles advance their election
-  /// timer only by `listened`, so that a pause of their own does not trigger an election.
+  /// by `elapsed`, and then checks that it still has a quorum. In any other role, a server advances
+  /// its election timer only by `listened`, so that it does not start an election just because its
+  /// own process was paused.
   ///
   /// @param listened the number of elapsed ticks in which this server was waiting for input, at
   ///   least 1. It was paused or busy during the remaining ticks.
@@ -17,8 +18,8 @@ public sealed interface Event {
   ///   case.
   record Tick(int elapsed, int listened, boolean mayCampaign) implements Event {}
 
-  /// A message from `from`. The link is authenticated, and the sender's member key matches the
-  /// membership.
+  /// A message received from another server. The caller has checked that the link is authenticated,
+  /// and that the sender's member key matches the membership.
   record Received(ServerId from, PeerMessage message) implements Event {}
 
   /// Commands to append in this order. Each gets one response: `Appended` or `Rejected`.
@@ -36,20 +37,22 @@ public sealed interface Event {
   /// There is no response: the caller checks the membership and retries.
   record ChangeProposed(byte[] command) implements Event {}
 
-  /// Proposes the first entry of a new timeline, in which this server continues alone. The entry
+  /// Proposes the first entry of a new timeline, in which this server is the only voter. The entry
   /// must contain the membership returned by `Replica.soloMembership` or, if `forced`, by
-  /// `Replica.forcedSoloMembership`. The event is ignored if this server may no longer continue
-  /// alone.
+  /// `Replica.forcedSoloMembership`. The event is ignored if this server is no longer allowed to
+  /// create a timeline.
   record TimelineProposed(byte[] command, boolean forced) implements Event {}
 
-  /// An operator accepts the loss of any entries that this server may have lost (see
+  /// Reports that an operator allows this server to take part in elections normally again, even
+  /// though log corruption may have destroyed some of its entries (see
   /// `Replica.mayHaveLostEntries`).
   record LossAccepted() implements Event {}
 
   /// Requests a read index for a linearizable read. The response is `ReadReady` or `ReadRejected`.
   record ReadRequested(long readId) implements Event {}
 
-  /// Requests a hand-over to `target`, or by default to the voter with the highest match index.
+  /// Asks the primary to hand its role over to `target`. If `target` is empty, the eligible voter
+  /// with the highest match index is chosen.
   record TakeOverRequested(Optional<ServerId> target) implements Event {}
 
   /// Reports that an fsync has finished: the log up to `last` is on disk, and so is the hard state
@@ -62,12 +65,13 @@ public sealed interface Event {
   /// The next command cannot be applied, so nothing more is applied until the server restarts.
   record ApplyStopped() implements Event {}
 
-  /// `peer` now holds everything up to `index`: it has installed a snapshot, or needed none. The
-  /// primary probes its log again.
+  /// Reports that a snapshot transfer has ended, and that `peer` now has everything up to `index`.
+  /// Either it has installed the snapshot, or it turned out not to need it. The primary then probes
+  /// the peer's log again.
   record SnapshotEnded(ServerId peer, long index) implements Event {}
 
-  /// The process of `peer` has died: its link closed, and an immediate reconnect was refused or
-  /// reached a process with another boot id.
+  /// Reports that the process of `peer` has died. The server concludes this if the link closes and
+  /// an immediate reconnection attempt is refused, or reaches a process with a different boot id.
   record PeerDied(ServerId peer) implements Event {}
 
   /// Reports a new link to `peer`, whose process may or may not have restarted. After a `PeerDied`,

@@ -14,8 +14,9 @@ final class Outbox {
   private final List<Envelope> afterSync = new ArrayList<>();
   private final List<ReplicaResponse> responses = new ArrayList<>();
 
-  /// Queues a message that may be sent before the fsync. Only for a primary's REPLICATE, COMMIT,
-  /// HEARTBEAT and TAKE_OVER, which make no claim about its own disk (thesis §10.2.1).
+  /// Queues a message that may be sent before the fsync. Use this only for a primary's REPLICATE,
+  /// COMMIT, HEARTBEAT and TAKE_OVER, which promise nothing about the sender's disk (thesis
+  /// §10.2.1).
   void sendBeforeSync(ServerId to, PeerMessage message) {
     beforeSync.add(new Envelope(to, message));
   }

@@ -64,9 +64,9 @@ public sealed interface PeerMessage {
     }
   }
 
-  /// Announces the commit index, capped at the receiver's match index. Sent when no REPLICATE
-  /// carries it. It is not acknowledged; if it is lost, the next heartbeat has the same
-  /// information.
+  /// Announces the commit index, capped at the receiver's match index. It is sent when there is no
+  /// REPLICATE to carry the new commit index. It is not acknowledged: if it is lost, the next
+  /// heartbeat repeats the commit index.
   record Commit(long term, long commitIndex) implements PeerMessage {
     @Override
     public String toString() {

@@ -86,7 +86,8 @@ final class Primary implements RoleState {
   }
 
   /// Returns whether proposals are rejected because of a hand-over. A primary that has lost its
-  /// database is always handing over: its only task is to replicate its log to a successor.
+  /// database is always handing over, because it cannot serve clients. Its only task is to
+  /// replicate its log to a successor.
   boolean handingOver() {
     return handOver.isPresent() || !log.hasState();
   }
@@ -159,9 +160,9 @@ final class Primary implements RoleState {
     return notReady().or(() -> rules().denialOf(wanted));
   }
 
-  /// Returns why no membership change can start now, if there is a reason. A primary knows which
-  /// membership is committed only after it has committed an entry of its own term (thesis §4.1, and
-  /// its erratum). Only one change may be pending at a time.
+  /// Returns the reason why no membership change can start now, or empty if a change can start. A
+  /// primary knows which membership is committed only after it has committed an entry of its own
+  /// term (thesis §4.1, and its erratum). Only one change may be pending at a time.
   private Optional<ChangeDenial> notReady() {
     if (!committedInOwnTerm() || !membership().isBootstrapped() || isRemoved()) {
       return Optional.of(ChangeDenial.NOT_READY);
@@ -278,8 +279,8 @@ final class Primary implements RoleState {
   /// has entries of the conflicting term, the two logs may match up to the last of those entries.
   /// Otherwise all the backup's entries of that term will be replaced (thesis §3.5).
   ///
-  /// The probe does not skip past the compaction point, because the backup needs no snapshot if the
-  /// logs match there.
+  /// If that index is already compacted, the primary first probes at the compaction point. The logs
+  /// may still match there, in which case the backup needs no snapshot.
   private long retryNext(PeerMessage.ReplicateConflict rejection) {
     LogPosition conflict = rejection.conflict();
     long next =
@@ -298,9 +299,10 @@ final class Primary implements RoleState {
         "member %s acknowledged a heartbeat round that was never sent: %s",
         from,
         ack);
-    // If any server has applied a membership entry, that entry is committed. The primary needs this
-    // shortcut when a removed server has already left after learning that its removal was
-    // committed. Otherwise the primary could wait forever for that server's acknowledgement.
+    // If any server has applied a membership entry, that entry is committed, even if this primary
+    // has not counted a quorum for it. This matters when a removed server has learned from an
+    // earlier primary that its removal is committed, and has shut down. This primary could
+    // otherwise wait forever for that server's acknowledgement.
     log.memberships().committedSomewhereUpTo(Math.min(ack.appliedIndex(), log.last().index()));
     if (sentTick.isPresent()) {
       if (membership().isVoter(from)) {
@@ -459,7 +461,8 @@ final class Primary implements RoleState {
     if (!due || members.matchIndex(current.target()) < log.last().index()) {
       return current;
     }
-    // TAKE_OVER makes no claim about this server's disk, and must be sent even if the disk is full.
+    // Do not wait for the fsync: TAKE_OVER promises nothing about this server's disk, and must be
+    // sent even if the disk is full.
     outbox.sendBeforeSync(current.target(), new PeerMessage.TakeOver(term));
     return new HandOver(current.target(), current.sinceTick(), Optional.of(now));
   }

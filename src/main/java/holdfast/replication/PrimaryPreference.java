@@ -4,14 +4,15 @@ import holdfast.replication.log.ServerId;
 import java.util.List;
 import java.util.Set;
 
-/// The operator's preference for the primary. Preferred servers start elections earlier than
-/// others. Safety does not depend on it.
+/// The operator's preference as to which server should be primary. Preferred servers start
+/// elections earlier than others. Safety does not depend on this preference.
 ///
 /// @param lowest whether servers with lower ids are preferred; `order` is then empty
 /// @param order the servers in descending order of preference; unlisted servers share the last rank
 public record PrimaryPreference(boolean lowest, List<ServerId> order) {
-  /// The maximum number of preferred servers a candidate waits for. Electing a primary quickly
-  /// matters more than electing the preferred one.
+  /// A server delays its election by one interval for each more preferred server, but by at most
+  /// this many intervals. Electing a primary quickly matters more than electing the preferred
+  /// server.
   private static final int PREFERRED_MAX = 3;
 
   /// No preference.

@@ -24,8 +24,8 @@ final class Progress {
 
   private State state = State.PROBE;
 
-  /// The match index: the highest index up to which the member's log is known to equal this
-  /// primary's and to be on the member's disk. It never decreases within a term.
+  /// The match index. Up to this index, the member's log is known to match this primary's log and
+  /// to be on the member's disk. It never decreases within a term.
   private long match;
 
   /// The next index to send. In REPLICATE state it runs ahead of `match` by the entries in flight.
@@ -37,8 +37,9 @@ final class Progress {
   /// In REPLICATE state, the unacknowledged batches, identified by their last index.
   private final SendWindow inFlight;
 
-  /// The highest commit index announced to the member. Each announcement counts only up to the last
-  /// entry that the member had, or received in the same message.
+  /// The highest commit index that the member has been told and could use. A member cannot commit
+  /// entries that it lacks, so an announced commit index is recorded here only up to the member's
+  /// last known entry, including any entries sent in the same message.
   private long sentCommit;
 
   /// The highest heartbeat round acknowledged in this term, and the tick when it was sent.
@@ -63,9 +64,8 @@ final class Progress {
 
   private long markIndex;
 
-  /// The last log index that the member reported in its first heartbeat acknowledgement after
-  /// entering SNAPSHOT state. A later change of that index suggests that it has installed a
-  /// snapshot.
+  /// In SNAPSHOT state, the last log index in the member's first heartbeat acknowledgement. If a
+  /// later acknowledgement reports a different index, the member has probably installed a snapshot.
   private long reportedIndex = NONE;
 
   /// In SNAPSHOT state, whether the member is on a lower timeline.
@@ -182,8 +182,8 @@ final class Progress {
     }
   }
 
-  /// Returns the commit index to announce, capped at the match index, or 0 if the member already
-  /// has it.
+  /// Returns the commit index to announce to the member, capped at its match index, or 0 if there
+  /// is nothing new to announce.
   long unsentCommit(long commitIndex) {
     long useful = Math.min(commitIndex, match);
     return state == State.REPLICATE && useful > sentCommit ? useful : 0;

@@ -105,12 +105,13 @@ final class ProgressTracker {
   }
 
   /// Check quorum (thesis §6.2): returns whether a quorum has acknowledged a heartbeat round that
-  /// was *sent* within the last election timeout. A voter that acknowledged it grants no other vote
-  /// for that long, so this primary steps down before a new one can be elected.
+  /// was *sent* within the last election timeout. A voter does not vote for another server for one
+  /// election timeout after a heartbeat, so this primary steps down before a new primary can be
+  /// elected.
   ///
   /// A voter also counts if it has acknowledged new entries within that time, however long ago they
-  /// were sent. On a congested link heartbeats wait behind entries, and each REPLICATE restarts the
-  /// voter's election timer as a heartbeat does.
+  /// were sent. This is needed on a congested link, where heartbeats are queued behind entries.
+  /// Each REPLICATE restarts the voter's election timer, just as a heartbeat does.
   boolean isQuorumActive(long tick) {
     long since = tick - timeout.min() + 1;
     return Quorum.reached(
@@ -147,18 +148,17 @@ final class ProgressTracker {
   /// election timeout. That requires all of the following:
   ///
   /// - It is responsive, has its database and needs no snapshot.
-  /// - It has every entry on disk that the primary's log had one election timeout ago. Thesis
+  /// - Its disk has every entry that was in the primary's log one election timeout ago. Thesis
   ///   §4.2.1 has the same condition for promoting a learner.
   /// - It is not stuck on an entry that this primary has applied.
   ///
-  /// Only voters in sync count when deciding whether the cluster can spare a server: in membership
-  /// changes, hand-overs, `failuresTolerated` and writes with ack=all. Being responsive is not
-  /// enough, because a voter that needs a snapshot may respond for hours without acknowledging any
-  /// entry.
+  /// Membership changes, hand-overs, `failuresTolerated` and writes with ack=all rely only on
+  /// voters that are in sync. Being responsive is not enough, because a voter that needs a snapshot
+  /// may respond for hours without acknowledging any entry.
   ///
-  /// A voter that needs a snapshot is not demoted, because its vote may be needed to elect the
-  /// primary that will finish the transfer. For example, if one of three voters were demoted and
-  /// another then failed, the last voter could not be elected.
+  /// Although a voter that needs a snapshot is not in sync, it is not demoted. Its vote may be
+  /// needed to elect the primary that will finish the transfer. For example, if one of three voters
+  /// were demoted and another then failed, the last voter could not be elected.
   boolean isInSync(ServerId peer) {
     return isResponsive(peer)
         && matchIndex(peer) >= rounds.lastIndexSince(now - timeout.max())
@@ -220,9 +220,9 @@ final class ProgressTracker {
   }
 
   /// Returns whether this server has applied the first entry of its timeline, so that a snapshot
-  /// would contain it. An earlier snapshot would give the receiver the current term but an outdated
-  /// membership. That membership could allow the receiver to continue alone, without the entries
-  /// that this timeline has committed (survivor rule 7b).
+  /// would contain that entry. A snapshot taken earlier would give the receiver the current term
+  /// but an outdated membership. That membership could allow the receiver to make itself the only
+  /// voter, although it lacks entries that this timeline has committed (survivor rule 7b).
   private boolean hasAppliedTimelineStart() {
     long membershipTerm = log.memberships().applied().term();
     return log.termAt(log.commitIndex()).equals(Optional.of(term))
@@ -247,9 +247,9 @@ final class ProgressTracker {
 
   // ---- fault tolerance and hand-over
 
-  /// Returns how many more voter failures the cluster tolerates. Returns 0 until every voter in
-  /// sync has applied the latest membership. Before that, a voter may consider the change pending,
-  /// and still require a majority of the previous membership.
+  /// Returns how many more voter failures the cluster tolerates. Returns 0 until all in-sync voters
+  /// have applied the latest membership. Before that, a voter may consider the change pending, and
+  /// still require a majority of the previous membership.
   int failuresTolerated() {
     Membership latest = membership();
     List<ServerId> inSync =
@@ -269,10 +269,10 @@ final class ProgressTracker {
         : progress(peer).map(Progress::appliedIndex).orElse(0L);
   }
 
-  /// Returns whether `peer` can take over the primary role. It must be in sync, because proposals
-  /// are rejected until it has caught up. If this primary is stuck on an entry that it cannot
-  /// apply, `peer` must have applied that entry. Otherwise servers that are stuck on the same entry
-  /// would pass the role back and forth.
+  /// Returns whether `peer` can take over the primary role. It must be in sync, because the primary
+  /// rejects all proposals during a hand-over until the target has caught up. If this primary is
+  /// stuck on an entry that it cannot apply, `peer` must have applied that entry. Otherwise servers
+  /// that are stuck on the same entry would pass the role back and forth.
   boolean canTakeOver(ServerId peer) {
     return !peer.equals(self)
         && membership().counts(peer)

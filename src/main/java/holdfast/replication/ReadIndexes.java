@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.function.LongPredicate;
 
 /// The reads that are waiting for a read index (thesis §6.4). A read is confirmed by a heartbeat
-/// round that began after it arrived. All reads that arrive between two rounds share the next one.
-/// The number of rounds in flight is limited, because on a slow link more rounds would only delay
-/// each other and log replication.
+/// round that began after the read arrived. All reads that arrive between two rounds are confirmed
+/// together by the later round. The number of rounds in flight is limited, because on a slow link
+/// additional rounds would only delay earlier rounds and log replication.
 final class ReadIndexes {
   /// The maximum number of unconfirmed reads. Further reads are rejected.
   static final int WAITING_MAX = 65_536;
 
-  /// The maximum number of heartbeat rounds in flight that reads are waiting for.
+  /// The maximum number of unconfirmed heartbeat rounds that were started for reads.
   static final int ROUNDS_MAX = 4;
 
   private record Group(long round, long index, List<Long> readIds) {}

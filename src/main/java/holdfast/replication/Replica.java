@@ -101,7 +101,8 @@ public final class Replica {
       primary.finishStep();
     }
     if (!log.hasState()) {
-      // Nothing will apply these entries, and they must not stay in memory.
+      // Without a database, this server never applies entries. Mark them as applied anyway, so that
+      // they can be evicted from memory.
       log.applied(log.commitIndex());
     }
     checkInvariants();
@@ -240,8 +241,8 @@ public final class Replica {
             log.isApplyStopped()));
   }
 
-  /// Advances the commit index to `index`. The primary only announces indexes that this server has
-  /// acknowledged.
+  /// Advances the commit index to `index`. The primary announces only indexes that this server has
+  /// acknowledged, so an index beyond the end of the log means that this server has lost entries.
   private void commit(long index) {
     if (index > log.last().index()) {
       throw new EntriesLostException(index, log.last());
@@ -343,10 +344,10 @@ public final class Replica {
     return log.last();
   }
 
-  /// Returns whether this server may have lost acknowledged entries to log corruption. While that
-  /// is so, it starts no election, and votes only for candidates whose log ends in a later term
-  /// than that of the corrupt record. The restriction ends when this server receives an entry from
-  /// a later term than that of the corrupt record, or with `Event.LossAccepted`.
+  /// Returns whether this server may have lost acknowledged entries because its log was corrupt. If
+  /// so, it starts no election, and votes only for candidates whose log ends in a later term than
+  /// the term in which the loss occurred. These restrictions end when this server receives an entry
+  /// of such a later term, or with `Event.LossAccepted`.
   public boolean mayHaveLostEntries() {
     return log.mayHaveLostEntries();
   }
@@ -400,7 +401,8 @@ public final class Replica {
         : Optional.empty();
   }
 
-  /// Returns why this primary would not append the membership `wanted` now.
+  /// Returns the reason why this server would not append the membership `wanted` now, or empty if
+  /// it would.
   public Optional<ChangeDenial> denialOf(Membership wanted) {
     return elections.state() instanceof Primary primary
         ? primary.denialOf(wanted)
@@ -421,9 +423,10 @@ public final class Replica {
     return filter.higherPrimary();
   }
 
-  /// Returns the membership for a new timeline (see `Event.TimelineProposed`), if this server may
-  /// continue alone without losing committed entries. It must be one of two voters, and the other
-  /// must have been silent for `ReplicaSettings.survivorTicks` (survivor rule 3).
+  /// Returns the membership for a new timeline in which this server is the only voter (see
+  /// `Event.TimelineProposed`), or empty if that could lose committed entries. This server must be
+  /// one of exactly two voters, and the other voter must have been silent for
+  /// `ReplicaSettings.survivorTicks` (survivor rule 3).
   public Optional<Membership> soloMembership() {
     return elections.soloMembership(false);
   }
@@ -434,9 +437,10 @@ public final class Replica {
     return elections.canGoSoloOnceSilent();
   }
 
-  /// Returns the membership for a new timeline that an operator forces, even if other members have
-  /// more entries (survivor rule 12). Returns empty if this server knows a primary of its timeline,
-  /// if it is not a member of a bootstrapped cluster, or if `ReplicaSettings.survivorTicks` is 0.
+  /// Returns the membership for a new timeline that is forced by an operator. This is allowed even
+  /// if other members have more entries (survivor rule 12). Returns empty if this server knows a
+  /// primary of its timeline, if it is not a member of a bootstrapped cluster, or if
+  /// `ReplicaSettings.survivorTicks` is 0.
   public Optional<Membership> forcedSoloMembership() {
     return elections.soloMembership(true);
   }
@@ -451,7 +455,7 @@ public final class Replica {
 
   /// Returns how many more voter failures the cluster tolerates. If `ReplicaSettings.survivorTicks`
   /// is set, the count assumes that voters fail one at a time. Returns 0 if this server is not
-  /// primary, or if a voter in sync has not yet applied the latest membership (docs/DESIGN.md, The
+  /// primary, or if an in-sync voter has not yet applied the latest membership (docs/DESIGN.md, The
   /// last survivor).
   public int failuresTolerated() {
     return elections.state() instanceof Primary primary ? primary.members().failuresTolerated() : 0;
@@ -481,8 +485,8 @@ public final class Replica {
     return log.entries(fromIndex, entriesMax, bytesMax);
   }
 
-  /// Returns the index up to which the log of `peer` is known to equal this primary's and to be on
-  /// disk, or 0 if this server is not primary.
+  /// Returns the match index of `peer`, up to which its log is known to match this primary's log
+  /// and to be on disk. Returns 0 if this server is not primary.
   public long matchIndex(ServerId peer) {
     return elections.state() instanceof Primary primary ? primary.members().matchIndex(peer) : 0;
   }
@@ -507,8 +511,9 @@ public final class Replica {
     return timeout.min();
   }
 
-  /// Returns whether `peer` acknowledged a heartbeat that this primary sent within
-  /// `electionTicksMax`. True for the primary itself, false on a server that is not primary.
+  /// Returns whether `peer` has acknowledged a heartbeat that was sent within the last maximum
+  /// election timeout. Returns true for the primary itself, and always false if this server is not
+  /// primary.
   public boolean isUp(ServerId peer) {
     return elections.state() instanceof Primary primary && primary.members().isUp(peer);
   }
@@ -520,17 +525,18 @@ public final class Replica {
   }
 
   /// Returns the lowest match index among the other voters that are responsive and need no
-  /// snapshot. Every voter in sync is among them. Returns `Long.MAX_VALUE` if no voter qualifies,
-  /// and 0 if this server is not primary.
+  /// snapshot. This includes all other voters that are in sync. Returns `Long.MAX_VALUE` if no
+  /// voter qualifies, and 0 if this server is not primary.
   public long minVoterMatchIndex() {
     return elections.state() instanceof Primary primary
         ? primary.members().minVoterMatchIndex()
         : 0;
   }
 
-  /// Returns the members that need a snapshot, because the entries that they lack are compacted or
-  /// they are on a lower timeline. The server submits `Event.SnapshotEnded` after each transfer.
-  /// Returns an empty list if this server is not primary.
+  /// Returns the members that need a snapshot. A member needs a snapshot if it is on a lower
+  /// timeline, or if it is missing entries that this server has already compacted. The server
+  /// submits `Event.SnapshotEnded` after each transfer. Returns an empty list if this server is not
+  /// primary.
   public List<ServerId> membersNeedingSnapshot() {
     return elections.state() instanceof Primary primary
         ? primary.members().membersNeedingSnapshot()

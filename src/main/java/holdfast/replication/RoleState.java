@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// A replica's role, together with the state that exists only in that role.
 sealed interface RoleState
     permits RoleState.Backup, RoleState.PreCandidate, RoleState.Candidate, Primary {
-  /// The state of a backup, which follows the primary of its term if it knows one.
+  /// The state of a backup, which follows the primary of its term once that primary is known.
   ///
   /// @param aliveUntil the tick until which the primary is considered alive, or 0 if no primary was
   ///   seen in this term

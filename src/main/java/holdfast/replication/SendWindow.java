@@ -3,14 +3,14 @@ package holdfast.replication;
 import java.util.ArrayDeque;
 
 /// Limits the bytes in flight to one receiver, based on the measured bandwidth of the link. The
-/// window is the amount that the link carries in its minimum round-trip time plus `queueTime`. This
-/// keeps the link busy, while the next message, such as a heartbeat, is queued for at most
-/// `queueTime`.
+/// window size is the bandwidth multiplied by the sum of the minimum round-trip time and
+/// `queueTime`. This keeps the link busy, but delays the next message, such as a heartbeat, by at
+/// most `queueTime`.
 ///
 /// The estimates follow BBR (Cardwell et al., 2016). Each acknowledged message gives a rate sample:
 /// the bytes acknowledged during its round trip, divided by that round-trip time. The bandwidth is
-/// the highest recent sample. A round ends with the first acknowledgement of a message that was
-/// sent in that round.
+/// the highest recent sample. The window is adjusted once per round. A round ends with the first
+/// acknowledgement of a message that was sent in that round.
 ///
 /// Times may have any unit, as long as all calls use the same one. Not thread-safe.
 public final class SendWindow {
@@ -18,15 +18,15 @@ public final class SendWindow {
   /// window is smaller.
   private static final long INITIAL_BYTES = 32 << 10;
 
-  /// The minimum window size. It is also the minimum size of the parts in which a larger window is
-  /// sent.
+  /// The minimum window size. A larger window is sent in several parts, and this is also the
+  /// minimum size of a part.
   private static final long PART_BYTES = 16 << 10;
 
   /// The number of parts in which a full window is sent, so that the link stays busy while one part
   /// is being acknowledged.
   private static final int PARTS = 4;
 
-  /// A window at most doubles in a round.
+  /// The maximum factor by which the window grows in one round.
   private static final int GROWTH_MAX = 2;
 
   /// How long a rate sample stays valid, as a multiple of `queueTime` (1 s by default).
@@ -46,7 +46,8 @@ public final class SendWindow {
 
   /// A message in flight.
   ///
-  /// @param arrivedBefore the total number of bytes that were acknowledged when it was sent
+  /// @param arrivedBefore the total number of bytes that had been acknowledged when this message
+  ///   was sent
   private record Sent(long number, long bytes, long time, long arrivedBefore) {}
 
   private final long bytesMax;
@@ -76,7 +77,8 @@ public final class SendWindow {
   private double previousRate;
   private long rateTime;
 
-  /// Whether the last round was limited by the link, and not by the sender.
+  /// Whether throughput in the last round was limited by the link's bandwidth, as opposed to the
+  /// sender having too little to send.
   private boolean isSaturated;
 
   // The current round, which ends when a message numbered above `roundNumber` is acknowledged.
@@ -163,7 +165,7 @@ public final class SendWindow {
 
   /// Records a rate sample. The highest recent sample is used as the bandwidth, because a slow disk
   /// or a busy CPU makes some samples too low. Samples are also too low while there is little to
-  /// send, so the caller then passes only those that raise the estimate.
+  /// send. In that case, the caller passes in a sample only if it raises the estimate.
   private void onRate(double measured, long now) {
     if (now - rateTime > RATE_QUEUE_TIMES * queueTime) {
       previousRate = rate;

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 /// server's term, vote, log or commit index. Also tracks the last contact with each peer, and the
 /// highest timeline seen.
 ///
-/// Time is counted in ticks. A pause of this server counts as one tick, because it could not
-/// receive messages during the pause.
+/// Time is counted in ticks. If this server's process is paused, the whole pause counts as one
+/// tick. Peers would otherwise seem silent, although this server just could not receive their
+/// messages.
 final class TimelineFilter {
   /// How a message is handled.
   enum Decision {
@@ -18,7 +19,7 @@ final class TimelineFilter {
     ACCEPTED,
     /// The message is dropped.
     IGNORED,
-    /// The sender is a live primary of a higher timeline, which this server asks to join.
+    /// The sender is a live primary of a higher timeline. This server asks to join that timeline.
     SUPERSEDED
   }
 

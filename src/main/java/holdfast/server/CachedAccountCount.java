@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A cached count of the accounts. The constructor takes the first count, so that a server with
-/// data never reports itself as empty. Thread-safe.
+/// A cached count of the accounts. The constructor counts them immediately, so that a server with
+/// accounts never reports 0 to its peers. Thread-safe.
 final class CachedAccountCount {
   /// Minimum interval between two counts. Accounts are counted only on demand.
   private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -20,7 +20,7 @@ final class CachedAccountCount {
   private final AtomicLong nextCount;
   private volatile long last;
 
-  /// @param accounts reads the database
+  /// @param accounts counts the accounts in the database
   CachedAccountCount(LongSupplier accounts) {
     this.accounts = accounts;
     count();

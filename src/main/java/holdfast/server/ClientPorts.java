@@ -25,22 +25,22 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the ports for line-based protocols, which use one virtual thread per connection. Owns the
-/// memory budget and the connection limit that all client connections share, including those of the
-/// web port.
+/// Opens the ports for line-based protocols, which use one virtual thread per connection. Also owns
+/// the memory budget and the connection limit. Both are shared by all client connections, including
+/// those on the web port.
 final class ClientPorts implements AutoCloseable {
   /// Maximum bytes that a client may leave unread before it is disconnected with SLOW_CONSUMER.
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
-  /// The share of the heap that all connections together may use, in eighths. The next constant is
-  /// the share for unauthenticated connections.
+  /// The memory budget of all connections together, in eighths of the heap.
+  /// `EIGHTHS_UNAUTHENTICATED` is the budget of the unauthenticated connections.
   private static final int EIGHTHS_OF_HEAP = 3;
 
   private static final int EIGHTHS_UNAUTHENTICATED = 2;
 
-  /// The bytes of heap required for each allowed connection, with TLS here and without TLS in the
-  /// next constant. With these values, the maximum number of idle connections uses about three
-  /// quarters of the connections' memory budget.
+  /// The bytes of heap required for each allowed TLS connection. `HEAP_PER_PLAIN_CONNECTION` is the
+  /// equivalent without TLS. The values are chosen so that, at the connection limit, idle
+  /// connections use about three quarters of the connections' memory budget.
   private static final int HEAP_PER_TLS_CONNECTION = 104 << 10;
 
   private static final int HEAP_PER_PLAIN_CONNECTION = 22 << 10;
@@ -96,7 +96,7 @@ final class ClientPorts implements AutoCloseable {
       return wanted;
     }
     log.info(
-        "accepting at most {} client connections, which fit into a heap of {} MiB",
+        "accepting at most {} client connections, because the heap has only {} MiB",
         fitting,
         heapBytes >> 20);
     return (int) fitting;
@@ -131,7 +131,8 @@ final class ClientPorts implements AutoCloseable {
         port -> new HttpServer.Tls(certificates.orElseThrow()::browserEngine, port::allowsPlain));
   }
 
-  /// Returns true if browsers get the cluster's own certificate, because there is no public one.
+  /// Returns true if browsers are given a certificate from the cluster's own CA, because there is
+  /// no certificate from a public CA.
   boolean usesClusterCertificate() {
     return certificates.filter(all -> all.expiry().publicCertificate().isEmpty()).isPresent();
   }

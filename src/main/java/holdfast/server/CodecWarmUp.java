@@ -57,13 +57,14 @@ final class CodecWarmUp {
       encodeAndDecodeAWrite();
       encodeAndDecodeOwnCommands();
     } catch (FrameException | CommandCodec.UnreadableCommandException e) {
-      throw new IllegalStateException("the codecs cannot read what they write", e);
+      throw new IllegalStateException(
+          "codec warm-up failed: a sample frame or command could not be decoded after encoding", e);
     }
     return null;
   }
 
-  /// Runs the codecs that a chat message passes through. Jackson links accessors only at their
-  /// first call.
+  /// Encodes and decodes a sample chat message with every codec involved. Building the codecs is
+  /// not enough, because Jackson links a record's accessors only when they are first called.
   private static void encodeAndDecodeAWrite()
       throws FrameException, CommandCodec.UnreadableCommandException {
     ClientRequest request =
@@ -96,8 +97,8 @@ final class CodecWarmUp {
         new ServerEvent.Message("#a", 1, "a", "a", 1, Optional.empty(), Optional.empty(), ""));
   }
 
-  /// Runs the codec on the commands that servers generate themselves, without a client request,
-  /// soon after they start.
+  /// Encodes and decodes samples of the commands that a server generates on its own soon after
+  /// starting.
   private static void encodeAndDecodeOwnCommands() throws CommandCodec.UnreadableCommandException {
     for (Command command :
         List.of(

@@ -24,8 +24,8 @@ final class FileDescriptorLimit {
 
   private FileDescriptorLimit() {}
 
-  /// Returns the allowed number of client connections. This is `wanted`, unless the process's file
-  /// descriptor limit is too low, which is logged.
+  /// Returns the allowed number of client connections. This is normally `wanted`. If the process's
+  /// file descriptor limit is too low for that, logs a warning and returns a smaller number.
   static int connectionsMax(int wanted) {
     int limit = limit().orElse(Integer.MAX_VALUE);
     int most = Math.min(wanted, availableToClients(limit));
@@ -41,8 +41,9 @@ final class FileDescriptorLimit {
   }
 
   /// Returns the number of descriptors available to clients: `limit` minus `RESERVED`, but at least
-  /// half of `limit`. If `limit` is below about 600, the remaining reserve is so small that
-  /// connections being rejected can briefly use up descriptors that the server needs.
+  /// half of `limit`. If `limit` is below about 600, few descriptors are left for the server
+  /// itself. Excess connections can then briefly exhaust them, because each holds a descriptor
+  /// until it has been rejected.
   static int availableToClients(int limit) {
     return Math.max(limit / 2, limit - RESERVED);
   }

@@ -38,7 +38,7 @@ final class Gateways {
   private final Member own;
   private final ClientConnections connections;
 
-  /// Why optional ports are not open, for STATUS.
+  /// The reasons why optional ports could not be opened. STATUS shows them as warnings.
   private final List<Condition> closedPorts = new CopyOnWriteArrayList<>();
 
   private volatile Optional<ClientPorts> clientPorts = Optional.empty();
@@ -146,7 +146,7 @@ final class Gateways {
     return httpPort.map(http -> http.address("/metrics"));
   }
 
-  /// Sets whether clients are being sent to other servers. The web port is closed while they are,
+  /// Sets whether clients are being sent to other servers. The web port is closed during that time,
   /// and reopened afterwards. Never blocks.
   void setAvoided(boolean avoided) {
     webPort.ifPresent(port -> port.setAvoided(avoided));

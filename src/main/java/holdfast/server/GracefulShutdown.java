@@ -56,7 +56,7 @@ final class GracefulShutdown {
       gateways.stopListening();
       connections.forEach(connection ->
           connection.requestReconnect(
-              "this server is stopping; connect to another server. This one handles requests until you do"));
+              "this server is stopping; connect to another server. This server keeps handling your requests for a few more seconds"));
       await(connections::isEmpty, DISCONNECT_TIMEOUT);
       gate.beginShutdown();
       await(this::isDrained, DRAIN_TIMEOUT);

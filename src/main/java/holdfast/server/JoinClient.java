@@ -34,8 +34,8 @@ public final class JoinClient {
   private final String seedHost;
   private final int seedPort;
 
-  /// The members returned by the first successful attempt. They are cached because this server may
-  /// restart to install a snapshot while the seed is down.
+  /// The members returned by the first successful join. They are cached because this server may
+  /// restart to install a snapshot, and the seed may be down by then.
   private Optional<List<Member>> members = Optional.empty();
 
   private JoinClient(Member own, String seedHost, int seedPort) {
@@ -138,8 +138,8 @@ public final class JoinClient {
   }
 
   /// Returns the reason why a server with `config` could not connect to `member`, such as an
-  /// incompatible protocol version. A different secret is not reported. Returns empty if the two
-  /// are compatible, or if `member` does not respond.
+  /// incompatible protocol version. Returns empty if the two are compatible, or if `member` does
+  /// not respond. A mismatch of cluster secrets is not reported.
   public static Optional<String> difference(ServerConfig config, Member member) {
     try {
       return PeerJoin.findIncompatibility(

@@ -24,10 +24,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps unused data directories from the initial installation from serving clients. Installing the
-/// Holdfast package bootstraps a single-server cluster on every machine. That cluster's directory
-/// is a *leftover* if it has no accounts and the cluster never had another member. Leftovers are
-/// renamed, never deleted.
+/// Detects data directories left over from package installation, and renames them so that no server
+/// serves clients from them. Installing the Holdfast package bootstraps a single-server cluster on
+/// every machine. That cluster's directory is a *leftover* if it has no accounts and the cluster
+/// never had another member. Leftovers are never deleted.
 public final class LeftoverDirectories {
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss").withZone(ZoneOffset.UTC);
@@ -50,8 +50,8 @@ public final class LeftoverDirectories {
   }
 
   /// Fails if this server would start an empty cluster although the data directory holds the data
-  /// of another server, which the config file does not list. That happens when a package
-  /// installation has overwritten the operator's config file.
+  /// of a server that is not listed in the config file. That happens when a package installation
+  /// has overwritten the operator's config file.
   ///
   /// @throws StartException with exit status 4
   static void checkNoDataIsIgnored(ServerConfig config, ServerId self) throws StartException {
@@ -68,8 +68,9 @@ public final class LeftoverDirectories {
     } catch (IOException e) {
       throw new StartException(StartException.FAILED, FileOwner.describe(e));
     }
-    // Starting empty is allowed if the config file lists servers on other machines. This server may
-    // then be a replacement for the unlisted one, and it cannot bootstrap a new cluster alone.
+    // Starting empty is allowed if the config file lists servers on other machines. This server
+    // then cannot bootstrap a new cluster on its own, and it may be a legitimate replacement for
+    // the unlisted server.
     if (!ignored.isEmpty()
         && named.stream().noneMatch(LeftoverDirectories::isUsed)
         && config.servers().stream().allMatch(config::isLocal)) {
@@ -83,8 +84,8 @@ public final class LeftoverDirectories {
     }
   }
 
-  /// Renames the leftover directories of servers that do not run on this machine. A failure is only
-  /// logged, because `checkNoDataIsIgnored` does not depend on the renaming.
+  /// Renames the leftover directories of servers that do not run on this machine. Renaming is only
+  /// a clean-up, and `checkNoDataIsIgnored` works without it, so a failure is just logged.
   static void renameOthers(ServerConfig config, ServerId self) {
     try {
       for (Path directory : directories(config.dataDir())) {
@@ -92,7 +93,7 @@ public final class LeftoverDirectories {
             && !isLocal(config, directory)
             && DirectorySummary.hasData(directory)
             && !isUsed(directory)
-            // Check this last, because it briefly takes the lock.
+            // Test for a lock last, because the test itself briefly locks the directory.
             && !DataDirectory.isLocked(directory)) {
           log.info(
               "renamed {} to {}: it holds an unused cluster without accounts",
@@ -149,7 +150,8 @@ public final class LeftoverDirectories {
     return free;
   }
 
-  /// Returns true if `directory` has accounts, has had other members, or cannot be read.
+  /// Returns true if `directory` must not be treated as a leftover: it has accounts, its cluster
+  /// has had other members, or it cannot be read.
   private static boolean isUsed(Path directory) {
     try {
       return DirectorySummary.inspect(directory)

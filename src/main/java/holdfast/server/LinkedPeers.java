@@ -21,8 +21,8 @@ final class LinkedPeers implements Peers, FileService.Links {
   private final ServerAddresses addresses;
   private volatile PeerLinks links;
 
-  /// The last REPLICATE, cached because the same one usually goes to several backups. Only the
-  /// replica thread sends it.
+  /// The most recently encoded REPLICATE. Its encoding is cached because the same message usually
+  /// goes to several backups. No lock is needed, because only the replica thread sends REPLICATE.
   private Optional<PeerMessage.Replicate> lastReplicate = Optional.empty();
 
   private byte[] lastReplicateFrame = new byte[0];

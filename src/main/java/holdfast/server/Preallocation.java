@@ -1,9 +1,9 @@
 package holdfast.server;
 
-/// The sizes of the files that a server fills with zeros in advance, because fsync is slow on a
-/// growing file. Tests that start many servers use smaller sizes.
+/// The sizes of the files that a server preallocates by filling them with zeros. Preallocation is
+/// used because fsync is slow on a growing file. Tests that start many servers use smaller sizes.
 ///
-/// @param logFileBytesMax the size of a log file, unless `log.keep` requires a smaller one
+/// @param logFileBytesMax the maximum size of a log file; files are smaller if `log.keep` is small
 /// @param walBytes the initial size of the database's write-ahead log
 public record Preallocation(int logFileBytesMax, long walBytes) {
   /// The production sizes. One log file holds about a second of writes at full speed. SQLite's

@@ -5,9 +5,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /// Detects starvation of the virtual threads that serve clients. It starts a trivial virtual
-/// thread, the probe, and checks whether it has run. Virtual threads are not preempted, so one
-/// infinite loop per CPU blocks them all. The probe is also delayed on a paused or overloaded
-/// machine, but only infinite loops make the process consume CPU time meanwhile. Not thread-safe.
+/// thread, the probe, and checks whether that thread has run. Not thread-safe.
+///
+/// Virtual threads are not preempted, so if every CPU is running an infinite loop, no other virtual
+/// thread can run. The probe is also delayed on a paused or overloaded machine. CPU time tells the
+/// two cases apart: with infinite loops, the process keeps consuming CPU time while the probe
+/// waits.
 final class SchedulerProbe {
   enum State {
     OK,

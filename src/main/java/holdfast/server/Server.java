@@ -65,13 +65,14 @@ public final class Server implements AutoCloseable {
   private static final String VERSION =
       Optional.ofNullable(Server.class.getPackage().getImplementationVersion()).orElse("dev");
 
-  /// How long to wait for each reader of the store when the process exits.
+  /// How long to wait for each thread that reads the store to stop, when the process is about to
+  /// exit.
   private static final Duration READER_STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  /// How long to wait for each reader of the store when this process will reopen the directory. The
-  /// wait is effectively unlimited, because POSIX locks belong to the process: a reader that closed
-  /// its file late would release the locks of the reopened database. Readers stop soon after an
-  /// interrupt, so the timeout is never reached.
+  /// How long to wait for each thread that reads the store to stop, when this process is going to
+  /// reopen the directory. The wait is effectively unlimited, because POSIX locks belong to the
+  /// process: a reader that closed its file late would release the locks of the reopened database.
+  /// Readers stop soon after an interrupt, so the timeout is never reached.
   private static final Duration READER_STOP_TIMEOUT_ON_RESTART = Duration.ofDays(1);
 
   private static final Logger log = LoggerFactory.getLogger(Server.class);
@@ -93,10 +94,11 @@ public final class Server implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private Optional<Workers.Worker> acme = Optional.empty();
 
-  /// The dependencies that tests replace.
+  /// The dependencies that can be replaced in tests.
   ///
-  /// @param limits must be the same on all servers
-  /// @param hashKib the memory cost of hashing a password, which also determines its duration
+  /// @param limits the chat limits, which must be the same on all servers
+  /// @param hashKib the memory cost of hashing a password, which also determines how long hashing
+  ///   takes
   public record Dependencies(
       InstantSource wallClock,
       ChatLimits limits,
@@ -238,7 +240,8 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  /// Rejects a server that belongs on another machine, before its directory is created.
+  /// Fails if `local.server` says that this machine runs a different server than `self`. Called
+  /// before the data directory of `self` is created.
   private static void requireLocal(ServerConfig config, ServerId self) throws StartException {
     Optional<ServerId> declared = config.local().map(LocalServer::id);
     if (declared.isPresent() && !declared.get().equals(self)) {

@@ -20,13 +20,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides where this server listens, and where it dials the other servers.
+/// Decides at which address this server listens, and at which addresses it dials the other servers.
 ///
-/// Members are normally dialled at their addresses in the cluster's membership. A server moves when
-/// its own config file gives it a different address: it then listens at the new address and
-/// advertises it. Once a peer has reached it there and has verified its member key, the peer keeps
-/// using the new address, and `MembershipManager` updates the membership. Other addresses of the
-/// machine, such as those of a VPN or of containers, are never advertised.
+/// Members are normally dialled at their addresses in the cluster's membership. If a server's own
+/// config file gives it a different address, the server has moved: it listens at the new address
+/// and advertises that address to its peers. A peer keeps using the new address once it has reached
+/// the server there and verified the server's member key. `MembershipManager` then updates the
+/// membership. Other addresses of the machine, such as those of a VPN or of containers, are never
+/// advertised.
 ///
 /// While a member is unreachable, it is also dialled at its address in the local config file, in
 /// case all servers have moved at once.
@@ -85,8 +86,9 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
                 .map(line -> new PeerLinks.PeerAddress(peer, line.host(), line.peerPort())));
   }
 
-  /// Returns the address at which other servers reach `self`. This is the address in the config
-  /// file if it belongs to this machine, and otherwise the one in the membership.
+  /// Returns the address at which other servers reach `self`. The address in the config file is
+  /// preferred. If that address does not belong to this machine but the address in the membership
+  /// does, the latter is used.
   ///
   /// @throws ConfigException if neither the log nor the config file lists `self`
   static Member own(ServerConfig config, ServerId self, StoredLog stored) throws ConfigException {
@@ -112,8 +114,8 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
     return own;
   }
 
-  /// Updates this server's address in the membership if it is the only member, so that clients
-  /// learn the new address. In a larger cluster, the other servers update it.
+  /// Updates this server's address in the membership if this server is the only member, so that
+  /// clients learn the new address. In a larger cluster, the other servers make that update.
   static void adopt(
       Member own,
       Membership known,

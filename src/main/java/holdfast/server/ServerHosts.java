@@ -32,7 +32,8 @@ final class ServerHosts {
         .toList();
   }
 
-  /// Returns a check that accepts only HTTP requests whose Host header names one of the servers.
+  /// Returns a check that accepts an HTTP request only if its Host header is the name or address of
+  /// one of the servers.
   HostCheck check() {
     return new HostCheck(this::all);
   }

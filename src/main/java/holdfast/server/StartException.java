@@ -11,7 +11,8 @@ public final class StartException extends Exception {
   /// The exit code if a port or the data directory is in use.
   static final int IN_USE = 3;
 
-  /// The exit code if the cluster rejects this server, or this server rejects its disk or schema.
+  /// The exit code if the cluster rejects this server, or if this server must not use its data
+  /// directory, for example because the schema version is unsupported.
   static final int REJECTED = 4;
 
   private static final long serialVersionUID = 1L;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Serves the peer port while a server opens its data directory, which takes minutes if the index
-/// must be rebuilt. It rejects every link. The rejection names this server's cluster, so that other
-/// servers do not bootstrap a new cluster in the meantime.
+/// must be rebuilt. Every incoming link is rejected. The rejection identifies this server's
+/// cluster, so that other servers do not bootstrap a new cluster in the meantime.
 final class StartingPeerPort implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(StartingPeerPort.class);
 

@@ -32,7 +32,7 @@ final class StoreOpener {
   /// Maximum number of reads queued for the read pool. Further reads fail with BUSY.
   private static final int READS_WAITING_MAX = 1_024;
 
-  /// The minimum number of files over which the `log.keep` bytes of retained log are spread.
+  /// The retained log (`log.keep` bytes) is split into at least this many files.
   private static final int LOG_FILES_MIN = 8;
 
   /// Maximum time between SQL commits. Delaying a commit lets many writes share its cost. A read
@@ -98,8 +98,8 @@ final class StoreOpener {
         new CommandCodec());
   }
 
-  /// Completes an interrupted `restore` by moving the data directory that it prepared into place.
-  /// Does nothing if there is no prepared directory.
+  /// Completes an interrupted `restore` command by moving the restored data directory into place.
+  /// Does nothing if no restored directory is waiting.
   private static void completeRestore(Path directory) throws IOException {
     if (!DataDirectory.isLocked(directory)) {
       NewDirectories.install(directory, Instant.now())

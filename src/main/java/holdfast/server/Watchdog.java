@@ -105,7 +105,7 @@ final class Watchdog implements AutoCloseable {
     SchedulerProbe.State state = scheduler.check();
     isBusy = state != SchedulerProbe.State.OK;
     if (state == SchedulerProbe.State.HUNG) {
-      ProcessEnd.onHang("the threads of client connections are in infinite loops");
+      ProcessEnd.onHang("the threads that serve clients are starved, probably by infinite loops");
     }
   }
 
@@ -117,8 +117,8 @@ final class Watchdog implements AutoCloseable {
     }
   }
 
-  /// Closes connections with pending requests, which only the blocked replica thread could
-  /// complete.
+  /// Closes every connection that has pending requests. Those requests cannot complete while the
+  /// replica thread is blocked.
   private void closeWaiting() {
     connections.forEach(connection -> {
       if (!connection.hasNoOpenRequests()) {

@@ -34,18 +34,18 @@ import org.slf4j.LoggerFactory;
 /// opened or fails, the server reports a `fault`, keeps serving its other clients, and retries
 /// every second.
 ///
-/// Servers on the same machine can share a second port, in addition to their own. The shared port
-/// works as long as any of those servers is running, and browsers have to accept only one
-/// certificate for it. Thread-safe.
+/// Servers on the same machine can share a second port, in addition to their individual ports. The
+/// shared port works as long as any of those servers is running, and browsers have to accept only
+/// one certificate for it. Thread-safe.
 final class WebPort implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebPort.class);
 
   /// Time without input or output after which an HTTP connection is closed.
   private static final Duration HTTP_IDLE_MAX = Duration.ofSeconds(60);
 
-  /// Jetty starts at the first connection, or at the latest after this delay. The delay keeps Jetty
-  /// from competing with the first election for CPU. Starting it without a connection makes it
-  /// ready before a failover sends browsers here.
+  /// The delay after which Jetty is started, unless a connection has already started it. The delay
+  /// keeps Jetty from competing with the first election for CPU. Jetty is started even without a
+  /// connection, so that it is ready when a failover sends browsers here.
   private static final Duration START_DELAY = Duration.ofSeconds(15);
 
   /// Interval between checks of the port, and between attempts to open it.
@@ -67,8 +67,8 @@ final class WebPort implements AutoCloseable {
   // The fields below are written under this object's lock, which is held while a port is opened or
   // closed.
 
-  /// The listener of this server's own port, followed by that of the shared port. Empty while the
-  /// port is closed.
+  /// The open listeners: first for this server's own port, then for the shared port if there is
+  /// one. Empty while the web port is closed.
   private volatile List<Listener> listeners = List.of();
 
   /// Why the port is closed although it should be open.
@@ -186,8 +186,8 @@ final class WebPort implements AutoCloseable {
   }
 
   /// Returns the URL of this server's web client. Returns empty if the web port listens only on
-  /// loopback while the cluster spans several machines, because on another machine a loopback URL
-  /// would lead to a different server.
+  /// loopback while the cluster spans several machines, because a loopback URL opened on another
+  /// machine would not lead to this server.
   Optional<String> url() {
     return url;
   }

@@ -64,8 +64,8 @@ public final class EnvironmentProxy extends ProxySelector {
   }
 
   /// Returns an authenticator that sends each proxy password only to its own proxy. Returns empty
-  /// if no password is set. An unnecessary authenticator would do harm, because an `HttpClient`
-  /// that has one turns a 401 response into an exception.
+  /// if no password is set, because an authenticator has a side effect: it makes `HttpClient` turn
+  /// a 401 response into an exception.
   public Optional<Authenticator> authenticator() {
     if (login("https").isEmpty() && login("http").isEmpty()) {
       return Optional.empty();

@@ -62,9 +62,10 @@ public final class FileOwner {
     }
   }
 
-  /// Returns the reason why the current user must not run a server in `directory`, or empty if
-  /// there is none. Either the directory contains files that the user cannot access, or the user is
-  /// root and would create files that the directory's owner cannot access.
+  /// Returns the reason why the current user must not run a server in `directory`, or empty if the
+  /// user may do so. There are two possible reasons: the directory contains files that the user
+  /// cannot access, or the user is root and would create files that the directory's owner cannot
+  /// access.
   public static Optional<String> accessProblem(Path directory) throws IOException {
     boolean exists = Files.isDirectory(directory);
     Path existing = exists ? directory : directory.toAbsolutePath().getParent();

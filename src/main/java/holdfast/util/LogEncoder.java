@@ -15,7 +15,8 @@ public final class LogEncoder extends EncoderBase<ILoggingEvent> {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
-  /// Initialized from the environment, for lines that are logged before the configuration is read.
+  /// Whether lines are written as JSON. The initial value comes from the environment, and applies
+  /// until the configuration has been read.
   private static volatile boolean json = "json".equals(System.getenv("HOLDFAST_LOG_FORMAT"));
 
   private final PatternLayoutEncoder text = new PatternLayoutEncoder();

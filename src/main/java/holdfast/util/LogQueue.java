@@ -34,7 +34,7 @@ public final class LogQueue extends AsyncAppender {
 
   @Override
   protected synchronized void append(ILoggingEvent event) {
-    // Leaves space for the line that reports the dropped ones.
+    // Keep one slot free for the warning about dropped lines.
     if (getRemainingCapacity() < 2) {
       dropped++;
       return;

@@ -8,11 +8,11 @@ import java.util.Optional;
 /// Rate-limits a log statement, and counts the lines that it suppresses. Thread-safe.
 ///
 /// The limit can apply per key, such as a client's address, so that a flood from one source does
-/// not hide the lines of the others. The number of keys is bounded, and further keys share one
-/// limit.
+/// not hide the lines of other sources. Only a bounded number of keys is tracked; all further keys
+/// share a single limit.
 public final class LogThrottle {
-  /// Maximum interval of the limit that untracked keys share. It is short so that, during a flood
-  /// from many keys, the lines of a new key are suppressed only briefly.
+  /// The maximum interval for the rate limit shared by all untracked keys. It is short so that,
+  /// during a flood from many keys, the lines of a new key are suppressed only briefly.
   private static final long OVERFLOW_INTERVAL_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
   private final long intervalNanos;
@@ -36,8 +36,9 @@ public final class LogThrottle {
     this.overflow = new Window(Math.min(intervalNanos, OVERFLOW_INTERVAL_NANOS_MAX));
   }
 
-  /// Returns empty if the caller must suppress its line. Otherwise returns a suffix for the line
-  /// with the number of lines suppressed since the previous one, or "" if there were none.
+  /// Decides whether the caller may log a line now, and returns empty if it may not. Otherwise
+  /// returns a suffix to append to the line. The suffix says how many lines were suppressed since
+  /// the last logged line, and is "" if no line was suppressed.
   public Optional<String> next(long nowNanos) {
     return next("", nowNanos);
   }

@@ -15,8 +15,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Creates files and directories that only the current user can read, for messages, account data
-/// and secrets.
+/// Creates files and directories that only the current user can read. Used for storing messages,
+/// account data and secrets.
 public final class OwnerOnly {
   private static final Set<PosixFilePermission> OTHERS =
       EnumSet.of(

@@ -100,8 +100,8 @@ public final class ProcessEnd implements Runnable {
     }
   }
 
-  /// A failure that may mean that the server has lost data, and must not continue even after a
-  /// restart.
+  /// An exception that may indicate data loss. If data was lost, the server must stay down, and
+  /// restarting it does not help.
   public interface DataLoss {
     /// Returns a message that says what happened and what the operator must do, or empty if a
     /// restart may help.

@@ -73,7 +73,7 @@ public record RecordShape(String typeName, List<Component> components, Construct
       }
     }
 
-    /// Returns whether `value` is the default that an absent field gets.
+    /// Returns whether `value` equals the default value that is used when the field is absent.
     public boolean isDefault(Object value) {
       return absent.isPresent() && absent.get().equals(value);
     }

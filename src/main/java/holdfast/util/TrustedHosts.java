@@ -3,11 +3,11 @@ package holdfast.util;
 import java.net.URI;
 import java.util.regex.Pattern;
 
-/// An allowlist for URLs that come from untrusted input, against server-side request forgery. It
-/// lists names instead of excluding private addresses, because the owner of a name can make it
-/// resolve to any address. Callers must also check the target of each redirect.
+/// An allowlist of hosts for URLs from untrusted input, which protects against server-side request
+/// forgery. It lists host names instead of excluding private addresses, because the owner of a host
+/// name can make it resolve to any address. Callers must also check the target of each redirect.
 ///
-/// @param names matches the whole name of a trusted host
+/// @param names a pattern that must match the entire host name
 public record TrustedHosts(Pattern names) {
   public static final int HTTPS_PORT = 443;
 

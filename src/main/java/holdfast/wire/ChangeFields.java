@@ -8,8 +8,8 @@ import holdfast.replication.member.MemberChange;
 import holdfast.util.Max;
 import java.util.Optional;
 
-/// The fields of a membership change other than its kind and subject. Used both in client requests
-/// and between servers.
+/// The optional fields of a membership change, used both in client requests and between servers.
+/// They exclude the kind of change and its subject, which is the member being changed.
 ///
 /// @param successor the server that replaces the subject
 /// @param host the host on which the new or moved member listens
@@ -18,7 +18,7 @@ public record ChangeFields(
     Optional<String> host,
     @Max(Max.PORT) Optional<Integer> clientPort,
     @Max(Max.PORT) Optional<Integer> peerPort) {
-  /// Returns the fields that `change` has.
+  /// Extracts the fields from `change`. Fields that do not apply to its kind are empty.
   public static ChangeFields of(MemberChange change) {
     return switch (change) {
       case MemberChange.Add(Member member) ->

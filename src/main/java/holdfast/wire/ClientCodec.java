@@ -101,7 +101,7 @@ public final class ClientCodec {
         error.retryAfterMs().map(OptionalLong::of).orElse(OptionalLong.empty()));
   }
 
-  /// Parses the payload of an OK response as the type that the request expects.
+  /// Parses the payload of an OK response as `type`, which depends on the request.
   ///
   /// @throws FrameException if a field is missing or has the wrong type
   public static <T extends OkPayload> T payload(Class<T> type, byte[] payload)

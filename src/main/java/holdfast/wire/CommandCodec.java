@@ -31,8 +31,8 @@ import tools.jackson.core.exc.StreamReadException;
 /// Encodes and decodes log commands, as compact JSON that begins with the command version:
 /// `{"v":1,`.
 ///
-/// A command is encoded only once, without a timestamp. The primary splices the timestamp in. After
-/// that, the same bytes are replicated and stored.
+/// A command is encoded only once, without a timestamp. The primary inserts the timestamp into the
+/// encoded bytes, which are then replicated and stored unchanged.
 public final class CommandCodec implements MembershipReader, WriteCodec {
   /// The newest command version that this server can write and read. Each command is written with
   /// the lowest command version that can express it (see `Since`), so that older servers can read
@@ -120,7 +120,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// Returns a copy of `body` with the timestamp `time`, in milliseconds since the epoch.
   public static byte[] stamp(byte[] body, long time) {
-    Check.that(versionOf(body) > 0, "a command must begin with its version");
+    Check.that(versionOf(body) > 0, "an encoded command must begin with its command version");
     Check.that(!startsWith(body, PREFIX_BYTES, TIME), "the command already has a timestamp");
     Check.that(time >= 0 && time <= Json.INTEGER_MAX, "timestamp %d is out of range", time);
     byte[] digits = ascii(Long.toString(time));
@@ -162,8 +162,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// `decode`. Always leaves the parser at the end of the command.
   ///
   /// @param line the input of the parser
-  /// @return the command, or empty if this release cannot read it. `decode` reports the reason when
-  ///   the entry is applied
+  /// @return the command, or empty if this release cannot read it. In that case, `decode` reports
+  ///   the reason later, when the entry is applied
   public static Optional<Command> decodeEmbedded(JsonParser parser, byte[] line) {
     int start = (int) parser.currentTokenLocation().getByteOffset();
     int depth = parser.streamReadContext().getNestingDepth() - 1;
@@ -185,12 +185,13 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     int version = versionOf(command);
     if (version > VERSION) {
       throw new UnreadableCommandException(
-          "it has command version %d, and this server reads up to version %d"
+          "the entry has command version %d, but this server supports command versions only up to %d"
               .formatted(version, VERSION),
           true);
     }
     if (version == 0) {
-      throw new UnreadableCommandException("it does not begin with a command version", false);
+      throw new UnreadableCommandException(
+          "the entry does not begin with a command version", false);
     }
     try {
       return Json.parse(command, objectParser);
@@ -205,7 +206,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     Class<? extends Command> type = TYPES.get(name);
     if (type == null) {
       throw new FrameException(
-          ErrorCode.UNKNOWN_TYPE, "its type is missing, or unknown in command version " + VERSION);
+          ErrorCode.UNKNOWN_TYPE,
+          "the command type is missing, or is unknown in command version " + VERSION);
     }
     if (type == Command.Found.class) {
       BootstrapFields fields = Json.bind(BootstrapFields.class, parser);
@@ -241,7 +243,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return stamp(body(versionToRaiseTo(version), "FOUND", fields), time);
   }
 
-  /// Encodes a membership without raising the command version.
+  /// Encodes a MEMBERS command that leaves the cluster's command version unchanged.
   public static byte[] members(long time, Membership membership, boolean outside) {
     return members(time, membership, outside, 1);
   }
@@ -260,9 +262,10 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   }
 
   /// Returns the command version with which to encode an entry that raises the cluster's command
-  /// version to `version`. Raising it to 3 or higher migrates the schema and changes the chat
-  /// rules. The entry then carries the new command version itself, so that a downgraded server
-  /// cannot apply it. Other entries carry command version 1.
+  /// version to `version`. Raising the cluster to command version 3 or higher migrates the schema
+  /// and changes the chat rules. Such an entry is encoded with the new command version, so that a
+  /// server that was downgraded to an older release cannot apply it. All other such entries are
+  /// encoded with command version 1.
   private static int versionToRaiseTo(int version) {
     return version >= Command.VERSION_1_2 ? version : 1;
   }
@@ -272,8 +275,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return Optional.of(version).filter(_ -> version > 1);
   }
 
-  /// Returns the membership in a FOUND or MEMBERS entry, or empty for other entries. Reads only the
-  /// first bytes of other entries.
+  /// Returns the membership in a FOUND (bootstrap) or MEMBERS entry. For any other entry, reads
+  /// only the first bytes and returns empty.
   @Override
   public Optional<Membership> membershipOf(LogEntry entry) {
     byte[] command = entry.command();

@@ -10,8 +10,9 @@ import java.util.function.BiConsumer;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/// The top-level fields of a frame from an untrusted sender, which may appear in any order. The
-/// whole line is checked against the limits. A field that is `null` counts as absent.
+/// The top-level fields of a frame from an untrusted sender. The fields may appear in any order,
+/// and a field that is `null` counts as absent. The whole line is checked against the JSON limits,
+/// such as the maximum nesting depth.
 public final class Envelope {
   private static final byte[] EMPTY_OBJECT = {'{', '}'};
 

@@ -5,8 +5,8 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.util.JsonParserDelegate;
 
-/// Limits the number of fields per object, also in values that are skipped. This bounds the work of
-/// duplicate detection. Jackson's `StreamReadConstraints` have no such limit.
+/// Limits the number of fields per object, even inside values that are skipped. This bounds the
+/// cost of detecting duplicate fields. Jackson's `StreamReadConstraints` have no such limit.
 final class FieldLimitParser extends JsonParserDelegate {
   private static final int FIELDS_MAX = 128;
 
@@ -15,8 +15,8 @@ final class FieldLimitParser extends JsonParserDelegate {
   }
 
   /// Advances to the next token, and checks the field limit when moving from a field name to its
-  /// value. Overriding this method is enough: Jackson has many methods that advance to a name, but
-  /// only this one advances to a value.
+  /// value. No other method needs this check: Jackson has many methods that advance to a field
+  /// name, but only `nextToken` advances to a value.
   @Override
   public JsonToken nextToken() {
     if (delegate.hasToken(JsonToken.PROPERTY_NAME)

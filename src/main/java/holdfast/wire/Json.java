@@ -39,15 +39,19 @@ import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reads and writes records as JSON, with jackson-databind and the limits that hold for all frames.
-/// Parsers share no state that input can change; see [IsolatedJsonFactory]. Thread-safe.
+/// Reads and writes records as JSON with jackson-databind, and enforces the limits that apply to
+/// all frames. One input cannot affect how another is parsed; see [IsolatedJsonFactory].
+/// Thread-safe.
 ///
 /// A record has one field per component, in snake_case. Unknown fields are ignored, `null` counts
-/// as absent, and no value is coerced. A field is required unless its component is one of these:
+/// as absent, and no value is coerced. A field is required, except in these cases:
 ///
-/// - an `Optional`, which is omitted if empty, or written as `null` with `@JsonInclude(ALWAYS)`
-/// - `@JsonInclude(NON_DEFAULT)` or `@JsonInclude(NON_EMPTY)`: `false`, 0 or an empty list, omitted
-/// - `@JsonProperty(defaultValue = "50")`, or `@JsonSetter(nulls = AS_EMPTY)` for an empty string
+/// - The component is an `Optional`. An empty value is omitted, or written as `null` if the
+///   component has `@JsonInclude(ALWAYS)`.
+/// - It has `@JsonInclude(NON_DEFAULT)` or `@JsonInclude(NON_EMPTY)`. The default is `false`, 0 or
+///   an empty list, and is omitted when writing.
+/// - It has an explicit default, such as `@JsonProperty(defaultValue = "50")`, or
+///   `@JsonSetter(nulls = AS_EMPTY)` for an empty string.
 public final class Json {
   /// The largest integer that every JSON parser represents exactly.
   public static final long INTEGER_MAX = (1L << 53) - 1;
@@ -103,7 +107,8 @@ public final class Json {
             coercion.setCoercion(shape, CoercionAction.Fail);
           }
         })
-        // A request's header is not in its payload; see `RequestPayloads`.
+        // A request's header is not part of its JSON payload, so inject a default header.
+        // `RequestPayloads` replaces it with the real header.
         .injectableValues(
             new InjectableValues.Std().addValue(RequestHeader.class, RequestHeader.PLAIN))
         .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
@@ -131,8 +136,8 @@ public final class Json {
     return MAPPER.writeValueAsBytes(value);
   }
 
-  /// Encodes a frame that consists of `type` and the fields that `rest` writes, followed by a
-  /// newline.
+  /// Encodes a frame, followed by a newline. The `type` field comes first, and the callback `rest`
+  /// writes the remaining fields.
   public static byte[] frame(String type, Consumer<JsonGenerator> rest) {
     ByteArrayOutputStream line = new ByteArrayOutputStream(FRAME_BYTES);
     try (JsonGenerator json = MAPPER.createGenerator(line)) {
@@ -157,16 +162,17 @@ public final class Json {
     T parse(JsonParser parser) throws FrameException;
   }
 
-  /// Reads a record from a JSON object that a server wrote, or that [Envelope] has checked.
+  /// Reads a record from a JSON object. The object must come from a server, or must have been
+  /// checked by [Envelope].
   ///
-  /// @throws FrameException if a field is missing or has the wrong type, or the record rejects its
-  ///   value
+  /// @throws FrameException if a field is missing or has the wrong type, or the record's
+  ///   constructor rejects a value
   public static <T> T read(Class<T> type, byte[] json) throws FrameException {
     return parse(json, parser -> bind(type, parser));
   }
 
-  /// Parses one JSON object that a server wrote, or that [Envelope] has checked. Does not detect
-  /// duplicate fields.
+  /// Parses one JSON object without detecting duplicate fields. The object must come from a server,
+  /// or must have been checked by [Envelope].
   public static <T> T parse(byte[] json, ObjectParser<T> objectParser) throws FrameException {
     checkStart(json, json.length);
     return parse(MAPPER.createParser(json), objectParser);
@@ -220,7 +226,8 @@ public final class Json {
     } catch (ValueInstantiationException e) {
       throw FrameException.badRequest(rejection(e));
     } catch (InputCoercionException e) {
-      throw FrameException.badRequest(JsonValues.mustBe("within its range", parser).getMessage());
+      throw FrameException.badRequest(
+          JsonValues.mustBe("a number within the range of its type", parser).getMessage());
     } catch (DatabindException e) {
       // Jackson's deserializer for string lists wraps an item's exception, so unwrap it.
       if (e.getCause() instanceof InvalidRequestException invalid) {

@@ -13,7 +13,8 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.TokenStreamContext;
 
 /// Reads the value at a parser's current token, without coercion: 7 is not a string, and 1.0 is not
-/// an integer. Every method throws an `InvalidRequestException` that names the field.
+/// an integer. If a value is invalid, each method throws an `InvalidRequestException` whose message
+/// includes the field name.
 public final class JsonValues {
   private static final int SERVER_ID_DIGITS_MAX = Integer.toString(ServerId.MAX).length();
   private static final int DIGEST_CHARACTERS = 22;
@@ -31,7 +32,8 @@ public final class JsonValues {
     return false;
   }
 
-  /// Returns the value of a required field, which is `null` if the field was absent.
+  /// Returns `value`, the value of a required field. Throws an exception if it is `null`, which
+  /// means that the field was absent.
   public static <T> T required(String field, T value) {
     if (value == null) {
       throw new InvalidRequestException("`" + field + "` is missing");
@@ -61,7 +63,8 @@ public final class JsonValues {
     return parser.getBooleanValue();
   }
 
-  /// Reads an integer from 0 to `max`. No protocol has negative numbers.
+  /// Reads an integer from 0 to `max`. Holdfast's protocols have no negative numbers in their
+  /// payloads.
   public static long count(JsonParser parser, long max) {
     long value = isLong(parser) ? parser.getLongValue() : -1;
     if (value < 0 || value > max) {

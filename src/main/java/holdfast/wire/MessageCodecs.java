@@ -14,10 +14,12 @@ import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 
-/// Streaming codecs for the records on the path of every chat message: the SEND request, its
-/// command, its response and the MESSAGE event. They replace data binding for these records, so a
-/// component that is added to one of the records must also be added here; `MessageCodecsTest` fails
-/// otherwise. The response and the event have no streaming decoder, because only clients read them.
+/// Hand-written streaming codecs for the records that are needed for every chat message: the SEND
+/// request, its command, its response and the MESSAGE event.
+///
+/// These records bypass data binding, so any component that is added to them must also be added
+/// here. `MessageCodecsTest` checks this. The response and the event have no streaming decoder,
+/// because only clients read them.
 final class MessageCodecs {
   private MessageCodecs() {}
 

@@ -75,8 +75,8 @@ final class WireModule extends SimpleModule {
     addSerializer(ServerEvent.Message.class, new Writer<>(MessageCodecs::writeEvent));
   }
 
-  /// Uses the JDK's encoder, which is much faster than Jackson's. Snapshots and files can be many
-  /// megabytes.
+  /// Writes bytes as base64 with the JDK's encoder, which is much faster than Jackson's. Speed
+  /// matters because snapshots and files can be many megabytes.
   private static void writeBase64(byte[] bytes, JsonGenerator json) {
     byte[] text = Base64.getEncoder().encode(bytes);
     json.writeRawUTF8String(text, 0, text.length);

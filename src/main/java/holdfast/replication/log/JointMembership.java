@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The memberships whose majorities are needed for a commit. Normally only `latest` is needed, and
-/// `before` equals it. While `latest` changes the voters and is not known to be committed, a
-/// majority of `before` is needed as well (survivor rule 2).
+/// `before` equals it. If `latest` changes the set of voters, a majority of the previous
+/// membership, `before`, is needed as well until the change is known to be committed (survivor rule
+/// 2).
 ///
 /// Votes, check quorum and read indexes use only `latest`, as in thesis §4.1: the majorities of two
 /// memberships that differ by one voter always overlap.
@@ -24,8 +25,8 @@ public record JointMembership(Membership before, Membership latest) {
     return latest.member(id).isPresent() || before.member(id).isPresent();
   }
 
-  /// Returns the members to replicate to: the current members, and removed ones that still count
-  /// for a commit.
+  /// Returns the members to replicate to. These are the current members, plus any member whose
+  /// removal is still pending, because its acknowledgement still counts towards a commit.
   public List<Member> members() {
     List<Member> all = new ArrayList<>(latest.members());
     for (Member member : before.members()) {

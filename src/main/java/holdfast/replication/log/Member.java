@@ -10,10 +10,10 @@ import java.util.Optional;
 
 /// A member of the cluster.
 ///
-/// @param key the random identity of its data directory (128 bits in hex), or empty until the log
-///   records it. A server that has lost its disk, and so may have forgotten its vote, is recognized
-///   by its new key. After bootstrap, votes and acknowledgements therefore count only from members
-///   whose key is recorded.
+/// @param key the member key: the random identity of the member's data directory (128 bits in hex),
+///   or empty until it is recorded in the log. A changed key reveals that a server has lost its
+///   disk, and so may have forgotten its vote. After bootstrap, votes and acknowledgements
+///   therefore count only from members whose key is recorded.
 /// @param moved whether an operator changed the address after the member was added, so that older
 ///   configuration files may have an outdated address
 public record Member(

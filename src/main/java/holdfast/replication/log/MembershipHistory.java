@@ -4,8 +4,9 @@ import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The memberships in the log that are in effect, or that a truncation may restore. The latest one
-/// takes effect as soon as it is appended (thesis §4.1). Truncating it restores the previous one.
+/// Tracks the current membership in the log, and the earlier memberships that could take effect
+/// again if the log is truncated. A membership takes effect as soon as its entry is appended
+/// (thesis §4.1). If that entry is truncated, the previous membership is restored.
 public final class MembershipHistory {
   private final Membership configured;
   private final MembershipReader reader;

@@ -19,8 +19,8 @@ public final class ReplicatedLog {
   private final MembershipHistory memberships;
   private final long cacheBytesMax;
 
-  /// The first index of each run of entries with the same term, mapped to that term. Covers all
-  /// kept entries.
+  /// Maps the index at which each term begins in the log to that term. Covers all entries that are
+  /// not compacted.
   private final TreeMap<Long, Long> runs = new TreeMap<>();
 
   private final EntryWindow window;
@@ -38,8 +38,8 @@ public final class ReplicatedLog {
 
   /// The term in which this server lost the end of its log to corruption, or 0 (see
   /// `StoredLog.lostTailTerm`). Invariant: it is 0, or at least the term of the last entry. It is
-  /// reset to 0 when an entry of a later term is appended, because the log then contains every lost
-  /// entry that was committed.
+  /// reset to 0 when an entry of a later term is appended. The log then matches that of a later
+  /// primary, which has every committed entry, so no committed entry is missing any more.
   private long lostTailTerm;
 
   /// See `Event.ApplyStopped`.
@@ -80,7 +80,7 @@ public final class ReplicatedLog {
         last.equals(compactedPosition)
             || (runs.firstKey() == compactedPosition.index() + 1
                 && runs.lastEntry().getValue() == last.term()),
-        "stored log: terms %s do not cover %s to %s",
+        "the stored log is inconsistent: its index of terms %s does not cover the entries from %s to %s",
         runs,
         compactedPosition,
         last);
@@ -113,7 +113,7 @@ public final class ReplicatedLog {
     return mayHaveLostEntries() ? new LogPosition(lostTailTerm, Long.MAX_VALUE) : last;
   }
 
-  /// Accepts the loss of any entries that may be missing.
+  /// Stops treating this log as possibly incomplete, so that `mayHaveLostEntries` returns false.
   public void acceptLoss() {
     lostTailTerm = 0;
   }
@@ -343,7 +343,7 @@ public final class ReplicatedLog {
     List<LogEntry> found = reader.read(fromIndex, max, bytesMax);
     Check.that(
         (!found.isEmpty() || fromIndex <= commitIndex) && found.size() <= max,
-        "read %d entries, expected 1 to %d",
+        "the log reader returned %d entries, but 1 to %d were expected",
         found.size(),
         max);
     for (int i = 0; i < found.size(); i++) {
@@ -445,7 +445,8 @@ public final class ReplicatedLog {
 
   /// A contiguous range of entries in memory that grows at the end and shrinks at both ends.
   private static final class EntryWindow {
-    /// The number of free slots at the front above which the list is compacted.
+    /// The backing list is compacted only when it has more than this many unused slots at the
+    /// front.
     private static final int FREE_SLOTS_MAX = 1_024;
 
     /// A placeholder for removed entries, so that they can be garbage-collected.

@@ -5,8 +5,8 @@ import holdfast.util.Check;
 /// A server's id, from 1 to 4095. It is never reused within a cluster. On the wire it is a decimal
 /// string.
 public record ServerId(int value) implements Comparable<ServerId> {
-  /// The largest id. Ids have twelve bits, because a timeline's terms contain the id of its creator
-  /// (docs/DESIGN.md).
+  /// The largest id. Ids are limited to twelve bits, because each term number embeds the id of the
+  /// server that created its timeline (docs/DESIGN.md).
   public static final int MAX = 4095;
 
   public ServerId {

@@ -8,19 +8,20 @@ import java.util.List;
 /// @param compacted the position just before the first retained entry, or `NONE` if nothing was
 ///   compacted
 /// @param last the position of the last entry, or `compacted` if no entry is retained
-/// @param terms the first position of each run of entries with the same term, ascending; covers
+/// @param terms the position of the first retained entry of each term, in ascending order; covers
 ///   `compacted.index()+1 .. last.index()`
-/// @param memberships the memberships that are in effect or that a truncation may restore,
-///   ascending by index. The first may be at or before `compacted`. Empty before bootstrap.
+/// @param memberships the current membership, preceded by any earlier ones that could take effect
+///   again if the log is truncated. The first may be at or before `compacted`. Empty before
+///   bootstrap.
 /// @param configured the members from the configuration file, in effect while `memberships` is
 ///   empty
 /// @param appliedIndex the index of the last applied command
 /// @param commitIndex the last index known to be committed; at least `appliedIndex`
-/// @param hasState false if the server has lost its database and cannot rebuild it from the log. It
-///   then applies nothing, and `appliedIndex` equals `commitIndex`.
+/// @param hasState false if the server has lost its database and cannot rebuild it from the log.
+///   The server then applies nothing, and `appliedIndex` equals `commitIndex`.
 /// @param lostTailTerm the server's term when it lost the end of its log to corruption, or 0 if
-///   that has not happened. It may have acknowledged entries of this or earlier terms that it no
-///   longer has.
+///   that has not happened. The lost entries are from this term or earlier, and the server may have
+///   acknowledged them.
 public record StoredLog(
     HardState hardState,
     LogPosition compacted,

@@ -3,8 +3,9 @@ package holdfast.replication.log;
 import holdfast.util.Check;
 import java.util.Comparator;
 
-/// A branch of the cluster's history that one server created by continuing alone (docs/DESIGN.md,
-/// The last survivor). Every term contains its timeline in its upper 24 bits.
+/// A branch of the cluster's history. A server creates a new timeline when it makes itself the only
+/// voter (docs/DESIGN.md, The last survivor). The upper 24 bits of every term identify its
+/// timeline.
 ///
 /// The first timeline is (0, 0), and without `survivor.takeover` there is no other. Timelines are
 /// ordered by number, then by creator. When servers of two timelines meet, the higher timeline
@@ -12,7 +13,7 @@ import java.util.Comparator;
 ///
 /// @param number 0 to 4095, higher than any number that the creator had seen
 /// @param creator the id of the server that created the timeline, or 0 for the first timeline and
-///   for one that an operator created
+///   for timelines created by an operator
 public record Timeline(int number, int creator) implements Comparable<Timeline> {
   /// The number of low-order bits of a term that count elections.
   public static final int TERM_BITS = 29;

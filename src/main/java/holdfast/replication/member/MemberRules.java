@@ -25,9 +25,9 @@ public record MemberRules(
     Predicate<ServerId> inSync,
     Predicate<ServerId> staysInSync,
     boolean survivor) {
-  /// Returns why `wanted` must not become the next membership, or empty if it may. It may differ
-  /// from the current membership in at most one member (thesis §4.1). Recording the key of a member
-  /// that had none does not count as a difference.
+  /// Returns the reason why `wanted` must not become the next membership, or empty if it is
+  /// allowed. `wanted` may differ from the current membership in at most one member (thesis §4.1).
+  /// Recording a member's key for the first time does not count as a difference.
   public Optional<ChangeDenial> denialOf(Membership wanted) {
     List<ServerId> changed = new ArrayList<>();
     for (Member member : wanted.members()) {
@@ -124,8 +124,9 @@ public record MemberRules(
         wanted.key().isPresent() && member.key().isPresent() && !wanted.key().equals(member.key());
     if (otherKey) {
       return new ChangeStep.Rejected(
-          "server %s is already a member, with another data directory".formatted(wanted.id())
-              + "; the new one may be missing votes and messages. Restore the old directory or,"
+          "server %s is already a member, but joined with another data directory"
+                  .formatted(wanted.id())
+              + "; the new directory may be missing votes and messages. Restore the old directory or,"
               + " if it is lost, replace the member with a new server that has an unused id");
     }
     if (!member.sameAddress(wanted) && wanted.key().isEmpty()) {
@@ -232,8 +233,9 @@ public record MemberRules(
   }
 
   /// Returns the next step of a replacement. The old member is removed before its successor is
-  /// added. In this order, replacing a dead member never requires a larger quorum from the live
-  /// voters. The successor is validated first, so that an invalid request removes nothing.
+  /// added. Adding the successor first could enlarge the quorum while the old member, which may be
+  /// dead, still counts as a voter. The successor is validated before the removal, so that an
+  /// invalid request removes nothing.
   private ChangeStep toReplace(ServerId id, Member successor) {
     if (id.equals(successor.id())) {
       return new ChangeStep.Rejected(
@@ -287,7 +289,8 @@ public record MemberRules(
     return Optional.empty();
   }
 
-  /// Returns the membership that promotes the first eligible learner.
+  /// Returns a membership in which the first eligible learner is promoted to voter, or empty if no
+  /// learner is eligible.
   public Optional<Membership> promotion() {
     for (Member member : current.members()) {
       Membership wanted = current.with(member.withVote(true));
@@ -306,7 +309,7 @@ public record MemberRules(
     /// The previous change is not committed.
     CHANGE_PENDING,
     HANDING_OVER,
-    /// More than one member differs, or an existing key would change.
+    /// More than one member would change, or a member's recorded key would change.
     NOT_ONE_CHANGE,
     /// The id belonged to a former member.
     ID_RETIRED,
@@ -322,7 +325,7 @@ public record MemberRules(
     TOO_FEW_IN_SYNC
   }
 
-  /// The next step of a primary towards a `MemberChange`.
+  /// The next step that a primary must take to carry out a `MemberChange`.
   public sealed interface ChangeStep {
     /// The change is made and committed.
     record Done() implements ChangeStep {}

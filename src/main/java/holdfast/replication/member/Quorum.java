@@ -9,12 +9,13 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/// Computes majorities. A quorum is more than half of *all* voters of a membership, but only voters
-/// for which `Membership.counts` is true contribute to it.
+/// Computes majorities. The size of a quorum is more than half of *all* voters of a membership.
+/// However, a voter helps to reach that size only if `Membership.counts` is true for it.
 public final class Quorum {
   private Quorum() {}
 
-  /// Returns whether a quorum of `membership` satisfies `has`.
+  /// Returns whether the voters for which the predicate `has` is true form a quorum of
+  /// `membership`.
   public static boolean reached(Membership membership, Predicate<ServerId> has) {
     int count = 0;
     for (ServerId voter : membership.voters()) {
@@ -25,15 +26,15 @@ public final class Quorum {
     return count >= membership.quorum();
   }
 
-  /// Returns the highest index that a quorum of both memberships holds. This is the candidate for
-  /// the new commit index.
+  /// Returns the highest index that is stored on a quorum of each of the two memberships. The
+  /// commit index may advance at most to this index.
   public static long index(JointMembership joint, ToLongFunction<ServerId> match) {
     long index = index(joint.latest(), match);
     return joint.pending() ? Math.min(index, index(joint.before(), match)) : index;
   }
 
-  /// Returns the highest index that a quorum of `membership` holds, given each voter's match index,
-  /// or 0 if there is no quorum.
+  /// Returns the highest index that is stored on a quorum of `membership`, given each voter's match
+  /// index. Returns 0 if too few voters count to form a quorum.
   static long index(Membership membership, ToLongFunction<ServerId> match) {
     List<Long> held = new ArrayList<>();
     for (ServerId voter : membership.voters()) {

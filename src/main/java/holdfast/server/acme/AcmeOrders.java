@@ -53,8 +53,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Obtains and renews one certificate for the cluster's web host names from a public CA (ACME, RFC
-/// 8555). The primary places the order. For each name, the CA connects to port 443 of any server
-/// that the name resolves to, and expects the response to a TLS-ALPN-01 challenge (RFC 8737). The
+/// 8555). The primary places the order. For each name, the CA connects to port 443 at any one of
+/// the name's addresses, and expects the response to a TLS-ALPN-01 challenge (RFC 8737). The
 /// primary therefore replicates that response to all servers before it asks the CA to connect.
 ///
 /// The first order waits until all servers have been restarted with the new web settings, because
@@ -95,8 +95,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   private final ReplicaExecutor replica;
   private volatile Optional<String> warning = Optional.empty();
 
-  /// An operator's request for an order. It completes with the error message, or with "" on
-  /// success.
+  /// An operator's pending request to order a certificate. The future completes with an error
+  /// message, or with "" on success.
   private final BlockingQueue<CompletableFuture<String>> requests = new ArrayBlockingQueue<>(1);
 
   /// The `System.nanoTime` at which the first certificate order began to wait for servers that are
@@ -216,12 +216,12 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     return outdated.isEmpty() || !isFirst(used)
         ? Optional.empty()
         : Optional.of(
-            "no public certificate for %s yet: the order waits for server %s to use the same web settings. Copy the settings and restart it, or run `certificate` to order now"
+            "no public certificate for %s yet: ordering is delayed until server %s has the same web settings as this server. Copy the settings there and restart that server, or run `certificate` to order now"
                 .formatted(names().getFirst(), outdated));
   }
 
-  /// Returns true if the first certificate order must wait, because a server still has outdated web
-  /// settings or may be restarting.
+  /// Returns true if the first certificate order must wait, either because a server still has
+  /// outdated web settings, or because a server is down and may be restarting.
   private boolean awaitsRestart(Optional<X509Certificate> used) {
     boolean isOutdated = restartWarning(used).isPresent();
     if (isOutdated
@@ -280,7 +280,9 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     }
     if (!result.fault().isEmpty()) {
       log.warn(
-          "no public certificate for some of {}: {}", String.join(", ", names), result.fault());
+          "no public certificate for some of the names {}: {}",
+          String.join(", ", names),
+          result.fault());
     }
     store(result.ended());
     return result;
@@ -387,7 +389,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
 
   // ---- the replicated state
 
-  /// Replaces the replicated state, and waits until it is applied here.
+  /// Proposes `next` as the replicated ACME state, and waits until this server has applied it.
   private void store(AcmeState next) throws InterruptedException {
     String text = next.text();
     Command command =

@@ -30,17 +30,17 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The cluster's certificate from a public CA, and the state of its order. It is replicated as a
-/// preference of account 0, which represents the cluster.
+/// The cluster's certificate from a public CA, and the state of its order. The state is replicated
+/// by storing it as a preference of account 0, which represents the cluster.
 ///
 /// @param chain the certificate chain (DER), or empty if there is none
 /// @param keys the private key, encrypted once with each valid cluster secret, newest first
-/// @param domain the first name of the last order
-/// @param failures the attempts since the last success, including the one in progress
+/// @param domain the first host name in the last order
+/// @param failures the number of attempts since the last success, including an attempt in progress
 /// @param next when to retry after a failure, in ms since the epoch
 /// @param fault why the last attempt failed and what to do, or empty if it did not fail
-/// @param challenged the name that the CA is about to validate, or empty if there is none
-/// @param answer the challenge response that a server of that name must present
+/// @param challenged the host name that the CA is about to validate, or empty if there is none
+/// @param answer the challenge response that servers must present for `challenged`
 public record AcmeState(
     byte[] chain,
     List<byte[]> keys,
@@ -207,11 +207,11 @@ public record AcmeState(
     return new AcmeState(chain, keys, domain, 0, 0, "", "", NOTHING);
   }
 
-  /// Returns a warning if orders fail while the certificate is missing, incomplete or about to
-  /// expire.
+  /// Returns a warning if the last order failed and the certificate is missing, does not cover all
+  /// names, or is about to expire.
   ///
-  /// @param used the certificate that the servers present
-  /// @param names the names that it should cover
+  /// @param used the certificate in use
+  /// @param names the host names that the certificate should cover
   Optional<String> warning(Optional<X509Certificate> used, List<String> names, Instant now) {
     List<String> missing = new ArrayList<>(names);
     used.ifPresent(present -> missing.removeAll(namesOf(present)));

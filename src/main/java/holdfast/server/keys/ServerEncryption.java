@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class ServerEncryption implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ServerEncryption.class);
 
-  /// Interval between two checks for changed files and expiring certificates.
+  /// Interval between checks for changed certificate files and for expiring certificates.
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
   /// The shorter check interval used until the cluster is bootstrapped. Bootstrapping may change

@@ -6,12 +6,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Locale;
 import java.util.Optional;
 
-/// A summary of a server's data directory. If a server connects to a server of a different cluster,
-/// the summaries show the operator which of the two holds the chat history.
+/// A summary of a server's data directory. If servers of two different clusters connect, their
+/// summaries show the operator which cluster holds the chat history.
 ///
 /// @param logEntries the index of the last log entry
-/// @param putAside describes quarantined data or an unfinished restore next to the directory, if
-///   the directory itself is empty
+/// @param putAside describes any quarantined data or unfinished restore that was found next to the
+///   data directory. Present only if the data directory itself is empty
 /// @param databaseLost see `StoredLog.hasState`
 public record DirectoryContent(
     @JsonInclude(NON_DEFAULT) long logEntries,

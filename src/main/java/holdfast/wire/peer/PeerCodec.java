@@ -68,15 +68,15 @@ public final class PeerCodec {
     };
   }
 
-  /// Encodes a request that tests whether a peer responds. It is a READ_INDEX, to which servers of
-  /// every release and in every role respond. It has the read id 0, which no real read uses, so the
-  /// response has no effect.
+  /// Encodes a request that tests whether a peer responds. READ_INDEX is used because every server
+  /// responds to it, whatever its release or role. The read id is 0, which is never assigned to a
+  /// real read, so the response has no effect.
   public static byte[] probe(int self) {
     return encode(new ServerId(self), new PeerFrame.ReadIndex(0, 0));
   }
 
-  /// Returns whether a line is a response, which proves that its sender receives this server's
-  /// frames. Reads only the type.
+  /// Returns whether a line is a response frame, judging by its type alone. A response proves that
+  /// the peer is receiving this server's frames.
   public static boolean isResponse(byte[] line) {
     for (byte[] head : RESPONSES) {
       if (line.length > head.length && Arrays.equals(line, 0, head.length, head, 0, head.length)) {
@@ -95,8 +95,8 @@ public final class PeerCodec {
     return line(self, RecordShape.of(record.getClass()).typeName(), term, record);
   }
 
-  /// Builds the readers and writers that the replica thread needs, so that their first use cannot
-  /// delay a heartbeat. Takes a few tenths of a second in a new process.
+  /// Builds the JSON readers and writers for the replica thread in advance, so that their first use
+  /// cannot delay a heartbeat. Takes a few tenths of a second in a new process.
   public static void prepare() {
     Json.prepare(PeerPayloads.TYPES);
     Json.prepare(List.of(PeerFrame.Heartbeat.class, PeerFrame.HeartbeatAck.class));

@@ -27,14 +27,15 @@ public sealed interface PeerFrame {
   /// fields, so they have their own records.
   record Core(PeerMessage message) implements PeerFrame {}
 
-  /// HEARTBEAT. At least once per second it includes the report that backups need for STATUS.
+  /// A HEARTBEAT frame. At least once per second, it includes the primary's cluster report, from
+  /// which backups respond to STATUS requests.
   record Heartbeat(
       @JsonUnwrapped PeerMessage.Heartbeat message, @JsonUnwrapped Optional<ClusterReport> report)
       implements PeerFrame {}
 
   /// The primary's report on the cluster.
   ///
-  /// @param servers the table that STATUS shows
+  /// @param servers the status of each server, as shown by STATUS
   /// @param failuresTolerated how many more voter failures the cluster tolerates
   /// @param failuresAwaitingFiles see `OkPayload.Status`
   /// @param time the cluster time, in milliseconds since the epoch
@@ -74,13 +75,13 @@ public sealed interface PeerFrame {
   /// A backup's report on itself.
   ///
   /// @param time the backup's wall-clock time, in milliseconds since the epoch
-  /// @param digestIndex the log index that `digest` covers: a multiple of 1,000, or 0
+  /// @param digestIndex the last log index included in `digest`: a multiple of 1,000, or 0
   /// @param digest the running digest up to `digestIndex`, in hex
   /// @param syncMs the backup's fsync latency in milliseconds, rounded down
   /// @param rescue counts the backup's writes from an earlier timeline, if it has any
   /// @param doubt known or suspected corruption of the backup's database, if any
-  /// @param filesIndex the log index up to which the backup has all attached files, except for lost
-  ///   ones. Release 1.0.0 does not send this field
+  /// @param filesIndex the log index up to which the backup has all attached files, not counting
+  ///   files that are lost. Release 1.0.0 does not send this field
   record Report(
       long lagMs,
       long time,
@@ -105,8 +106,8 @@ public sealed interface PeerFrame {
     public static final Corruption NONE = new Corruption(false, 0);
   }
 
-  /// Counts the writes that a server accepted in an earlier timeline and that the current timeline
-  /// lacks.
+  /// Counts the writes that a server accepted in an earlier timeline and that are missing from the
+  /// current timeline.
   ///
   /// @param waiting the writes that have yet to be replayed in the current timeline
   /// @param unreplayable the writes that could not be replayed
@@ -125,9 +126,10 @@ public sealed interface PeerFrame {
   record Forward(long term, long session, long number, byte[] command, AckLevel ack)
       implements RequestFrame {}
 
-  /// Reports the log position of a forwarded write. With ack=all, this frame is sent when the entry
-  /// is committed, and `acked` is the number of voters that have the entry. With ack=primary, it is
-  /// sent as soon as the entry is on the primary's disk.
+  /// Tells the forwarding server at which log position the primary has appended its write. With
+  /// ack=all, this frame is sent when the entry is committed, and `acked` is the number of voters
+  /// that have the entry. With ack=primary, it is sent as soon as the entry is on the primary's
+  /// disk.
   record Forwarded(long term, long session, long number, long index, long entryTerm, int acked)
       implements RequestFrame {}
 
@@ -146,12 +148,12 @@ public sealed interface PeerFrame {
 
   /// The primary's offer of a snapshot.
   ///
-  /// @param logIndex together with `logTerm`, identifies a log entry: a member that has this entry
-  ///   needs no snapshot. For a member of an earlier timeline, it is the last index before the
-  ///   current timeline
-  /// @param replaces whether the snapshot is to replace the lost or corrupt database of a member
-  ///   whose log is complete. A primary of release 1.0.0 sets `logIndex` to the index at which it
-  ///   made that decision; later releases send 0
+  /// @param logIndex the index of a log entry whose term is `logTerm`. A member that already has
+  ///   this entry needs no snapshot. If the member is on an earlier timeline, this is the last
+  ///   entry before the current timeline begins
+  /// @param replaces whether the member's log is complete, and the snapshot only replaces its lost
+  ///   or corrupt database. In that case, `logIndex` is 0, except that release 1.0.0 sends the log
+  ///   index at which the primary decided to replace the database
   record SnapshotOffer(
       @JacksonInject("term") long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}
@@ -207,8 +209,9 @@ public sealed interface PeerFrame {
     }
   }
 
-  /// The accounts that are online on the sender. If `all` is true, this is a part of the complete
-  /// list, and `first` marks the first part. Otherwise it is an incremental update.
+  /// The accounts that are online on the sending server. If `all` is true, the frame carries one
+  /// part of the complete list, and `first` marks the first part. If `all` is false, the frame is
+  /// an incremental update.
   record Presence(
       @JacksonInject("term") long term,
       boolean all,
@@ -224,9 +227,8 @@ public sealed interface PeerFrame {
   /// `account` is typing in `conversation`.
   record Typing(long term, long account, ConversationId conversation) implements PeerFrame {}
 
-  /// A frame that only older servers send: PROBE and PROBE_REPLY of release 1.0.0. These types are
-  /// recognized only so that they can be ignored, because a frame of an unknown type would close
-  /// the link.
+  /// A PROBE or PROBE_REPLY frame, which only release 1.0.0 sends. These types are recognized only
+  /// so that they can be ignored, because a frame of an unknown type would close the link.
   record Obsolete() implements PeerFrame {}
 
   /// A frame of a scrub, in which the primary compares the database rows of all servers. Row keys
@@ -237,8 +239,9 @@ public sealed interface PeerFrame {
     long term();
   }
 
-  /// Requests the digest of the slice of `table` that begins at the key `from`, as of the applied
-  /// index `index`. A server responds only if it runs the release named in `version`.
+  /// Requests the digest of a slice of rows from `table`. The slice begins at the key `from`, and
+  /// is read as of the applied index `index`. A server responds only if it runs the release named
+  /// in `version`.
   record ScrubAsk(long term, long number, String version, long index, String table, String from)
       implements ScrubFrame {
     public ScrubAsk {
@@ -303,7 +306,7 @@ public sealed interface PeerFrame {
   /// Requests a FILE_REPORT.
   record FileQuery() implements FileFrame {}
 
-  /// Reports how many attached files the sender is missing. Only files from commands whose id is at
-  /// most `asOf` are counted.
+  /// Reports how many attached files the sender is missing. The count covers the files of all
+  /// commands up to the command id `asOf`.
   record FileReport(long asOf, int lacking) implements FileFrame {}
 }

@@ -14,8 +14,8 @@ import java.util.Optional;
 /// @param clusterId the id of its cluster, or empty until it has applied the bootstrap entry
 /// @param memberKey the random identity of its data directory, 128 bits in hex
 /// @param bootId a random id that changes with every restart
-/// @param commandVersions the command versions that it can read, starting with the version that its
-///   cluster uses
+/// @param commandVersions the range of command versions that it can read. The lower bound is its
+///   cluster's current command version
 /// @param frameVersion the newest peer frame version that it can read
 /// @param address its listening address, if it announces one
 /// @param content a summary of its data directory
@@ -41,7 +41,7 @@ public record PeerIdentity(
   /// The command versions that a server announces while it belongs to no cluster.
   public static final Versions ALL_COMMANDS = new Versions(1, CommandCodec.VERSION);
 
-  /// The number of digits of a cluster id that messages show.
+  /// The number of leading digits of a cluster id that are shown in log and error messages.
   private static final int SHORT_ID = 8;
 
   /// Creates an identity with the current `FRAME_VERSION` and no address.
@@ -60,8 +60,8 @@ public record PeerIdentity(
         clusterId, memberKey, bootId, commandVersions, frameVersion, own, content);
   }
 
-  /// Returns whether the server sends and accepts keepalives. If it does, it stops sending its own
-  /// liveness signals on a link when it no longer receives keepalives on that link.
+  /// Returns whether the server's frame version supports keepalives, so that the server both sends
+  /// and accepts them.
   public boolean usesKeepalives() {
     return frameVersion >= KEEPALIVE_VERSION;
   }

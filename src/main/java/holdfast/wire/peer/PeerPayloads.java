@@ -24,7 +24,7 @@ import java.util.Optional;
 /// from the components of their records. Numbers that reach the replication core have an upper
 /// bound, so that arithmetic on them cannot overflow.
 final class PeerPayloads {
-  /// All records of this class.
+  /// All records declared in this class.
   static final List<Class<?>> TYPES = List.of(PeerPayloads.class.getDeclaredClasses());
 
   private PeerPayloads() {}

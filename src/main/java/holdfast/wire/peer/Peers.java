@@ -6,8 +6,8 @@ import java.util.List;
 
 /// Sends frames to the other servers. Thread-safe.
 public interface Peers {
-  /// Queues a frame for the next `flush`, on the link that this server has opened. Returns false if
-  /// there is no link or its queue is full, which closes the link.
+  /// Queues a frame on the outgoing link to server `to`; the next `flush` sends it. Returns false
+  /// if there is no such link, or if the link's queue is full. A full queue also closes the link.
   boolean send(ServerId to, PeerFrame frame);
 
   /// Sends the queued frames. Never blocks.
@@ -16,6 +16,6 @@ public interface Peers {
   /// Sets the members to which this server maintains links, and closes all other outgoing links.
   void dial(List<Member> members);
 
-  /// Closes the link that `peer` has opened. Called on the replica thread.
+  /// Closes the incoming link from `peer`. Called on the replica thread.
   void drop(ServerId peer);
 }

@@ -18,9 +18,9 @@ import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 
-/// Streaming codecs for the payloads of the frames that every write causes: FORWARD, REPLICATE,
-/// REPLICATE_ACK and COMMIT. Commands are embedded and extracted byte for byte. While a payload is
-/// read, absent fields are `null`.
+/// Streaming codecs for the payloads of the frames that are sent for every write: FORWARD,
+/// REPLICATE, REPLICATE_ACK and COMMIT. Commands are embedded and extracted byte for byte. While a
+/// payload is being read, absent fields are `null`.
 final class ReplicationCodecs {
   private ReplicationCodecs() {}
 
