@@ -19,14 +19,15 @@ import java.util.List;
 import java.util.Optional;
 
 /// A client's request, independent of the wire protocol. The constructors validate everything that
-/// needs no cluster state: lengths, ranges, and the syntax of names, which they fold to lower case.
-/// They do not check that a named account, room or message exists.
+/// needs no cluster state: lengths, ranges, and the syntax of names. They also convert names to
+/// lower case. They do not check that a named account, room or message exists.
 ///
-/// The record is the only definition of a request. Its name determines the request's type in the
-/// protocol ([RequestTypes]), and its components determine the JSON fields and the digest.
+/// Each request is defined solely by its record. The record's name determines the request's type in
+/// the protocol ([RequestTypes]), and its components determine the JSON fields and the digest.
 /// docs/DESIGN.md explains how to add a request.
 ///
-/// Every constructor throws an [InvalidRequestException] that names the invalid field.
+/// If a field is invalid, the constructor throws an [InvalidRequestException] with the name of that
+/// field.
 @JsonIgnoreProperties(value = "header", allowSetters = true)
 public sealed interface ClientRequest {
   /// The maximum length of a message's text, in characters.
@@ -59,7 +60,7 @@ public sealed interface ClientRequest {
   @JacksonInject(useInput = OptBoolean.FALSE)
   RequestHeader header();
 
-  /// A request that an unauthenticated client may send.
+  /// A request that is also accepted from unauthenticated clients.
   sealed interface Open extends ClientRequest {}
 
   /// A request that changes the replicated state.
@@ -69,7 +70,7 @@ public sealed interface ClientRequest {
   /// session.
   sealed interface AccountWrite extends Write {}
 
-  /// A write that becomes a command simply by resolving its names to ids.
+  /// A write that is converted to a command simply by resolving the names in it to ids.
   sealed interface PlainWrite extends Write {}
 
   /// A write that changes messages or read positions.
@@ -118,7 +119,7 @@ public sealed interface ClientRequest {
 
   record Status(RequestHeader header) implements Open {}
 
-  /// Lists the recent changes of the primary.
+  /// Lists the recent terms and their primaries.
   record Elections(RequestHeader header) implements Open {}
 
   /// Asks whether a username is taken. It is used before signing up, so it needs no login.
@@ -185,7 +186,7 @@ public sealed interface ClientRequest {
       cursor.ifPresent(EventCursor::check);
     }
 
-    /// Creates a login that is not a guest's.
+    /// Creates a login request with `guest` set to false.
     public Login(
         RequestHeader header,
         Optional<String> username,
@@ -297,8 +298,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Deletes the caller's account. An account that uses single sign-on has no `password` to confirm
-  /// this with, so its user must have signed in recently.
+  /// Deletes the caller's account. The user confirms this with `password`. An account that uses
+  /// single sign-on has no password, so its user must have signed in recently instead.
   record DeleteAccount(RequestHeader header, @Secret Optional<String> password)
       implements AccountWrite {
     public DeleteAccount {
@@ -405,7 +406,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// An uploaded file that a SEND attaches. `preview` is the file id of an image's thumbnail.
+  /// An uploaded file to be attached by a SEND. `preview` is the file id of an image's thumbnail.
   record SentFile(
       String file,
       String name,
@@ -519,7 +520,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Clears the unread marks of messages in the account's list of mentions.
+  /// Marks messages as seen, so that they no longer appear as unread in the account's list of
+  /// mentions.
   record MarkSeen(RequestHeader header, String conversation, List<Long> seqs)
       implements MessageWrite {
     public MarkSeen {
@@ -765,8 +767,8 @@ public sealed interface ClientRequest {
   /// Asks for the cluster's public VAPID key, and for the push subscription of this login session.
   record Push(RequestHeader header) implements Read {}
 
-  /// Asks for a one-time ticket that signs in another device. The user confirms with `password` or,
-  /// with single sign-on, must have signed in recently.
+  /// Asks for a one-time ticket with which another device can sign in. The user confirms this with
+  /// `password`. If the account uses single sign-on, the user must have signed in recently instead.
   record Ticket(RequestHeader header, @Secret Optional<String> password) implements Read {
     public Ticket {
       password.ifPresent(given -> Rules.oldPassword("password", given));
@@ -781,8 +783,8 @@ public sealed interface ClientRequest {
   }
 
   /// Lists the caller's conversations. If `timeline` is set, each entry also lists its unread
-  /// messages. The newest and the unread messages of a room then exclude replies that appear only
-  /// in their thread.
+  /// messages, and replies that appear only in their thread count neither as unread nor as a room's
+  /// newest message.
   record Conversations(
       RequestHeader header,
       Optional<String> after,
@@ -845,10 +847,10 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Lists the room messages that notified the caller.
+  /// Lists the room messages of which the caller was notified.
   ///
-  /// @param unread whether to list only those that the caller has not seen
-  /// @param before the `next` of the previous page
+  /// @param unread whether to list only the messages that the caller has not seen
+  /// @param before the value of `next` in the response for the previous page
   record Mentions(
       RequestHeader header,
       @JsonInclude(NON_DEFAULT) boolean unread,
@@ -870,7 +872,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Searches messages. `before` is the `next` of the previous page.
+  /// Searches messages. `before` is the value of `next` in the response for the previous page.
   record Search(
       RequestHeader header,
       String query,
@@ -886,7 +888,8 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Lists the pinned messages of a room. `before` is the `next` of the previous page.
+  /// Lists the pinned messages of a room. `before` is the value of `next` in the response for the
+  /// previous page.
   record Pins(RequestHeader header, String room, Optional<String> before) implements MessageRead {
     public Pins {
       room = Rules.room("room", room);

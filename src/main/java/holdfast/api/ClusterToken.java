@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// An opaque token that refers to a position in the history of one cluster, such as
-/// `c2.3fa9c012.2s.0`. It identifies the cluster by the first 32 bits of its random id. Every
-/// `restore` creates a cluster with a new id, so a token from another history is detected even if
-/// both histories have a command with the same id.
+/// `c2.3fa9c012.2s.0`. The token includes the first 32 bits of the cluster's random id. Every
+/// `restore` creates a cluster with a new id, so a token from before a restore is recognized as
+/// foreign, even if the new cluster has a command with the same id.
 ///
 /// @param tag the prefix of the cluster id
 record ClusterToken(String tag, List<Long> numbers) {

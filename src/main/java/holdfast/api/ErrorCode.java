@@ -21,7 +21,7 @@ public enum ErrorCode {
   NO_SUCH_USER(false),
   NO_SUCH_ROOM(false),
   NO_SUCH_MESSAGE(false),
-  /// This server does not have a file that the SEND attaches.
+  /// The SEND refers to an attachment that this server does not have.
   FILE_MISSING(false),
   ROOM_EXISTS(false),
   NOT_A_MEMBER(false),
@@ -29,17 +29,18 @@ public enum ErrorCode {
   FORBIDDEN(false),
   LIMIT(false),
   INTERNAL(false),
-  /// This attempt was not applied, and the cluster no longer knows whether an earlier one was.
+  /// This attempt was not applied, and the cluster no longer knows whether an earlier attempt at
+  /// the same request was.
   FORGOTTEN(false),
   /// The connection comes from another machine and is not encrypted.
   TLS_REQUIRED(false),
   RATE_LIMITED(true),
   BUSY(true),
-  /// No primary is available. This attempt was certainly not applied, but an earlier attempt that
-  /// got TIMEOUT may have been.
+  /// No primary is available. This attempt was certainly not applied. However, if an earlier
+  /// attempt at the same request ended with TIMEOUT, that attempt may have been applied.
   NO_PRIMARY(true),
   BEHIND(true),
-  /// The outcome is unknown: only the same request_id makes a retry safe.
+  /// The outcome is unknown. A retry is safe only if it uses the same request_id.
   TIMEOUT(true),
   DISK_FULL(true),
   SLOW_CONSUMER(true),

@@ -36,8 +36,8 @@ public final class EventCursor {
     return position(cursor).compareTo(position(other)) > 0;
   }
 
-  /// Returns whether the event at `cursor` was caused by the write whose response carried the token
-  /// `index`.
+  /// Returns whether the event at `cursor` was caused by a given write. `index` is the token from
+  /// the response to that write.
   public static boolean isCausedBy(String cursor, String index) {
     Optional<Long> command = read(cursor).map(token -> token.numbers().getFirst());
     return command.isPresent() && command.equals(IndexToken.id(index));

@@ -21,8 +21,8 @@ import java.util.Optional;
 /// The client chooses two kinds of id: `source` identifies the export, and `item` identifies one
 /// account or conversation in it.
 public sealed interface ImportAdmin extends ClientRequest.Operator {
-  /// The maximum number of messages or members in one request. Users' writes may have to wait for a
-  /// whole batch.
+  /// The maximum number of messages or members in one request. It is small because users' writes
+  /// may have to wait until a whole batch has been applied.
   int BATCH_MAX = 128;
 
   /// The maximum number of reactions to one message.
@@ -31,7 +31,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
   /// The maximum number of pinned messages in one room.
   int PINS_MAX = 20;
 
-  /// Returns whether the text has a visible character, as every message must.
+  /// Returns whether the text contains a visible character, which is required of every message.
   static boolean isVisible(String text) {
     return !text.codePoints().allMatch(TextRules::isInvisible);
   }
@@ -41,7 +41,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     return ProfileRules.isSmallJpeg(base64);
   }
 
-  /// Validates and folds a username, or the name of a bot including its suffix.
+  /// Validates a sender's name, and returns it in lower case. The name is either a username, or a
+  /// bot's name including its `[bot]` suffix.
   private static String sender(String field, String name) {
     return name.endsWith(Webhook.SUFFIX)
         ? Rules.webhookName(name.substring(0, name.length() - Webhook.SUFFIX.length()))
@@ -67,8 +68,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Asks whether a name is taken: a username, a `#room`, or a direct conversation, given as two
-  /// usernames with a space between them.
+  /// Asks whether a name is taken. The name is a username, a `#room`, or two usernames separated by
+  /// a space, which stand for their direct conversation.
   record ImportLookup(RequestHeader header, String name) implements ImportAdmin {
     public ImportLookup {
       TextRules.checkLine("name", name, 1, 2 * NameSyntax.LENGTH_MAX + 1);
@@ -76,7 +77,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
   }
 
   /// Creates the account of an imported user, who cannot sign in until they have used a claim link.
-  /// If `existing` is set, maps the user to the account that already has this name instead.
+  /// If `existing` is set, no account is created, and the user is mapped to the existing account
+  /// named `username`.
   ///
   /// @param face the avatar of a new account, as in SET_PROFILE
   record ImportAccount(
@@ -209,8 +211,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       StringBuilder all = new StringBuilder();
       all.append(seq).append(' ').append(sender).append(' ').append(time).append(' ');
       all.append(replyTo.orElse(0L)).append(' ').append(edited).append(deleted).append(notice);
-      // Release 1.1.0 has no broadcasts. Appending nothing for other messages keeps their checksums
-      // the same as in that release.
+      // Add a marker only for a broadcast. Release 1.1.0 has no broadcasts, so all other messages
+      // keep the checksum that they had in that release.
       all.append(broadcast ? " broadcast" : "");
       reactions.forEach(one -> all.append(' ').append(one.emoji()).append(' ').append(one.by()));
       files.forEach(file -> all.append('/').append(file.name()));
@@ -250,8 +252,9 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Asks for the counts and the checksum of the stored messages in the imported conversation
-  /// `item`. The range starts after the seq `after`, and ends at the seq `last` at the latest.
+  /// Asks for the counts and the checksum of a range of stored messages in the imported
+  /// conversation `item`. The range starts after the seq `after`, and extends at most to the seq
+  /// `last`.
   record ImportTally(
       RequestHeader header, long item, @JsonInclude(NON_DEFAULT) long after, long last)
       implements ImportAdmin {

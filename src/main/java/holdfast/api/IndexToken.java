@@ -2,7 +2,7 @@ package holdfast.api;
 
 import java.util.Optional;
 
-/// The `index` of a write as clients see it: an opaque token that encodes the cluster and the
+/// The `index` field in the response to a write: an opaque token that encodes the cluster and the
 /// command's id.
 public final class IndexToken {
   private static final char KIND = 'i';

@@ -1,8 +1,8 @@
 package holdfast.api;
 
 /// Thrown for a request that is invalid regardless of the cluster's state; the client gets
-/// BAD_REQUEST. The message names the field but never includes its value, because messages may be
-/// logged.
+/// BAD_REQUEST. The exception's message gives the name of the invalid field but never its value,
+/// because the message may be logged.
 public final class InvalidRequestException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

@@ -21,13 +21,13 @@ public final class NameSyntax {
   /// The words after `@` that mention all members of a room.
   private static final Set<String> MENTIONS_OF_ALL = Set.of("all", "here", "channel", "everyone");
 
-  /// Words that the audit log and clients show instead of a username.
+  /// Words that appear in place of a username in the audit log and in clients.
   private static final Set<String> PLACEHOLDERS = Set.of("operator", "you");
 
   private NameSyntax() {}
 
-  /// Returns whether `@name` mentions all members of a room. This meaning takes precedence even if
-  /// an account took the name before it was reserved.
+  /// Returns whether `@name` mentions all members of a room. It does so even if an account has that
+  /// name, which is possible if the account was created before the name became reserved.
   public static boolean mentionsAll(String name) {
     return MENTIONS_OF_ALL.contains(name);
   }

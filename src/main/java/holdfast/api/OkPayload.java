@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The payload of an OK response. An empty `Optional` is omitted from the JSON, unless it is
-/// annotated with `ALWAYS`, which writes `null`.
+/// annotated with `ALWAYS`, in which case it is written as `null`.
 public sealed interface OkPayload {
   record Empty() implements OkPayload {}
 
@@ -58,13 +58,14 @@ public sealed interface OkPayload {
   ///
   /// @param failuresTolerated how many more voters may fail without stopping writes or losing a
   ///   file
-  /// @param why why there is no primary; absent if there is one
-  /// @param warning a warning for operators, if there is one
+  /// @param why the reason that there is no primary; absent if there is a primary
+  /// @param warning a warning for operators, if any
   /// @param avoided whether this server redirects its clients to other servers; `warning` has the
   ///   reason
   /// @param failuresAwaitingFiles how many failures beyond `failuresTolerated` the cluster could
   ///   survive if all files had enough copies
-  /// @param fault why this server cannot serve clients; other servers may still be able to
+  /// @param fault the reason that this server cannot serve clients; other servers may still be able
+  ///   to serve them
   record Status(
       List<ServerStatus> servers,
       @JsonInclude(ALWAYS) Optional<String> primary,
@@ -108,8 +109,8 @@ public sealed interface OkPayload {
     }
   }
 
-  /// The response to ELECTIONS: the terms whose primary the responding server has learned of,
-  /// oldest first.
+  /// The response to ELECTIONS: the terms for which the responding server knows the primary, oldest
+  /// first.
   ///
   /// @param now that server's clock in ms since the epoch; all times in `elections` are from the
   ///   same clock
@@ -177,7 +178,7 @@ public sealed interface OkPayload {
 
   record Announcement(String text, long time) {}
 
-  /// The number of unread messages, and of the conversations that contain them.
+  /// The number of unread messages, and the number of conversations that have unread messages.
   record Unread(long messages, long conversations) {}
 
   record Existence(boolean exists) implements OkPayload {}
@@ -213,8 +214,7 @@ public sealed interface OkPayload {
 
   /// The account's login sessions, most recently used first.
   ///
-  /// @param resets every password reset that an administrator has made for the account, newest
-  ///   first
+  /// @param resets all resets of the account's password by administrators, newest first
   record Sessions(List<SessionInfo> sessions, @JsonInclude(NON_EMPTY) List<ActionInfo> resets)
       implements OkPayload {
     public Sessions {
@@ -336,12 +336,13 @@ public sealed interface OkPayload {
     }
   }
 
-  /// A page of messages. If the request set `timeline`, the server skips only a limited number of
-  /// replies per page, so a page can be empty even though `more` is true. `next` is then the seq at
-  /// which to continue.
+  /// A page of messages. If the request set `timeline`, replies are omitted, but the server
+  /// examines only a limited number of them per page. A page can therefore be empty even though
+  /// `more` is true. `next` is then the seq at which to continue.
   record History(List<HistoryMessage> messages, boolean more, Optional<Long> next)
       implements OkPayload {
-    /// Creates a page without `next`: the client continues from the seqs of its messages.
+    /// Creates a page without `next`. The client derives the start of the next page from the seqs
+    /// of the returned messages.
     public History(List<HistoryMessage> messages, boolean more) {
       this(messages, more, Optional.empty());
     }
@@ -350,7 +351,8 @@ public sealed interface OkPayload {
   /// The response to UNREACHED: the accounts that are mentioned in a message but cannot read it.
   record Unreached(List<UnreachedAccount> accounts) implements OkPayload {}
 
-  /// An account that cannot read a message. `reason` is not_member, disabled or deleted.
+  /// A mentioned account that cannot read the message. `reason` is `not_member`, `disabled` or
+  /// `deleted`.
   record UnreachedAccount(String username, String reason) {}
 
   /// A page of a thread.
@@ -374,7 +376,7 @@ public sealed interface OkPayload {
   /// @param lastSeq the seq of the newest reply
   record ThreadInfo(long replies, List<String> repliers, long lastSeq) {}
 
-  /// A page of the messages that notified the caller, newest first.
+  /// A page of the messages of which the caller was notified, newest first.
   ///
   /// @param next the value of `before` for the next page
   /// @param unread the number of unread mentions on all pages
@@ -382,11 +384,11 @@ public sealed interface OkPayload {
       List<Mention> messages, @JsonInclude(ALWAYS) Optional<String> next, boolean more, long unread)
       implements OkPayload {}
 
-  /// A message that notified the caller.
+  /// A message of which the caller was notified.
   ///
   /// @param unread true until the caller marks the message with MARK_SEEN
-  /// @param untracked whether the message mentions all members of a room that is too large to track
-  ///   who has seen it; if so, `unread` is always false
+  /// @param untracked whether the server does not track who has seen the message, because it
+  ///   mentions all members of a very large room; if so, `unread` is always false
   record Mention(
       String conversation,
       @JsonUnwrapped HistoryMessage message,
@@ -509,9 +511,9 @@ public sealed interface OkPayload {
       return files.isEmpty() ? List.of() : files.stream().map(FileInfo::of).toList();
     }
 
-    /// Returns the text that the user typed with the files, or empty if there is none. When the
-    /// user types no text, clients send the list of file names as the text, so that list also
-    /// counts as none.
+    /// Returns the caption that the user typed for the files, or empty if there is none. If the
+    /// user types no caption, clients send the list of file names as the message's text, so such a
+    /// text is not treated as a caption.
     public static Optional<String> caption(String text, List<FileInfo> files) {
       return Optional.of(text)
           .filter(
@@ -550,12 +552,13 @@ public sealed interface OkPayload {
 
   /// The response to UPLOAD.
   ///
-  /// @param held the number of bytes that this server has, which is the offset of the next piece
-  /// @param copies the number of voters that have the whole file on disk; a SEND can attach it once
-  ///   this reaches `needed`
+  /// @param held the number of bytes that this server has received, which is the offset of the next
+  ///   piece
+  /// @param copies the number of voters that have the whole file on disk; a SEND can attach the
+  ///   file once `copies` reaches `needed`
   record Uploaded(long held, int pieceMax, int copies, int needed) implements OkPayload {}
 
-  /// The disk space that attached files use on each server.
+  /// The disk space used by attached files on each server.
   ///
   /// @param limit the setting `files.limit`, in bytes
   /// @param accounts the accounts that use the most space, largest first
@@ -587,7 +590,8 @@ public sealed interface OkPayload {
   /// @param sources the ids of all exports from which anything has been imported; present only on
   ///   the first page
   /// @param registration the registration mode; unlike the value in HELLO, it is never stale
-  /// @param upgraded whether the cluster accepts an account's `face` and a message's `broadcast`
+  /// @param upgraded whether the cluster can import avatars (`face`) and broadcast replies
+  ///   (`broadcast`)
   record ImportItems(
       List<ImportItem> items,
       boolean more,
@@ -613,8 +617,9 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean locked,
       @JsonInclude(NON_DEFAULT) boolean needsClaim) {}
 
-  /// The response to IMPORT_LOOKUP. `person` is set if the name belongs to an account that an
-  /// imported user can be mapped to.
+  /// The response to IMPORT_LOOKUP. `person` is set if the name belongs to the account of a
+  /// registered or imported user, as opposed to a guest, a bot or a deleted account. An imported
+  /// user can be mapped only to such an account.
   record ImportName(boolean taken, boolean person) implements OkPayload {}
 
   /// Totals over a set of messages, with the sum of their checksums.
@@ -659,8 +664,8 @@ public sealed interface OkPayload {
       boolean member,
       @JsonInclude(NON_DEFAULT) boolean invited,
       @JsonUnwrapped RoomOptionsInfo options) {
-    /// Joins the title, the posting restriction and the topic, for clients that show only one text
-    /// per room.
+    /// Returns the room's title, posting restriction and topic as one string, for clients that can
+    /// show only one description per room.
     public String description() {
       Optional<String> state =
           options.posting.map(
@@ -794,7 +799,8 @@ public sealed interface OkPayload {
   /// @param values the value of each column as an SQL literal: `12`, `'text'`, `x'00ff'` or `NULL`
   record TableRow(List<String> key, Map<String, String> values) {}
 
-  /// A page of the commands from a lost timeline that could not be replayed in the current one.
+  /// A page of the commands from a lost timeline that could not be replayed in the current
+  /// timeline.
   ///
   /// @param waiting the number of commands that are still waiting to be replayed
   /// @param count the total number of commands that could not be replayed

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.Optional;
 
 /// Computes the digest of a write's content, which distinguishes a retry from a different request
-/// with the same request_id. The digest covers the record's components, so it does not depend on
-/// the order of JSON fields, on explicit defaults, or on the case of names. It excludes `@Secret`
-/// components.
+/// with the same request_id. The digest is computed from the parsed record, so it does not depend
+/// on the order of JSON fields, on whether default values were spelled out, or on the case of
+/// names. It excludes `@Secret` components.
 ///
 /// Digests are stored, so every release must compute the same digest for the same request. A new
-/// component must therefore be annotated with `@Since`, which leaves it out of the digest while it
-/// has its default value. This also applies to nested records.
+/// component must therefore be annotated with `@Since`; it is then left out of the digest whenever
+/// it has its default value. This also applies to nested records.
 public final class PayloadDigest {
   private static final byte[] ABSENT = {};
 

@@ -13,12 +13,12 @@ final class ProfileRules {
   private static final int AVATAR_PIXELS_MAX = 128;
   private static final int AVATAR_BYTES_MAX = 8 * 1_024;
 
-  /// The maximum number of accounts in a PROFILES request with avatars. The response must fit into
-  /// one frame.
+  /// The maximum number of accounts in a PROFILES request that asks for avatars. The limit ensures
+  /// that the response fits into one frame.
   private static final int AVATARS_MAX = 20;
 
-  /// Invisible characters that some scripts and emoji need: the zero-width joiner and non-joiner,
-  /// and the emoji variation selector.
+  /// Invisible characters that are needed by some scripts and emoji: the zero-width joiner and
+  /// non-joiner, and the emoji variation selector.
   private static final List<Integer> JOINERS = List.of(0x200C, 0x200D, 0xFE0F);
 
   private static final Pattern SPACES = Pattern.compile("\\p{Z}++");
@@ -34,10 +34,9 @@ final class ProfileRules {
 
   private ProfileRules() {}
 
-  /// Validates a real name, and returns it with its spaces collapsed and its invisible characters
-  /// removed. Invisible characters could reverse the direction of the surrounding text. A name with
-  /// `@` is rejected, because it could be mistaken for the `@username` that clients show next to
-  /// it.
+  /// Validates a real name, and returns it with its spaces collapsed. Invisible characters are
+  /// removed, because they could reverse the direction of the surrounding text. A name that
+  /// contains `@` is rejected, because it could be mistaken for the `@username` shown next to it.
   static String name(String text) {
     TextRules.checkLine("name", text, 0, NAME_CHARACTERS_MAX);
     if (Normalizer.normalize(text, Normalizer.Form.NFKC).contains("@")) {
@@ -81,9 +80,9 @@ final class ProfileRules {
     }
   }
 
-  /// Returns whether the image is a baseline JPEG within the size limits. Reads the dimensions from
-  /// the frame header without decoding the image: a small file may declare a huge image, for which
-  /// every viewer would allocate memory.
+  /// Returns whether the image is a baseline JPEG within the size limits. The dimensions are read
+  /// from the frame header, without decoding the image. They must be checked because a small file
+  /// may declare a huge image, and every client that displays it would allocate that much memory.
   static boolean isSmallJpeg(String base64) {
     try {
       ByteBuffer jpeg = ByteBuffer.wrap(Base64.getDecoder().decode(base64));

@@ -8,10 +8,10 @@ import java.util.Optional;
 ///
 /// @param requestId identifies a write, so that a retry is recognized as a duplicate; 1–64
 ///   characters
-/// @param since an `index` that the client had received before it first sent this write; it must be
-///   the same in every retry
-/// @param minIndex an `index` from an earlier OK; the server responds only once it has applied that
-///   command
+/// @param since an `index` token that the client had received before its first attempt at this
+///   write; every retry must carry the same token
+/// @param minIndex an `index` token from an earlier OK; the server responds only once it has
+///   applied the corresponding command
 public record RequestHeader(
     Optional<String> requestId,
     Optional<String> since,
@@ -56,8 +56,8 @@ public record RequestHeader(
     /// All voters that responded to a heartbeat within the election timeout must have stored the
     /// write.
     ALL,
-    /// Only the primary must have stored the write. It is acknowledged before it is committed, and
-    /// is lost if the primary's disk fails.
+    /// Only the primary must have stored the write. The write is acknowledged before it is
+    /// committed, and is lost if the primary's disk fails.
     PRIMARY;
 
     private final String text = name().toLowerCase(Locale.ROOT);

@@ -37,7 +37,8 @@ public final class RequestTypes {
     try {
       return (ClientRequest) shape.constructor().newInstance(values);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot copy a valid " + shape.typeName(), e);
+      throw new IllegalStateException(
+          "cannot copy a " + shape.typeName() + " request to replace its header", e);
     }
   }
 

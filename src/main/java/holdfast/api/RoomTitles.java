@@ -38,8 +38,8 @@ public final class RoomTitles {
         .toList();
   }
 
-  /// Returns the form in which titles are compared. It keeps accents and other marks, which
-  /// distinguish words in most scripts.
+  /// Normalizes a title for comparison. Accents and other marks are kept, because in most scripts
+  /// they distinguish different words.
   public static String key(String title) {
     return CaseMapping.lower(Normalizer.normalize(title, Normalizer.Form.NFKC))
         .strip()

@@ -12,17 +12,17 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Validates the fields of requests, independently of the wire protocol. Each method throws an
-/// [InvalidRequestException] that names the invalid field. Methods with a result return the
-/// normalized value, such as a name in lower case.
+/// Validates the fields of requests, independently of the wire protocol. If a field is invalid, the
+/// method throws an [InvalidRequestException] with the name of that field. Methods with a result
+/// return the normalized value, such as a name in lower case.
 final class Rules {
   /// The largest integer in the protocol. Every JSON parser can represent it exactly.
   private static final long INTEGER_MAX = (1L << 53) - 1;
 
   private static final int EMOJI_CHARACTERS_MAX = 16;
 
-  /// The maximum length of an announcement. It is small enough that several fit into the response
-  /// to LOGIN.
+  /// The maximum length of an announcement. The limit is low enough for several announcements to
+  /// fit into the response to LOGIN.
   private static final int ANNOUNCEMENT_CHARACTERS_MAX = 1_024;
 
   /// The longest time for which an announcement is shown to users who sign in later: one week.
@@ -38,8 +38,8 @@ final class Rules {
   private static final int CLIENT_CHARACTERS_MAX = 128;
   private static final int PROOF_CHARACTERS_MAX = 128;
 
-  /// The maximum length of a QR code's text. It fits into the largest QR code even at four bytes
-  /// per character.
+  /// The maximum length of the text in a QR code. A text of this length fits into the largest QR
+  /// code even at four bytes per character.
   private static final int QR_CHARACTERS_MAX = 512;
 
   private static final int INVITE_CODE_CHARACTERS_MIN = 16;
@@ -401,7 +401,7 @@ final class Rules {
     TextRules.checkSecret("text", text, 1, QR_CHARACTERS_MAX);
   }
 
-  /// Validates the fields that both steps of a single sign-on share.
+  /// Validates the fields that are common to SSO_URL and SSO_TOKEN.
   static void ssoFlow(String verifier, String redirectUri) {
     if (!CODE_VERIFIER.matcher(verifier).matches()) {
       throw invalid("`verifier` must have 43 to 128 random letters, digits, `.`, `_`, `~` or `-`");

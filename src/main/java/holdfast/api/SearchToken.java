@@ -4,8 +4,8 @@ import holdfast.api.ClusterToken.Base36;
 import java.util.Optional;
 
 /// An opaque pagination token for searches and similar lists. It encodes where the previous page
-/// ended: the id of the oldest item that was examined or, in a list of pinned messages, the `seq`
-/// of the last one.
+/// ended. Normally that is the id of the oldest item that was examined. For a list of pinned
+/// messages, it is the `seq` of the last message on the page.
 public final class SearchToken {
   private static final String PREFIX = "s1.";
 

@@ -24,8 +24,7 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
 
   /// Asks for a part of a database snapshot.
   ///
-  /// @param after where the previous part ended, as given in its field `to`; absent for the first
-  ///   part
+  /// @param after the value of the field `to` in the previous part; absent for the first part
   record BackupDatabase(RequestHeader header, Optional<String> after) implements ServerAdmin {}
 
   /// Asks for the piece of a file that begins at the offset `at`.
@@ -72,19 +71,20 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// do not respond.
   record FoundCluster(RequestHeader header) implements ServerAdmin {}
 
-  /// Lets the receiving server vote normally again, even though it may have lost acknowledged log
-  /// entries to corruption.
+  /// Lets the receiving server vote normally again, even though corruption may have destroyed log
+  /// entries that it had acknowledged.
   record AcceptLoss(RequestHeader header) implements ServerAdmin {}
 
   /// Makes the primary request its public TLS certificate from the ACME certificate authority now.
   /// The response is sent when that order has succeeded or failed.
   record OrderCertificate(RequestHeader header) implements ServerAdmin {}
 
-  /// Makes the receiving server continue alone with the data that it has, even though that may be
-  /// incomplete.
+  /// Makes the receiving server continue alone, without the other servers, even though its data may
+  /// be incomplete.
   record Survive(RequestHeader header) implements ServerAdmin {}
 
-  /// Lists the commands from a lost timeline that this server could not replay in the current one.
+  /// Lists the commands from a lost timeline that this server could not replay in the current
+  /// timeline.
   ///
   /// @param after the list position after which the page starts
   /// @param forget if given, the commands up to this list position are deleted first
@@ -96,8 +96,8 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Tells the receiving server that the operator has chosen the database of `serverId` as the
-  /// correct one.
+  /// Tells the receiving server that the operator has declared the database of the server
+  /// `serverId` to be correct.
   record AcceptDatabase(RequestHeader header, ServerId serverId) implements ServerAdmin {}
 
   /// Asks for the digest of a slice, which is a range of rows in `table`. The slice begins at the

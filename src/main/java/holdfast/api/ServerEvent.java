@@ -10,18 +10,20 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import java.util.List;
 import java.util.Optional;
 
-/// An event that a server pushes to a signed-in client, in the form that this client sees.
+/// An event that a server pushes to a signed-in client. Its content is specific to the receiving
+/// client.
 public sealed interface ServerEvent {
   /// A new message. A client that catches up receives the message in its current state, so it may
   /// already be `edited` or `deleted`.
   ///
-  /// @param text for a deleted message, an empty string, which is sent as `null`
+  /// @param text empty for a deleted message, in which case it is sent as `null`
   /// @param requestId present only for the sender's own connections
-  /// @param guest whether the sender is a guest, whose name another user may take later
+  /// @param guest whether the sender is a guest; another user may take a guest's name later
   /// @param notice whether bots must not reply to the message
   /// @param all whether the message mentions all members of the room
   /// @param root for a reply, the seq of its thread's root
-  /// @param notifies the members that the message notifies, by a mention or because it is a reply
+  /// @param notifies the members who are notified of the message, because it mentions them or
+  ///   because it is a reply
   /// @param broadcast whether a reply also appears in the room itself, not only in its thread
   record Message(
       String conversation,
@@ -110,11 +112,11 @@ public sealed interface ServerEvent {
   record MessageEdited(String conversation, long seq, String text, long edited, String cursor)
       implements ServerEvent {}
 
-  /// An operator or administrator has removed `files` (ids) from a message.
+  /// An operator or administrator has removed files from a message. `files` lists their ids.
   record FilesRemoved(String conversation, long seq, List<String> files, String cursor)
       implements ServerEvent {}
 
-  /// The account `by` has deleted messages.
+  /// Messages were deleted. `by` is the username of the account that deleted them.
   record MessageDeleted(
       String conversation, List<Long> seqs, String by, Optional<String> reason, String cursor)
       implements ServerEvent {}
@@ -128,14 +130,14 @@ public sealed interface ServerEvent {
   record Read(String conversation, String username, long seq, String cursor)
       implements ServerEvent {}
 
-  /// A room or its membership has changed. If `change` is role, topic, title or posting, the
-  /// component of that name holds the new value.
+  /// A room or its membership has changed. If `change` is `role`, `topic`, `title` or `posting`,
+  /// the component of that name holds the new value.
   ///
-  /// @param change the lower-case name of a `ChatEvent.RoomChange`, such as joined or kicked
+  /// @param change the lower-case name of a `ChatEvent.RoomChange`, such as `joined` or `kicked`
   /// @param seq the message that was pinned or unpinned
   /// @param banned whether the kicked member was also banned
-  /// @param gone whether the member left because its account was deleted; if it was a guest, its
-  ///   name is now available again
+  /// @param gone whether the member left because its account was deleted; if the member was a
+  ///   guest, its name is now available again
   /// @param guest whether the account `by` is a guest
   /// @param reason the reason given for leaving or for a kick
   record Room(

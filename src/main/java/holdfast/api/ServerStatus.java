@@ -5,18 +5,20 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.util.Optional;
 
-/// One member's entry in the response to STATUS. The entry of another server holds the values that
-/// the responding server last received about it.
+/// One member's entry in the response to STATUS. For members other than the responding server, it
+/// holds the most recent values known to that server.
 ///
 /// @param role PRIMARY, BACKUP or CANDIDATE
 /// @param up whether the member responded to a heartbeat within the election timeout; always true
 ///   for the responding server
-/// @param lagMs the time since it was last up to date, by the primary's clock, or 0 if it is up to
-///   date
-/// @param clients the number of connections to its client port
-/// @param vitals its statistics; absent if it has never reported any
-/// @param why why it is not up and what to do, phrased to follow the server's name in a sentence
-/// @param distance its latency to the primary; absent if the round-trip time is short or unknown
+/// @param lagMs the time since the member was last up to date, by the primary's clock, or 0 if it
+///   is up to date
+/// @param clients the number of connections to the member's client port
+/// @param vitals the member's statistics; absent if it has never reported any
+/// @param why the reason that the member is not up, and what to do about it; phrased to follow the
+///   server's name in a sentence
+/// @param distance the member's latency to the primary; absent if the round-trip time is short or
+///   unknown
 public record ServerStatus(
     String serverId,
     String host,
@@ -41,10 +43,11 @@ public record ServerStatus(
   /// @param electionTimeoutMs the minimum election timeout, which adapts to the round-trip time
   public record Distance(long roundTripMs, long electionTimeoutMs) {}
 
-  /// How `why` begins for a server that is not up even though its process is running.
+  /// The prefix of the `why` text for a server whose process is running but that does not count as
+  /// up.
   public static final String RUNS = "runs";
 
-  /// The `why` of a server whose process is not running.
+  /// The `why` text for a server whose process is not running.
   public static final String DOWN = "is down: start it";
 
   /// Returns the member that this entry describes, without its key.

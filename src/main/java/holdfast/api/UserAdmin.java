@@ -16,7 +16,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   /// A write. It may be sent to any server, and retried with the same request_id.
   sealed interface Change extends UserAdmin {}
 
-  /// A request that administrators may also send. All other requests are for operators only.
+  /// A request that is open to administrators as well as operators. All other [UserAdmin] requests
+  /// are for operators only.
   sealed interface Delegated extends UserAdmin {}
 
   /// Sets a one-time password, which the user can only use to choose a new password.
@@ -157,7 +158,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   /// @param username the sender
   /// @param sentBefore in ms since the epoch
   /// @param file a file id
-  /// @param before the `next` of the previous page
+  /// @param before the value of `next` in the response for the previous page
   record StoredFiles(
       RequestHeader header,
       Optional<String> username,
@@ -173,7 +174,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Deletes the files with these ids from all servers. Their messages remain.
+  /// Deletes the files with these ids from all servers. The messages to which they were attached
+  /// remain.
   record RemoveFiles(RequestHeader header, List<String> files) implements Change, Delegated {
     public RemoveFiles {
       files = Rules.fileIds(files);
@@ -189,8 +191,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Lists the audit log of operators' and administrators' actions. `before` is the `next` of the
-  /// previous page.
+  /// Lists the audit log of operators' and administrators' actions. `before` is the value of `next`
+  /// in the response for the previous page.
   record AdminActions(
       RequestHeader header, Optional<String> before, @JsonProperty(defaultValue = "50") int limit)
       implements Delegated {

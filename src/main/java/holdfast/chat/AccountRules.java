@@ -20,8 +20,8 @@ final class AccountRules {
   /// used one is dropped from the list, but its token stays valid.
   private static final int SESSIONS_MAX = 64;
 
-  /// The maximum number of ended sessions per account. Ended sessions are never evicted, because
-  /// only their rows record that their tokens have been revoked.
+  /// The maximum number of ended sessions per account. An ended session is never evicted, because
+  /// its row is the only record that its token has been revoked.
   private static final int ENDED_SESSIONS_MAX = 1_024;
 
   /// The maximum number of push subscriptions per account. Beyond that, the least recently used
@@ -56,7 +56,8 @@ final class AccountRules {
     }
   }
 
-  /// Adds or updates login sessions, except for those whose token has since been revoked.
+  /// Adds or updates login sessions. Skips a session if all tokens of its account have been revoked
+  /// since the user signed in.
   void sessionsSeen(List<Command.SeenSession> seen, long time) {
     for (Command.SeenSession session : seen) {
       boolean isValid =
@@ -101,10 +102,11 @@ final class AccountRules {
         .toList();
   }
 
-  /// Ends the login session `id`. Unless the session is ending itself, this also ends its
-  /// descendants: the sessions that signed in with a ticket that it requested, transitively.
+  /// Ends the login session `id`. If the request comes from another session or from an operator,
+  /// this also ends the descendants of `id` (see `addDescendants`).
   ///
-  /// @param own the requesting session, or 0 for an operator; it is never ended as a descendant
+  /// @param own the session that made the request, or 0 for an operator. This session is not ended
+  ///   even if it is a descendant of `id`
   Outcome endSession(ChatChange change, long account, long id, long own) {
     if (state.loginSession(account, id).isEmpty()) {
       return change.reject(
@@ -126,9 +128,9 @@ final class AccountRules {
     return valid.isEmpty() ? change.doneWithoutEffect() : change.done();
   }
 
-  /// Adds the descendants of the sessions in `ids` to `ids`. A session's descendants are the
-  /// sessions that signed in with a ticket that it requested, transitively. Skips the session `own`
-  /// and its descendants.
+  /// Adds the descendants of the sessions in `ids` to `ids`. A session is the child of another if
+  /// it signed in with a ticket requested by that other session. The session `own` and its
+  /// descendants are skipped.
   private void addDescendants(Set<Long> ids, long account, long own) {
     List<LoginSession> all = state.loginSessions(account);
     boolean hasGrown = true;
@@ -142,9 +144,9 @@ final class AccountRules {
     }
   }
 
-  /// Signs in with a one-time ticket. The ticket names the session that it starts, so it counts as
-  /// used while a row for that session exists. That row normally outlives the ticket: it is evicted
-  /// earlier only if the account uses `SESSIONS_MAX` other sessions in the meantime.
+  /// Signs in with a one-time ticket. The ticket contains the id of the new session, so the ticket
+  /// counts as used as long as a row for that session exists. The row normally outlives the ticket:
+  /// it is evicted earlier only if the account uses `SESSIONS_MAX` other sessions in the meantime.
   Outcome useTicket(ChatChange change, long account, Command.UseTicket use) {
     boolean isValid =
         state.account(account).orElseThrow().generation() == use.generation()
@@ -164,8 +166,9 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Sets or removes a session's push subscription. A browser keeps its endpoint when it signs in
-  /// again, so the endpoint is removed from the account's other sessions.
+  /// Sets or removes a session's push subscription. A browser keeps its push endpoint when it signs
+  /// in again, so an older session may have the same endpoint. That session loses its subscription,
+  /// which prevents duplicate notifications.
   Outcome setPush(ChatChange change, long account, Command.SetPush set) {
     Optional<LoginSession> session =
         state.loginSession(account, set.session()).filter(found -> !found.ended());
@@ -298,8 +301,8 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Rejects a username that is taken. The names of deleted accounts stay taken, except for those
-  /// of guests.
+  /// Rejects a username that is taken. A deleted account keeps its name, unless it was a guest
+  /// account.
   private Optional<Outcome> checkNameFree(ChatChange change, String username) {
     return state.accountNamed(username).isPresent()
         ? Optional.of(
@@ -329,8 +332,8 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Changes the password, and revokes all tokens. The account's new token generation is the
-  /// command's id. The outcome contains that id, so the server can issue a new token as soon as it
+  /// Changes the password, and revokes all tokens. The command's id becomes the account's new token
+  /// generation. The outcome contains that id, so the server can issue a new token as soon as it
   /// has the outcome.
   Outcome setPassword(ChatChange change, long account, Command.SetPassword set) {
     if (!matchesPassword(account, set.verified())) {

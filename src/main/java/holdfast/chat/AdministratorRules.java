@@ -8,19 +8,20 @@ import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import java.util.Optional;
 
-/// The rules for administrators, and the audit log of their actions and those of operators.
+/// The rules for administrators, and the audit log that records the actions of administrators and
+/// operators.
 ///
-/// An administrator uses the same commands as an operator, but the request key has the
-/// administrator's account instead of 0. Permission is checked when the command is applied, so a
+/// An administrator uses the same commands as an operator, but the request key contains the
+/// administrator's account id instead of 0. Permission is checked when the command is applied, so a
 /// dismissal takes effect at the same log index on every server.
 final class AdministratorRules {
-  /// The maximum number of times that administrators may reset one account's password. The limit is
-  /// needed because the audit log keeps these actions permanently.
+  /// The maximum number of times that administrators may reset one account's password. The audit
+  /// log keeps such resets permanently, so without a limit it could grow without bound.
   static final int RESETS_MAX = 100;
 
   private static final int DETAIL_CHARACTERS_MAX = 200;
 
-  /// The maximum number of expired actions that one command deletes.
+  /// The maximum number of expired audit log entries to delete while applying one command.
   private static final int EXPIRED_PER_COMMAND_MAX = 100;
 
   private final ChatState state;
@@ -97,8 +98,8 @@ final class AdministratorRules {
       return forbidden(
           change, "that account uses single sign-on; its password is reset at the provider");
     }
-    // An unclaimed account was imported, and its user has never signed in. After a reset, the
-    // administrator could read its direct messages, and no one would notice.
+    // An unclaimed account is an imported account whose user has never signed in. By resetting its
+    // password, an administrator could read its direct messages, and no one would notice.
     if (state.account(account).filter(Account::isUnclaimed).isPresent()) {
       return forbidden(change, "that account has not been claimed; ask an operator for its link");
     }
@@ -197,8 +198,9 @@ final class AdministratorRules {
     };
   }
 
-  /// Returns the number of files that the command removed. Before command version 3, returns the
-  /// number of ids in the command, including those of files that do not exist.
+  /// Returns the number of removed files to record in the audit log. From command version 3 on,
+  /// only files that were actually removed are counted. Before that, every id in the command is
+  /// counted, even if no such file exists.
   private int filesRemoved(ChatChange change, Command.RemoveFiles remove) {
     if (state.commandVersion() < Command.VERSION_1_2) {
       return remove.files().size();

@@ -18,7 +18,7 @@ public sealed interface ChatEvent {
   /// the message with all edits and deletions applied. See [Message] for the components that are
   /// not described here.
   ///
-  /// @param replyTo the seq of the message that this one replies to
+  /// @param replyTo for a reply, the seq of its parent message
   /// @param root for a reply, the seq of the first message of its thread
   /// @param notified the account ids of the members who are notified individually, in ascending
   ///   order
@@ -156,9 +156,9 @@ public sealed interface ChatEvent {
     }
   }
 
-  /// The message with the id `message` was edited at the time `edited`. Sent to both parties, or to
-  /// the room's members. A client that catches up receives the current text, or no event if the
-  /// message has since been deleted.
+  /// A message was edited. `message` is its id, and `edited` is the time of the edit. The event is
+  /// sent to both accounts of a direct conversation, or to the room's members. A client that
+  /// catches up later receives the current text, or no event if the message has since been deleted.
   record MessageEdited(
       long id,
       int part,
@@ -204,8 +204,8 @@ public sealed interface ChatEvent {
     }
   }
 
-  /// `account` added `emoji` to a message, or removed it. Sent to both parties, or to the room's
-  /// members.
+  /// A reaction was added to a message, or removed from it. The event is sent to both accounts of a
+  /// direct conversation, or to the room's members.
   record Reacted(
       long id,
       int part,
@@ -221,8 +221,9 @@ public sealed interface ChatEvent {
   record ReadMoved(long id, int part, ConversationId conversation, long account, long seq)
       implements ChatEvent {}
 
-  /// The account `by` has changed a room, or the membership of `account`. Sent to `account`, and to
-  /// everyone who was a member before or after the change.
+  /// A room or its membership has changed. `by` made the change, and `account` is the affected
+  /// account. The event is sent to `account`, and to everyone who was a member before or after the
+  /// change.
   record RoomChanged(
       long id,
       int part,
@@ -234,17 +235,17 @@ public sealed interface ChatEvent {
       long time)
       implements ChatEvent {}
 
-  /// The tokens of `account` whose generation is lower than `generation` have been revoked. The
-  /// event is not sent to clients: servers react to it by signing out the connections that use
-  /// those tokens.
+  /// An account's tokens have been revoked: all tokens with a generation lower than `generation`
+  /// are now invalid. The event is not sent to clients. Servers handle it by signing out the
+  /// connections that use a revoked token.
   record TokensRevoked(long id, int part, long account, long generation, boolean deleted)
       implements ChatEvent {}
 
   /// An announcement to all users.
   record Announced(long id, int part, long time, String text) implements ChatEvent {}
 
-  /// The kinds of room change. The names are stored in the database and, in lower case, are the
-  /// protocol's values of `change`.
+  /// The kinds of room change. The names are stored in the database. The protocol uses them in
+  /// lower case as the values of the field `change`.
   enum RoomChange {
     CREATED,
     JOINED,

@@ -78,8 +78,9 @@ public final class ChatMachine {
       }
       case Command.Purge(long time, ConversationId conversation, List<Long> messages) -> {
         long since = state.dedupFreeze().retentionStart(advanceTime(time), requestAgeMs);
-        // Skip the purge while a member that lost its vote may still return with writes from
-        // another timeline, because those writes may refer to these messages.
+        // Skip the purge while a cluster member that lost its vote may still return with writes
+        // from another timeline. Those writes will be replayed, and may refer to the messages to be
+        // purged.
         if (!state.dedupFreeze().outside()) {
           rules.purge(id, conversation, messages, since);
         }
@@ -103,28 +104,29 @@ public final class ChatMachine {
     return state.loginSession(account, session).isPresent();
   }
 
-  /// Checks whether a request that is missing from the deduplication table might still be a
-  /// duplicate. It might be if the table has dropped any request that was applied after the command
-  /// `key.since()`. Returns a rejection message in that case. Returns empty otherwise, or if the
-  /// key has no `since`.
+  /// Checks whether a request might be a duplicate even though the deduplication table has no entry
+  /// for it. This is possible if the table has dropped any request that was applied after the
+  /// command `key.since()`, and the method then returns a rejection message. It returns empty if
+  /// nothing was dropped, or if the key has no `since`.
   public Optional<String> checkForgotten(RequestKey key) {
     return key.since()
         .filter(since -> !requests.hasAllAfter(comparableId(since), state.time()))
         .map(_ -> TOO_OLD);
   }
 
-  /// Returns `id`, or 0 if that command is on a lost timeline or on one that this state has not
-  /// reached. Those ids cannot be compared with the ids of applied commands, so the safe assumption
-  /// is that they precede all of them.
+  /// Returns an id that can be compared with the ids of applied commands. Normally that is `id`
+  /// itself. If the command is on a lost timeline, or on a timeline that this state has not reached
+  /// yet, its order is unknown. The result is then 0, which safely treats it as older than every
+  /// applied command.
   private long comparableId(long id) {
     Timelines timelines = state.timelines();
     return timelines.isLost(id) || timelines.isAhead(id) ? 0 : id;
   }
 
-  /// Returns whether the deduplication table is nearly full while its expiry is suspended for a
-  /// member that lost its vote (see [DedupFreeze]). A full table evicts entries anyway. If the
-  /// member then returns with writes of its own, those that could be duplicates of evicted entries
-  /// are rejected.
+  /// Returns whether the deduplication table is nearly full while expiry is suspended for a cluster
+  /// member that lost its vote (see [DedupFreeze]). Once the table is full, it evicts entries
+  /// despite the suspension. If the member later resubmits writes from another timeline, any write
+  /// that could be a duplicate of an evicted entry is rejected.
   public boolean isDedupTableFull() {
     return requests.isFullWhileFrozen();
   }
@@ -134,8 +136,8 @@ public final class ChatMachine {
     return rules.isReadOnly();
   }
 
-  /// Returns the cluster's command version: the newest one that every member can read. Commands of
-  /// a later version must not be logged.
+  /// Returns the cluster's command version, which is the newest command version supported by all
+  /// cluster members. Commands that need a later command version must not be logged.
   public int commandVersion() {
     return state.commandVersion();
   }
@@ -185,8 +187,8 @@ public final class ChatMachine {
         checkForgotten(write.request())
             .<Outcome>map(why -> new Outcome.Rejected(id, RejectionCode.FORGOTTEN, why))
             .orElseGet(() -> rules.write(change, write));
-    // Record the request for deduplication, unless it stored a message. A message's row already
-    // holds the request id and the payload digest.
+    // Record the request for deduplication. A request that stored a message needs no separate
+    // record, because the message's row already holds the request id and the payload digest.
     if (!(outcome instanceof Outcome.Sent)) {
       state.addRequest(request, outcome);
     }
@@ -231,9 +233,9 @@ public final class ChatMachine {
 
   /// The result of applying one command.
   ///
-  /// @param duplicate whether this request was applied before; if so, `outcome` is the original one
-  ///   and there are no events
-  /// @param events ordered by their part numbers
+  /// @param duplicate whether this request was applied before; if so, `outcome` is the outcome of
+  ///   the first attempt, and there are no events
+  /// @param events the emitted events, ordered by their part numbers
   public record ApplyResult(Outcome outcome, boolean duplicate, List<ChatEvent> events) {
     public ApplyResult {
       events = List.copyOf(events);

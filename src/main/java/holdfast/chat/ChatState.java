@@ -29,9 +29,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/// The chat tables, as the rules read and write them in log order on the replica thread. Reads see
-/// every earlier write, whether or not it is on disk. The server's implementation uses SQLite, and
-/// the simulation's is in memory.
+/// The database tables of the state machine. The rules read and write them in log order, on the
+/// replica thread. Reads see every earlier write, whether or not it is on disk. The server's
+/// implementation uses SQLite, and the simulation's is in memory.
 ///
 /// Read marks, mentions, room events, message changes and requests are append-only, so a client
 /// that was offline can catch up by reading their newest rows. Message rows can change: EDIT and
@@ -55,7 +55,7 @@ public interface ChatState {
 
   void setDedupFreeze(DedupFreeze freeze);
 
-  /// Returns the newest command version that every member can read, initially 1.
+  /// Returns the newest command version supported by all cluster members. It is initially 1.
   int commandVersion();
 
   /// Raises the command version, and runs the schema migrations that belong to it.
@@ -65,14 +65,14 @@ public interface ChatState {
 
   Optional<Account> accountNamed(String username);
 
-  /// Returns the account that signs in as `identity`.
+  /// Returns the account that is linked to this single sign-on identity.
   Optional<Account> accountOf(Identity identity);
 
   /// Adds an account, which must not have an identity yet.
   void addAccount(Account account);
 
-  /// Returns whether any account has a non-empty password hash, which excludes guests and deleted
-  /// accounts.
+  /// Returns whether any account has a non-empty password hash. Guests and deleted accounts have an
+  /// empty hash, and so do not count.
   boolean hasPasswords();
 
   /// Returns the ids of the guest accounts, in ascending order.
@@ -109,8 +109,8 @@ public interface ChatState {
   /// Disables the account as of `time`, or enables it if `time` is 0.
   void setDisabled(long account, long time);
 
-  /// Clears the account's `uninvited` flag, because an operator or an invitation has admitted its
-  /// user.
+  /// Clears the account's `uninvited` flag. Called when an operator has admitted the user, or the
+  /// user has redeemed an invitation.
   void setInvited(long account);
 
   boolean isAdministrator(long account);
@@ -122,21 +122,23 @@ public interface ChatState {
   /// Appends an action to the audit log.
   void addAdminAction(AdminAction action);
 
-  /// Deletes one action from the audit log: the one that has just dropped out of the
-  /// `AdminAction.NEWEST_KEPT` most recent. Permanent actions are neither counted nor deleted.
+  /// Trims the audit log after an action has been added: deletes the single action that is now no
+  /// longer among the `AdminAction.NEWEST_KEPT` most recent. Permanent actions are neither counted
+  /// nor deleted.
   void evictAdminAction();
 
-  /// Deletes up to `max` of the oldest actions from before `time`. Keeps all permanent actions, and
-  /// the `AdminAction.NEWEST_KEPT` most recent of the others.
+  /// Deletes up to `max` audit log actions that are older than `time`, oldest first. Permanent
+  /// actions are never deleted, nor are the `AdminAction.NEWEST_KEPT` most recent non-permanent
+  /// actions.
   void expireAdminActions(long time, int max);
 
   /// Returns the accounts whose one-time password has not been revoked, in ascending order. The
   /// password may have expired.
   List<Long> accountsWithOneTimePassword();
 
-  /// Returns the account id of the administrator who most recently set the account's one-time
-  /// password, by creating the account or by a reset. Returns 0 if an operator did, and empty if
-  /// the audit log has no record of it.
+  /// Returns the account id of the administrator who most recently set a one-time password for
+  /// `account`, by creating the account or by resetting its password. Returns 0 if an operator set
+  /// the password, and empty if the audit log has no such entry.
   Optional<Long> passwordIssuer(long account);
 
   /// Returns how many times administrators have reset the account's password.
@@ -144,7 +146,7 @@ public interface ChatState {
 
   /// Adds an announcement.
   ///
-  /// @param until when it expires, or 0 if it is shown for the maximum time
+  /// @param until when the announcement expires, or 0 to show it for as long as is allowed
   void addAnnouncement(ChatEvent.Announced announcement, long until);
 
   /// Marks the account as deleted at `time` and removes its password, profile, preferences, blocks,
@@ -168,8 +170,8 @@ public interface ChatState {
   void setSaved(long account, long message, boolean isSaved);
 
   /// Sets the private flag of `account` on a message. If the account then has this flag on more
-  /// than `MessageFlag.messagesMax` messages, it is removed from the oldest of the other messages.
-  /// Flags remain when their message is deleted or becomes unreadable.
+  /// than `MessageFlag.messagesMax` messages, the flag is removed from the oldest flagged message
+  /// other than `message`. A flag remains when its message is deleted or becomes unreadable.
   void addFlag(long account, MessageFlag flag, long message);
 
   /// Removes a flag, if it is set.
@@ -245,14 +247,16 @@ public interface ChatState {
   /// exists once its room is closed or its creator's account is deleted.
   Optional<InviteCode> inviteCode(Digest code);
 
-  /// Returns the invite code whose id, the first half of its digest, is `high`.
+  /// Returns the invite code whose digest starts with the 64 bits `high`. Those bits are the code's
+  /// public id.
   Optional<InviteCode> inviteCodeWithId(long high);
 
-  /// Returns the number of invite codes for a room. Room 0 selects the codes without a room.
+  /// Returns the number of invite codes for a room. If `room` is 0, counts the codes that have no
+  /// room.
   int inviteCodeCount(long room);
 
-  /// Returns the invite codes for a room, valid or not, ordered by digest. Room 0 selects the codes
-  /// without a room.
+  /// Returns the invite codes for a room, valid or not, ordered by digest. If `room` is 0, returns
+  /// the codes that have no room.
   List<InviteCode> inviteCodes(long room);
 
   /// Adds or replaces an invite code.
@@ -293,9 +297,9 @@ public interface ChatState {
 
   int ownerCount(long room);
 
-  /// Returns the member to promote when the room's last owner, `leaving`, leaves or steps down.
-  /// That is the longest-standing moderator or, if there is none, the longest-standing member. A
-  /// guest is chosen only if all candidates are guests.
+  /// Returns the member to promote when the room's last owner leaves or steps down. `leaving` is
+  /// that owner's account. The successor is the longest-standing moderator or, if there is no
+  /// moderator, the longest-standing member. A guest is chosen only if all candidates are guests.
   Optional<RoomMember> successor(long room, long leaving);
 
   /// Returns whether `account` was kicked from the room after the command `id`.
@@ -332,7 +336,7 @@ public interface ChatState {
   /// Returns whether the file with this id has ever been attached to a message.
   boolean isFileSent(String id);
 
-  /// The account id that represents all members of a room in a mention.
+  /// The pseudo account id under which a mention of all room members is recorded.
   long ALL_MEMBERS = 0;
 
   /// Records that a message in the room mentions the member `account`, which may be `ALL_MEMBERS`.

@@ -25,15 +25,16 @@ import java.util.Optional;
 /// the request has already resolved all names and seqs. The rules are checked again when the
 /// command is applied.
 ///
-/// The names of the records and their components are stored in the log, and must not change. `time`
-/// is parsed but not serialized: the primary splices it into the encoded command.
+/// The names of the records and their components are stored in the log, and must not change. The
+/// component `time` is read when a command is decoded, but omitted when it is encoded, because the
+/// primary later inserts its own timestamp into the encoded bytes.
 @JsonIgnoreProperties(value = "time", allowSetters = true)
 public sealed interface Command {
-  /// The command version that release 1.1 introduced. See [Since].
+  /// The command version introduced by release 1.1. See [Since].
   int VERSION_1_1 = 2;
 
-  /// The command version that release 1.2 introduced. It migrates the schema, and changes how some
-  /// commands are applied: see `CredentialRules` and `AdministratorRules`.
+  /// The command version introduced by release 1.2. Raising the cluster to it migrates the schema,
+  /// and changes how some commands are applied: see `CredentialRules` and `AdministratorRules`.
   int VERSION_1_2 = 3;
 
   /// The first entry of a term. It changes nothing.
@@ -47,13 +48,14 @@ public sealed interface Command {
   record Found(long time, String clusterId, byte[] tokenKey, int commandVersion)
       implements Command {}
 
-  /// A membership change. The log entry also holds the list of members, which only the replication
-  /// core reads.
+  /// A change of the cluster's membership. The log entry also holds the list of members, but that
+  /// list is read only by the replication core.
   ///
-  /// @param outside whether a member may still have writes from another timeline to resubmit; if
-  ///   so, deduplication entries and log entries must be kept for it (see `DedupFreeze`)
-  /// @param commandVersion the newest command version that every member can read, and that may
-  ///   therefore be logged from now on; it never decreases, and raising it migrates the schema
+  /// @param outside whether some member may still have writes from another timeline to resubmit; if
+  ///   so, deduplication entries and log entries must be kept for that member (see `DedupFreeze`)
+  /// @param commandVersion the newest command version supported by all members, and therefore the
+  ///   newest that may be logged from now on. It never decreases, and raising it migrates the
+  ///   schema
   record Members(long time, boolean outside, int commandVersion) implements Command {}
 
   /// Updates the last-seen time of accounts whose last connection has closed. Servers generate this
@@ -154,9 +156,9 @@ public sealed interface Command {
   /// Revokes all tokens of the account by increasing its generation.
   record LogoutAll(long time, RequestKey request) implements Write {}
 
-  /// Ends a login session of the account, and revokes its token. If another session requests this,
-  /// the sessions that signed in with a ticket from `session` end as well. The requesting session
-  /// is never ended in this indirect way.
+  /// Ends the login session `session`, and revokes its token. If the request comes from a different
+  /// session, all sessions that signed in with a ticket from `session` end as well, except for the
+  /// requesting session.
   ///
   /// @param own the requesting session, or 0 if it is unknown
   record EndSession(long time, RequestKey request, long session, @JsonInclude(NON_DEFAULT) long own)
@@ -216,8 +218,8 @@ public sealed interface Command {
   record SetRegistration(long time, RequestKey request, Registration registration)
       implements OperatorWrite {}
 
-  /// Turns read-only mode on or off. While it is on, the writes of clients and operators are
-  /// rejected, so a backup made during that time is complete.
+  /// Turns read-only mode on or off. In read-only mode, the writes of clients and operators are
+  /// rejected, so a database backup made during that time misses none of their writes.
   record SetReadOnly(long time, RequestKey request, boolean readOnly) implements OperatorWrite {
     /// The name of the preference that exists while the cluster is read-only. It belongs to account
     /// 0, which represents the cluster.
@@ -228,8 +230,8 @@ public sealed interface Command {
   record GiveRoom(long time, RequestKey request, long room, @JsonProperty("whom") long account)
       implements OperatorWrite {}
 
-  /// Deletes the files with these ids, with their previews. Their messages stay. Ids of files that
-  /// do not exist are ignored.
+  /// Deletes the files with these ids, and their previews. The messages to which they were attached
+  /// remain. Unknown ids are ignored.
   @Since(VERSION_1_1)
   record RemoveFiles(long time, RequestKey request, List<String> files) implements OperatorWrite {
     public RemoveFiles {
@@ -239,22 +241,24 @@ public sealed interface Command {
 
   /// Sends an announcement to all users.
   ///
-  /// @param seconds for how long users who sign in later also see it, or 0 for the maximum time
+  /// @param seconds how long the announcement is still shown to users who sign in later, or 0 to
+  ///   show it for as long as is allowed
   record Announce(
       long time, RequestKey request, String text, @JsonInclude(NON_DEFAULT) long seconds)
       implements OperatorWrite {}
 
-  /// Deletes the account. `verified` is as in [SetPassword]. The command is also issued when a
-  /// guest leaves, by the guest's client or by the primary. It then releases the guest's name.
+  /// Deletes the account. `verified` is as in [SetPassword]. When a guest leaves, the guest's
+  /// client or the primary issues this command too, and the guest's name then becomes available
+  /// again.
   record DeleteAccount(long time, RequestKey request, Digest verified) implements Write {
-    /// The request id that [#ofGuestWhoLeft] uses. A guest leaves only once, so a fixed id is
-    /// enough. Clients must not use this id: if a guest had, the server's deletion would later be
-    /// rejected for reusing it with different content.
+    /// The request id of the commands created by [#ofGuestWhoLeft]. A guest leaves only once, so a
+    /// fixed id is enough. Clients must not use this id: if a guest had already used it for another
+    /// request, the command that deletes the guest would be rejected as a conflicting duplicate.
     public static final String LEFT = "~left";
 
-    /// Returns the command that a server logs to delete a guest who has left. The command has no
-    /// effect if the guest has chosen a password in the meantime. Its time is left at 0 for the
-    /// primary to set.
+    /// Returns the command with which a server deletes a guest who has left. The command has no
+    /// effect if the guest has chosen a password in the meantime. Its `time` is the placeholder 0,
+    /// because the primary inserts the timestamp when it logs the command.
     public static DeleteAccount ofGuestWhoLeft(long guest) {
       Digest noPassword = Digest.of(Digest.bytesOf(""));
       return new DeleteAccount(
@@ -272,9 +276,9 @@ public sealed interface Command {
       implements Write {}
 
   /// Sets the account's real name, its avatar (`face`), or both. An absent value is left unchanged,
-  /// and an empty string removes the value. `folded` is the name in the form that searches compare.
-  /// It is computed in advance, because servers with different Unicode versions could fold the name
-  /// differently.
+  /// and an empty string removes the value. `folded` is the name normalized for searching. It is
+  /// part of the command because servers with different Unicode versions could otherwise normalize
+  /// the name differently.
   record SetProfile(
       long time, RequestKey request, Optional<String> name, String folded, Optional<String> face)
       implements Write {}
@@ -295,9 +299,10 @@ public sealed interface Command {
 
   /// Sends a message.
   ///
-  /// @param replyTo the id of the message that this one replies to, in the same conversation
+  /// @param replyTo for a reply, the id of its parent message, which must be in the same
+  ///   conversation
   /// @param notice whether bots must not reply to the message
-  /// @param files attachments, which a majority of the voters had on disk before the command was
+  /// @param files the attachments; a majority of the voters had them on disk before the command was
   ///   proposed
   /// @param audience the accounts to notify; if absent, the text is parsed for mentions as in
   ///   release 1.0.0
@@ -361,13 +366,13 @@ public sealed interface Command {
       boolean remove)
       implements Write {}
 
-  /// Marks the messages up to the id `message` as read. `message` is 0 if the conversation is
-  /// empty.
+  /// Marks a conversation as read, up to and including the message with the id `message`. `message`
+  /// is 0 if the conversation is empty.
   record MarkRead(
       long time, RequestKey request, @JsonUnwrapped ConversationId conversation, long message)
       implements Write {}
 
-  /// Removes the account's `UNSEEN` flags from `messages` (ids).
+  /// Removes the account's `UNSEEN` flags from the messages with these ids.
   @Since(VERSION_1_1)
   record MarkSeen(
       long time,
@@ -446,9 +451,9 @@ public sealed interface Command {
   /// A write that concerns an invite code.
   sealed interface InviteWrite extends Write {}
 
-  /// Creates or updates an invite code that lets up to `uses` accounts join `room` within `days`
-  /// days. If `uses` is 0, revokes the code. Operators and administrators may pass room 0 for a
-  /// code that only allows signing up.
+  /// Creates or updates an invite code. Up to `uses` accounts can join `room` with the code, and it
+  /// expires after `days` days. If `uses` is 0, the code is revoked. Operators and administrators
+  /// may set `room` to 0 for a code that only allows signing up.
   record SetInviteCode(
       long time,
       RequestKey request,
@@ -484,8 +489,8 @@ public sealed interface Command {
   /// A write that concerns a webhook.
   sealed interface WebhookWrite extends Write {}
 
-  /// Creates a webhook for the room. Also creates the bot account `name[bot]`, under which the
-  /// webhook posts, unless it already exists.
+  /// Creates a webhook for the room. The webhook posts as the bot account `name[bot]`, which is
+  /// created if it does not exist yet.
   record CreateWebhook(long time, RequestKey request, long room, Digest secret, String name)
       implements WebhookWrite {}
 
@@ -493,7 +498,8 @@ public sealed interface Command {
   record EndWebhook(long time, RequestKey request, long room, String webhook)
       implements WebhookWrite {}
 
-  /// Sends a notice to the room of a webhook. The request key has the webhook's account.
+  /// Posts a notice through a webhook, to that webhook's room. The request key contains the id of
+  /// the webhook's bot account.
   record PostWebhook(
       long time,
       RequestKey request,
@@ -511,8 +517,9 @@ public sealed interface Command {
   /// `source` and `item` are as in [holdfast.chat.model.ImportItem].
   sealed interface ImportWrite extends Write {}
 
-  /// Creates the account for an imported user or bot. If `existing` is set, maps the user to the
-  /// account that already has this name instead. `folded` and `face` are as in [SetProfile].
+  /// Creates the account for an imported user or bot. If `existing` is set, no account is created,
+  /// and the user is mapped to the existing account named `username`. `folded` and `face` are as in
+  /// [SetProfile].
   @Since(VERSION_1_1)
   record ImportAccount(
       long time,

@@ -6,14 +6,15 @@ import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import java.util.function.LongPredicate;
 
-/// Revokes the credentials that an account has issued once it loses the right to issue them. The
-/// credentials are invite codes, invitations, webhook secrets and one-time passwords. They stay
-/// revoked if the account regains the right. See the table in SECURITY.md.
+/// Revokes the credentials issued by an account when that account loses the right to issue them.
+/// The credentials are invite codes, invitations, webhook secrets and one-time passwords. They stay
+/// revoked even if the account regains the right. See the table in SECURITY.md.
 ///
-/// Does nothing before command version 3. Until then the cluster may include servers of release
-/// 1.1, which lack these rules, and all servers must reach the same state.
+/// This class does nothing before command version 3. Until then the cluster may include servers of
+/// release 1.1, which lack these rules, and all servers must reach the same state.
 final class CredentialRules {
-  /// The issuer of a credential that an operator created, or whose issuer was not recorded.
+  /// The issuer id of a credential that was created by an operator, or whose issuer was not
+  /// recorded.
   private static final long OPERATOR = 0;
 
   /// The room of an invite code that only allows signing up.
@@ -25,8 +26,9 @@ final class CredentialRules {
     this.state = state;
   }
 
-  /// Revokes the credentials whose issuers lost their rights before command version 3, when that
-  /// did not yet revoke anything.
+  /// Catches up on revocations once the cluster reaches command version 3. Earlier command versions
+  /// left a credential in place when its issuer lost the right to issue it, so all such credentials
+  /// are revoked now.
   void onVersionRaised() {
     if (!isActive()) {
       return;
@@ -41,15 +43,16 @@ final class CredentialRules {
     }
   }
 
-  /// Revokes the credentials that `account` has issued for the room, except for those that its
-  /// current role still allows it to issue.
+  /// Handles the loss of a role in a room. Revokes each credential that `account` has issued for
+  /// the room, unless its current role is still sufficient to issue that credential.
   void onRoleLost(long room, long account) {
     if (isActive()) {
       revokeInRoom(room, issuer -> issuer == account);
     }
   }
 
-  /// Revokes the room's credentials whose issuer lacks the required role.
+  /// Revokes each of the room's credentials whose issuer no longer has the role required to issue
+  /// it.
   ///
   /// @param isChecked selects the issuers to check
   private void revokeInRoom(long room, LongPredicate isChecked) {
@@ -88,8 +91,8 @@ final class CredentialRules {
     }
   }
 
-  /// Revokes the credentials that a disabled account has issued, and its own one-time password or
-  /// claim link.
+  /// Handles the disabling of an account. Revokes the credentials issued by the account, and also
+  /// the account's own one-time password or claim link.
   void onDisabled(long account) {
     if (!isActive()) {
       return;

@@ -8,11 +8,13 @@ import java.util.Map;
 /// - the events of its current rooms, from the time when it last joined each
 /// - room changes that concern the account itself
 ///
-/// Events carry the current text of messages, including later edits. An account that has left a
-/// room therefore receives none of that room's messages, not even those sent while it was a member.
+/// An account that has left a room receives none of that room's messages, not even those sent while
+/// it was a member. The reason is that events carry the current text of a message, which may have
+/// been edited after the account left.
 ///
-/// @param joined maps each of the account's rooms to the id of the command by which it joined; if
-///   it joined before the first event to be filtered, any id before that event will do
+/// @param joined maps each of the account's rooms to the id of the command by which the account
+///   joined it. If the account joined before the first event to be filtered, any id before that
+///   event will do
 public record EventFilter(long account, Map<Long, Long> joined) {
   public EventFilter {
     joined = Map.copyOf(joined);
@@ -26,8 +28,8 @@ public record EventFilter(long account, Map<Long, Long> joined) {
       case ChatEvent.MessagesDeleted d ->
           (!d.hidden() || d.account() == account) && accepts(d.conversation(), d.id());
       case ChatEvent.Reacted r -> accepts(r.conversation(), r.id());
-      // Joining a room also moves the read position. `id - 1` excludes that move, because clients
-      // are told only of the join.
+      // Joining a room also moves the read position, but clients are told only of the join. To
+      // exclude that move, require that the account was a member before this command.
       case ChatEvent.ReadMoved r ->
           r.conversation().isRoom()
               ? r.account() == account && isMember(r.conversation().roomId(), r.id() - 1)

@@ -20,8 +20,8 @@ public final class IdTranslation {
     this.since = since;
   }
 
-  /// Translates the ids in `command` with `ids`. Returns empty if a required id has no translation,
-  /// or if the command must not be replayed.
+  /// Returns `command` with each id translated by the function `ids`. Returns empty if a required
+  /// id has no translation, or if the command must not be replayed.
   ///
   /// @param since the last command that both timelines have in common (see `RequestKey.since`)
   public static Optional<Command.Write> of(
@@ -54,7 +54,7 @@ public final class IdTranslation {
       case Command.LogoutAll c -> Optional.of(new Command.LogoutAll(c.time(), key));
       case Command.EndSession c ->
           Optional.of(new Command.EndSession(c.time(), key, c.session(), c.own()));
-      // The ticket has expired by now.
+      // A sign-in ticket is short-lived and will have expired, so it is not replayed.
       case Command.UseTicket _ -> Optional.empty();
       case Command.SetPassword c ->
           Optional.of(new Command.SetPassword(c.time(), key, c.passwordHash(), c.verified()));
@@ -191,10 +191,10 @@ public final class IdTranslation {
         c.broadcast());
   }
 
-  /// Translates an operator's write, or returns empty if it must not be replayed. Only two kinds
-  /// are replayed: those that restrict access, and those that users' writes depend on. The operator
-  /// must issue all others again, because replaying them could overwrite a password or a setting
-  /// that has been changed since.
+  /// Translates an operator's write, or returns empty if it must not be replayed. A write is
+  /// replayed only if it restricts access, or if later writes by users may depend on it. Replaying
+  /// any other write could overwrite a password or a setting that has been changed since, so the
+  /// operator must issue that write again.
   private Optional<Command.Write> operatorWrite(Command.OperatorWrite command, RequestKey key) {
     return switch (command) {
       case Command.DisableAccount c when c.disabled() ->
@@ -275,8 +275,8 @@ public final class IdTranslation {
             send.broadcast()));
   }
 
-  /// Translates the accounts that a message notifies. An account without a translation is left out,
-  /// so that the message itself can still be replayed.
+  /// Translates the ids of the accounts to be notified of a message. An account without a
+  /// translation is left out, so that the message itself can still be replayed.
   private Audience audience(Audience audience) {
     return new Audience(existing(audience.accounts()), audience.all());
   }
@@ -358,8 +358,8 @@ public final class IdTranslation {
                         delete.reason())));
   }
 
-  /// Translates a read mark. Message 0 means that the conversation was empty, and is left
-  /// unchanged.
+  /// Translates a MARK_READ. A message id of 0 means that the conversation was empty, and needs no
+  /// translation.
   private Optional<Command.Write> markRead(Command.MarkRead mark, RequestKey key) {
     if (mark.message() == 0) {
       return conversation(mark.conversation())

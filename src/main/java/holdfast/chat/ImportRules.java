@@ -18,10 +18,10 @@ import java.util.Set;
 
 /// The rules for importing history from another chat system.
 ///
-/// An import writes only to conversations that it has created, which stay locked until it ends.
-/// Every command is idempotent, no matter how late it is retried: an account or conversation is
-/// recognized by its [ImportItem], and a message by its seq. Imported messages emit no events and
-/// mention no one.
+/// An import writes only to conversations that it has created itself. They stay locked against
+/// other writes until the import ends. Every command is idempotent, no matter how late it is
+/// retried: an account or conversation is recognized by its [ImportItem], and a message by its seq.
+/// Imported messages emit no events and mention no one.
 final class ImportRules {
   private final ChatState state;
   private final RoomRules rooms;
@@ -45,9 +45,9 @@ final class ImportRules {
                 RejectionCode.FORBIDDEN, "this conversation is being imported; try again later"));
   }
 
-  /// Returns the conversation that the write changes, if this kind of write could disturb an
-  /// import. The remaining writes to a room need no check: they require membership, and an import
-  /// adds the members only after all messages.
+  /// Returns the conversation that the write would change, if this kind of write could disturb an
+  /// import. Other writes to a room need no check: only members can make them, and a room gets its
+  /// members only after all its messages have been imported.
   private static Optional<ConversationId> target(Command.Write write) {
     return switch (write) {
       case Command.Send c -> Optional.of(c.conversation());
@@ -119,8 +119,8 @@ final class ImportRules {
     return change.done();
   }
 
-  /// Creates a locked room without members. If no member is ever added, the room still stays open,
-  /// because a room is normally closed only when its last member leaves.
+  /// Creates a locked room without members. The room stays open even if it never gets a member,
+  /// because only the departure of the last member normally closes a room.
   private Outcome room(ChatChange change, Command.ImportRoom command) {
     if (state.roomNamed(command.room()).isPresent()) {
       return change.reject(
@@ -223,8 +223,9 @@ final class ImportRules {
   }
 
   /// Ends the import of a conversation, and unlocks it. If the import is abandoned, a room without
-  /// members is closed. A room with members stays open, because members are added only after all
-  /// messages have been imported. A direct conversation keeps the messages imported so far.
+  /// members is closed. A room that has members stays open: members are added only after all
+  /// messages, so its history is complete. An abandoned direct conversation keeps the messages
+  /// imported so far.
   private Outcome end(ChatChange change, Command.EndImport command) {
     Optional<ImportItem> item = state.importItem(command.item()).filter(ImportItem::locked);
     if (item.isEmpty()) {

@@ -16,7 +16,8 @@ final class InviteRules {
   /// The pseudo-account that represents the cluster. Operators act as this account.
   private static final long CLUSTER = 0;
 
-  /// The maximum number of valid codes per room. The codes without a room have the same limit.
+  /// The maximum number of valid invite codes per room. The same limit applies to the codes that
+  /// have no room.
   static final int CODES_MAX = 1_000;
 
   private final ChatState state;
@@ -37,10 +38,11 @@ final class InviteRules {
     return before == set.registration() ? change.doneWithoutEffect() : change.done();
   }
 
-  /// Creates a code, updates one that the same account created, or revokes one if `uses` is 0.
+  /// Creates an invite code, or updates a code that the same account created earlier. If `uses` is
+  /// 0, revokes the code.
   Outcome set(ChatChange change, long requester, Command.SetInviteCode set) {
-    // Before command version 3, a sign-up code that an administrator creates is recorded as created
-    // by an operator.
+    // Before command version 3, a sign-up code is always attributed to an operator, even if an
+    // administrator created it.
     long actor =
         set.room() == 0 && state.commandVersion() < Command.VERSION_1_2 ? CLUSTER : requester;
     Optional<Outcome> rejection = checkCreator(change, actor, set.room());
@@ -184,8 +186,8 @@ final class InviteRules {
     onUsed(account, code);
   }
 
-  /// Returns the code unless it has expired, its room is closed, or its creator may no longer issue
-  /// it.
+  /// Returns the invite code with this digest if it is valid. A code is invalid if it has expired,
+  /// if its room is closed, or if its creator has lost the right to issue it.
   private Optional<InviteCode> valid(ChatChange change, Digest digest) {
     return state
         .inviteCode(digest)
@@ -194,19 +196,22 @@ final class InviteRules {
         .filter(this::isCreatorAuthorized);
   }
 
-  /// Returns whether the code's creator still has the right to issue it. From command version 3 on,
-  /// `CredentialRules` deletes a code when its creator loses that right, so an administrator's code
-  /// is valid as long as it exists. A restored cluster starts at command version 1 again. Until
-  /// that is raised, administrators' codes are rejected, because a server of release 1.1 would
-  /// reject them.
+  /// Returns whether the code's creator still has the right to issue it.
+  ///
+  /// From command version 3 on, an administrator's code needs no check, because `CredentialRules`
+  /// deletes the code when the administrator loses that right. However, a cluster that is restored
+  /// from a backup starts at command version 1 again, and may still hold such codes. They are
+  /// rejected until the command version is raised, because a server of release 1.1 would reject
+  /// them, and all servers must agree.
   private boolean isCreatorAuthorized(InviteCode code) {
     return code.by() == CLUSTER
         || isOwner(code.room(), code.by())
         || (code.room() == 0 && state.commandVersion() >= Command.VERSION_1_2);
   }
 
-  /// Counts a use of the code, and clears the account's `uninvited` flag. The flag stays set if the
-  /// code's creator is also uninvited, because otherwise uninvited users could admit each other.
+  /// Counts a use of the code, and clears the `uninvited` flag of the account that used it. The
+  /// flag stays set if the code's creator is also uninvited, because otherwise uninvited users
+  /// could admit each other.
   private void onUsed(long account, InviteCode code) {
     boolean isTrusted = code.isOfficial() || !state.account(code.by()).orElseThrow().uninvited();
     if (isTrusted && state.account(account).orElseThrow().uninvited()) {

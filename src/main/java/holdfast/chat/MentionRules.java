@@ -10,17 +10,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Stores new messages, and records which accounts they notify.
+/// Stores new messages, and records which accounts are notified of them.
 ///
-/// If a command has an [Audience], that lists the accounts to notify. Otherwise the text is parsed
-/// for mentions as in release 1.0.0. This parsing must never change: logs contain commands without
-/// an audience, and old and new servers must apply them identically during an upgrade.
+/// Normally the command's [Audience] lists the accounts to notify. If the command has no audience,
+/// its text is parsed for mentions as in release 1.0.0. This parsing must never change: logs
+/// contain commands without an audience, and old and new servers must apply them identically during
+/// an upgrade.
 final class MentionRules {
   /// The minimum interval between two mentions of all members in the same room.
   private static final long MENTION_ALL_INTERVAL_MS = 60_000;
 
-  /// The names that mention all members of a room, as in `@all`, unless an account has that name.
-  /// Used only for commands without an [Audience].
+  /// The words that mention all members of a room, as in `@all`, unless an account has that word as
+  /// its username. Used only for commands without an [Audience].
   private static final Set<String> ALL_IN_VERSION_1 = Set.of("all", "here");
 
   private final ChatState state;
@@ -76,8 +77,8 @@ final class MentionRules {
     return new Outcome.Sent(change.id(), conversation, message.seq(), change.time());
   }
 
-  /// Records the message's mentions. Returns the members that it notifies individually, in
-  /// ascending order.
+  /// Records the message's mentions. Returns the account ids of the members who are notified
+  /// individually, in ascending order.
   private List<Long> addMentions(Message message, Optional<Audience> audience) {
     if (audience.isEmpty() && !Mentions.mayBeIn(message.text())) {
       return List.of();

@@ -37,7 +37,7 @@ public final class Mentions {
 
   private Mentions() {}
 
-  /// Returns whether `text` contains an `@`, without which it has no mentions.
+  /// Returns whether `text` contains an `@`. This is a quick way to rule out mentions.
   public static boolean mayBeIn(String text) {
     return text.indexOf('@') >= 0;
   }
@@ -47,8 +47,8 @@ public final class Mentions {
     return names(NOT_PROSE.matcher(text).replaceAll(" "), PROSE_NAMES_MAX);
   }
 
-  /// Returns the candidate usernames in `text`, in lower case. A trailing dot or dash may be part
-  /// of the name or punctuation, so `@anna.` yields both `anna.` and `anna`.
+  /// Returns the candidate usernames in `text`, in lower case. A trailing dot or dash could be
+  /// either punctuation or part of the name, so `@anna.` yields both `anna.` and `anna`.
   ///
   /// The results must never change, because every server uses them to apply messages of command
   /// version 1.

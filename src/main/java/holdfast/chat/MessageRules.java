@@ -27,8 +27,8 @@ final class MessageRules {
   /// into one frame.
   static final int REACTIONS_MAX = 1_000;
 
-  /// The maximum number of messages that an account may hide in one conversation. Reading a page of
-  /// history may have to skip all of them.
+  /// The maximum number of messages that an account may hide in one conversation. The limit bounds
+  /// the cost of reading a page of history, which may have to skip every hidden message.
   static final int HIDDEN_MAX = 10_000;
 
   private final ChatState state;
@@ -221,9 +221,9 @@ final class MessageRules {
   /// nothing otherwise. A conversation ends when its room is closed, or when both its accounts are
   /// deleted.
   ///
-  /// Message rows also serve as deduplication records, but those from before `since` have expired
-  /// and are no longer needed. Deduplication must still be able to find the id of the newest
-  /// expired request. It can, because the request that ended the conversation is newer than these
+  /// This is safe for deduplication, which uses message rows as its records, because records from
+  /// before `since` have expired. Deduplication also needs the id of the newest expired request.
+  /// That id is not lost, because the request that ended the conversation is newer than these
   /// messages and keeps its row.
   void purge(long id, ConversationId conversation, List<Long> messages, long since) {
     if (!endedBefore(conversation, since)) {

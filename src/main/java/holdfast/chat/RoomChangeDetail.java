@@ -3,8 +3,8 @@ package holdfast.chat;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 
-/// The additional data of a [ChatEvent.RoomChanged]. Each variant names the kinds of change that it
-/// accompanies.
+/// The additional data of a [ChatEvent.RoomChanged]. The comment on each variant lists the kinds of
+/// change for which it is used.
 public sealed interface RoomChangeDetail {
   /// The change has no additional data.
   record None() implements RoomChangeDetail {}

@@ -53,8 +53,9 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Creates a private room, and adds its members without an invitation. The command is rejected if
-  /// one of them has blocked the creator, or has already reached half of its room limit.
+  /// Creates a group, which is a private room whose members are added without an invitation. The
+  /// command is rejected if any of those members has blocked the creator, or is already in half of
+  /// the maximum number of rooms.
   Outcome createGroup(ChatChange change, long creator, Command.CreateGroup group) {
     long room = change.id();
     List<Long> others = group.accounts().stream().filter(id -> id != creator).distinct().toList();
@@ -66,8 +67,8 @@ final class RoomRules {
       if (state.isBlocked(account, creator)) {
         return change.reject(RejectionCode.BLOCKED, name + " has blocked you");
       }
-      // Groups may fill only half of an account's room limit. Otherwise other users could add it to
-      // so many groups that it could not join any room.
+      // An account can be added to a group only while it is below half of its room limit. Otherwise
+      // other users could add it to so many groups that it could not join any room.
       if (state.roomsOf(account).size() >= Math.ceilDiv(roomsMax(account), 2)) {
         return change.reject(
             RejectionCode.LIMIT,
@@ -88,9 +89,10 @@ final class RoomRules {
     return created;
   }
 
-  /// Makes every message in a group notify the account, as in a direct conversation, by setting the
-  /// preference `notify.#room`. Does nothing once the account has used half of its preference
-  /// limit. Otherwise other users could exhaust that limit by adding the account to groups.
+  /// Sets the preference `notify.#room`, so that the account is notified of every message in a
+  /// group, as in a direct conversation. Does nothing if the account already has half of the
+  /// maximum number of preferences. Otherwise other users could exhaust that limit by adding the
+  /// account to groups.
   private void notifyOfAllMessages(long account, String room) {
     if (state.preferenceCount(account) < limits.preferencesMax() / 2) {
       state.setPreference(account, "notify." + room, "all");
@@ -104,8 +106,8 @@ final class RoomRules {
     emitChange(change, room, RoomChange.CREATED, creator, creator);
   }
 
-  /// Adds a new account to the public room `#general`. If the room does not exist, it is created
-  /// only for the cluster's first account.
+  /// Adds a new account to the public room `#general`. If that room does not exist and this is the
+  /// cluster's first account, creates the room.
   void enterGeneral(ChatChange change, long account, boolean isFirst) {
     Optional<Room> room = state.roomNamed(GENERAL);
     if (room.isEmpty()) {
@@ -122,8 +124,9 @@ final class RoomRules {
             && !state.roomOptions(id).isArchived()
             && state.memberCount(id) < limits.roomMembersMax();
     if (mayEnter) {
-      // A command can add only one read mark. If this sign-up has already joined the room of an
-      // invite code, that join may have added it, so `#general` is not marked as read.
+      // Joining a room normally marks it as read, but a command can add only one read mark. If this
+      // sign-up has already joined the room of an invite code, the mark may be used up, so
+      // `#general` is left unread.
       boolean isMarked =
           state.roomsOf(account).stream()
               .flatMap(other -> state.member(other, account).stream())
@@ -268,8 +271,8 @@ final class RoomRules {
     }
   }
 
-  /// Removes a member that leaves. If it was the last owner, another member becomes owner. If it
-  /// was the last member, the room is closed, unless it is archived or being imported.
+  /// Removes a departing member. If that member was the last owner, another member is promoted to
+  /// owner. If no members remain, the room is closed, unless it is archived or being imported.
   private void removeLeaver(ChatChange change, RoomMember leaver, RoomChangeDetail detail) {
     long room = leaver.room();
     long account = leaver.account();
@@ -284,8 +287,9 @@ final class RoomRules {
     }
   }
 
-  /// Returns whether the room is being imported, and so may still get members. Always false before
-  /// command version 3, to match release 1.1, which closes an empty room even during its import.
+  /// Returns whether the room is being imported, and so may still get members. Before command
+  /// version 3, this always returns false: release 1.1 closes an empty room even during its import,
+  /// and all servers must behave the same.
   private boolean awaitsMembers(long room) {
     return state.commandVersion() >= Command.VERSION_1_2
         && state.lockedConversations().contains(ConversationId.room(room));
@@ -306,8 +310,8 @@ final class RoomRules {
     emitChange(change, room, RoomChange.CLOSED, last, last);
   }
 
-  /// Returns the member to promote if `member` stops being an owner, or empty if it is not the last
-  /// owner.
+  /// Returns the member to promote when `member` stops being an owner. Returns empty if `member` is
+  /// not the room's last owner.
   private Optional<RoomMember> successorOf(RoomMember member) {
     return isLastOwner(member)
         ? state.successor(member.room(), member.account())
@@ -318,7 +322,8 @@ final class RoomRules {
     return member.role() == RoomRole.OWNER && state.ownerCount(member.room()) == 1;
   }
 
-  /// Invites an account. For a public room, the invitation is only a notification.
+  /// Invites an account to a room. Anyone can join a public room, so there the invitation only
+  /// serves as a notification.
   Outcome invite(ChatChange change, long actor, Command.Invite invite) {
     long room = invite.room();
     long account = invite.account();
@@ -354,7 +359,8 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Removes the invitations of `account` to the rooms that `moderator` moderates or owns.
+  /// Removes the invitations of `account` to every room in which the account `moderator` is a
+  /// moderator or an owner.
   void removeInvitations(long account, long moderator) {
     for (long room : state.invitationsOf(account)) {
       if (hasRole(moderator, room, RoomRole.MODERATOR)) {
@@ -363,8 +369,9 @@ final class RoomRules {
     }
   }
 
-  /// Removes a member. Moderators can remove members with a lower role, and owners anyone but
-  /// themselves. If the account is only invited, the invitation is cancelled.
+  /// Removes a member from a room. Moderators can remove members with a lower role, and owners can
+  /// remove anyone but themselves. If the account has only been invited, its invitation is
+  /// cancelled.
   Outcome kick(ChatChange change, long actor, Command.Kick kick) {
     long room = kick.room();
     long account = kick.account();
@@ -542,8 +549,8 @@ final class RoomRules {
     RoomOptions old = state.roomOptions(room);
     RoomOptions wanted =
         new RoomOptions(set.title().orElse(old.title()), set.posting().orElse(old.posting()));
-    // An archived room is never closed, so it would keep its name taken long after the guest has
-    // left.
+    // Guests cannot archive a room. An archived room is never closed, so its name would stay taken
+    // long after the guest has left.
     if (wanted.isArchived() && isGuest(actor)) {
       return change.reject(
           RejectionCode.FORBIDDEN, "guests cannot archive rooms; choose a password first");

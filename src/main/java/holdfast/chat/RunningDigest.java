@@ -9,8 +9,8 @@ import holdfast.util.Check;
 import java.security.MessageDigest;
 
 /// A hash chain over the index, command and outcome of every applied entry. Once two servers have
-/// computed different outcomes, their digests differ from then on. It is stored with the applied
-/// index.
+/// computed different outcomes, their digests differ from then on. The digest is stored together
+/// with the applied index.
 public final class RunningDigest {
   /// The length of the value, in bytes.
   public static final int BYTES = 32;

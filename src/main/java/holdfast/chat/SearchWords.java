@@ -6,10 +6,10 @@ import java.text.Normalizer.Form;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Tokenizes text for search. Words consist of letters and digits of any script. They are
-/// case-folded, and differences that readers of the script ignore are removed, so STRASSE matches
-/// Straße and lodz matches Łódź. In scripts without spaces, each character is a word, and so is
-/// each pictograph.
+/// Splits text into words for search. Words consist of letters and digits of any script. They are
+/// case-folded, and spelling differences that do not matter to readers are removed, so STRASSE
+/// matches Straße and lodz matches Łódź. In scripts without spaces, each character is a word, and
+/// so is each pictograph.
 ///
 /// The full-text index holds these words, so any change here needs a step in `SchemaSteps` that
 /// empties the index.
@@ -118,8 +118,8 @@ public final class SearchWords {
     words.add(plain.substring(begin, cut));
   }
 
-  /// Returns the text in the form that comparisons use: in lower case, and without the accents that
-  /// readers of its script ignore.
+  /// Normalizes a text for comparison: converts it to lower case, and removes the accents that do
+  /// not matter to readers of its script.
   public static String folded(String text) {
     String lower = CaseMapping.lower(text);
     if (isAscii(lower)) {
@@ -196,8 +196,8 @@ public final class SearchWords {
     return limited.toString();
   }
 
-  /// Appends a combining mark to `plain`, unless readers of the last letter's script ignore such
-  /// marks.
+  /// Appends a combining mark to `plain`. The mark is dropped if the preceding letter belongs to a
+  /// script in which searches ignore marks, such as Latin.
   private static void addMark(int mark, StringBuilder plain) {
     if (plain.isEmpty()) {
       return;

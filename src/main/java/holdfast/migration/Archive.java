@@ -42,9 +42,9 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The files of an export, in a zip or a directory. They are listed once, without following
-/// symbolic links, and only listed files can be opened. A path that appears in the export's data
-/// therefore cannot be used to read a file outside the export.
+/// The files of an export, in a zip or a directory. The files are listed once, without following
+/// symbolic links, and only listed files can be opened. This prevents a malicious export from using
+/// a path in its data to read a file outside the export.
 final class Archive implements Closeable {
   /// Maximum length of a JSON string. Slack's messages have up to 40,000 characters, and
   /// Mattermost's up to 65,535.
@@ -56,8 +56,9 @@ final class Archive implements Closeable {
   /// Number of leading bytes used to detect a file's format.
   private static final int HEAD_BYTES = 1_024;
 
-  /// Patterns for the files that mark the root directory of an export, most reliable first. They
-  /// allow one leading directory, which is often added when an export is unpacked and zipped again.
+  /// Patterns for the files that mark the root directory of an export, most reliable first. Each
+  /// pattern allows one enclosing directory, because unpacking an export and zipping it again often
+  /// adds such a directory.
   private static final List<Pattern> ROOT_FILES =
       List.of(
           Pattern.compile("([^/]*/)?((org_)?users\\.json|channels\\.json|[^/]*\\.jsonl)"),
@@ -66,8 +67,8 @@ final class Archive implements Closeable {
   private static final Pattern MAC_METADATA =
       Pattern.compile("^__MACOSX/|(^|/)\\.(_[^/]*|DS_Store)$");
 
-  /// The maximum length of a file's path. This is the limit on macOS, the only system whose file
-  /// names need Unicode normalization.
+  /// The maximum length of a file's path. The value is the limit of macOS, so that every path from
+  /// macOS can be normalized. File names from other systems need no Unicode normalization.
   private static final int PATH_CHARACTERS_MAX = 1_024;
 
   private static final JsonMapper JSON =
@@ -195,8 +196,8 @@ final class Archive implements Closeable {
   }
 
   /// Opens a zip, decoding its file names as UTF-8 or, if that fails, as code page 437. The zip's
-  /// own encoding flag is not reliable: Slack writes UTF-8 without setting it, whereas Windows
-  /// writes code page 437.
+  /// UTF-8 flag cannot be relied on: both Slack and Windows leave it unset, but Slack writes UTF-8
+  /// and Windows writes code page 437.
   private static ZipFile openZip(Path path) throws IOException {
     try {
       return new ZipFile(path.toFile(), StandardCharsets.UTF_8);
@@ -356,8 +357,8 @@ final class Archive implements Closeable {
         "%s: %s is corrupt or truncated (%s): export it again", path, location, why);
   }
 
-  /// Returns the text of the value that the field names in `path` lead to. Returns an empty string
-  /// if the value is missing, null, an object or an array.
+  /// Follows the field names in `path` from `node`, and returns the value found there as text.
+  /// Returns an empty string if the value is missing, null, an object or an array.
   static String text(JsonNode node, String... path) {
     JsonNode found = node;
     for (String field : path) {
@@ -395,7 +396,7 @@ final class Archive implements Closeable {
   }
 
   /// Signals that a JSON record is too large for the heap. The exception is unchecked, so that the
-  /// JSON parser does not wrap it in one of its own.
+  /// JSON parser does not wrap it in a `JacksonException`.
   private static final class RecordTooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }

@@ -35,8 +35,8 @@ final class Avatars {
 
   private static final int AVATAR_PIXELS = 128;
 
-  /// The target size for decoding. A larger image is subsampled while it is decoded, so that its
-  /// side is less than twice this many pixels.
+  /// The target size for decoding, in pixels. A larger image is subsampled while it is decoded, so
+  /// that the decoded square is less than twice this size.
   private static final int DECODED_PIXELS = 4 * AVATAR_PIXELS;
 
   private static final Set<String> FORMATS = Set.of("png", "jpeg", "gif");

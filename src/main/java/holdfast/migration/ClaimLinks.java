@@ -28,7 +28,7 @@ public final class ClaimLinks {
             .orElse("");
   }
 
-  /// Issues and returns a link, which replaces the account's previous one.
+  /// Issues and returns a claim link. Any earlier link for the account becomes invalid.
   public String issue(String username) throws IOException, InterruptedException {
     String link = newLink(username);
     activate(username, link);

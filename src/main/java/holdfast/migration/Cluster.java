@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The cluster operations that an import needs. Each request is retried on another server after a
-/// failure.
+/// The cluster operations used by an import. After a failure, each request is retried on another
+/// server.
 public final class Cluster {
   private final OperatorClient client;
 

@@ -23,9 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/// Downloads the files that an export links to. Links are untrusted input, so requests, including
-/// redirects, go only to Slack and to origins that the operator allows. A link may contain a token,
-/// so it is never printed.
+/// Downloads the files for which an export contains only a link. Links are untrusted input, so
+/// requests and redirects may go only to Slack and to the origins allowed by the operator. A link
+/// may contain an access token, so it is never printed.
 final class Downloader implements AutoCloseable {
   private static final TrustedHosts SLACK =
       new TrustedHosts(Pattern.compile("([a-z0-9-]+\\.)*slack(-edge|-files|-gov)?\\.com"));

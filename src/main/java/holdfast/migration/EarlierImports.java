@@ -50,10 +50,10 @@ record EarlierImports(List<String> conversations, Map<String, String> usernames)
     return Optional.ofNullable(items.get(ImportPlan.item(source, kind, key))).map(ImportItem::name);
   }
 
-  /// Returns the usernames that an abandoned import of the export `source` created, by person key.
-  /// Returns nothing unless that import left only accounts behind, and all of them belong to people
-  /// in this export. A partial match would not prove that both exports come from the same
-  /// workspace.
+  /// Returns the usernames created by an abandoned import of the export `source`, by person key.
+  /// Returns an empty map unless that import left only accounts behind, and all of those accounts
+  /// belong to people in `workspace`. A partial match would not prove that both exports come from
+  /// the same workspace.
   private static Map<String, String> abandonedAccounts(
       Workspace workspace, long source, Map<Long, ImportItem> items) {
     Map<String, String> usernames = new HashMap<>();
@@ -64,9 +64,9 @@ record EarlierImports(List<String> conversations, Map<String, String> usernames)
     return usernames.size() == items.size() ? usernames : Map.of();
   }
 
-  /// Returns the existing rooms that have the same name as one of this export's channels. Returns
-  /// nothing unless more than half of the channels match. This is how an earlier import is detected
-  /// if the server runs release 1.1.0, which cannot list the imported exports.
+  /// Detects an earlier import by comparing room names. This is the fallback for servers of release
+  /// 1.1.0, which cannot list the imported exports. If more than half of the export's channels have
+  /// the name of an existing room, returns those names. Otherwise returns an empty list.
   private static List<String> roomsWithSameNames(Workspace workspace, Cluster cluster)
       throws IOException, InterruptedException {
     List<String> taken = new ArrayList<>();

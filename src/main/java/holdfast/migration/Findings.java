@@ -11,7 +11,7 @@ final class Findings {
   /// Maximum number of examples reported per kind.
   private static final int EXAMPLES_MAX = 3;
 
-  /// Maximum number of names reported for a kind whose cases are listed individually.
+  /// Maximum number of names reported for one kind of finding by [#list].
   private static final int NAMES_MAX = 1_000;
 
   private static final int NAME_CHARACTERS_MAX = 160;
@@ -23,8 +23,8 @@ final class Findings {
     long count;
   }
 
-  /// Counts one occurrence of `kind`. `kind` must not contain text from the export, because each
-  /// distinct kind uses memory and there is no limit on their number.
+  /// Counts one occurrence of `kind`. `kind` must not contain text from the export: every distinct
+  /// kind is kept in memory, so a large export could otherwise exhaust the heap.
   void add(String kind) {
     add(kind, 1);
   }

@@ -1,8 +1,8 @@
 package holdfast.migration;
 
 /// Keeps an import within the heap, so that a huge or hostile export causes an error message
-/// instead of an `OutOfMemoryError`. Callers charge the budget for every object before they keep it
-/// in memory, and include the copies that later steps will make. The budget is only part of the
+/// instead of an `OutOfMemoryError`. Before callers keep an object in memory, they charge its size
+/// to the budget, including any copies that later steps will make. The budget is only part of the
 /// heap; the rest is reserved for parsing one JSON record.
 final class HeapBudget {
   private static final int RETAINED_PERCENT = 40;
@@ -12,7 +12,7 @@ final class HeapBudget {
   private static final int HEAP_BYTES_PER_RECORD_BYTE = 14;
 
   /// The heap to allow for each token of a JSON record. A token takes up to 100 bytes in the parsed
-  /// tree, and a record may use only part of the heap.
+  /// tree. The value is higher than that because only part of the heap is available for the record.
   private static final int HEAP_BYTES_PER_RECORD_TOKEN = 450;
 
   private final long heapBytes;

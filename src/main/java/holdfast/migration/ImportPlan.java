@@ -31,9 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Maps each person and channel of an export to an account or a conversation. Anything that an
-/// earlier run created keeps its name. Other names come from the table of names that the operator
-/// can edit ([NameTable]) or, if it has no entry, from the export.
+/// Maps each person and channel of an export to an account or a conversation. Accounts and
+/// conversations created by an earlier run keep their names. All other names come from the
+/// operator's [NameTable] or, if that table has no entry, from the export.
 final class ImportPlan {
   private static final int REAL_NAME_CHARACTERS_MAX = 48;
   private static final int TITLE_CHARACTERS_MAX = 80;
@@ -201,8 +201,9 @@ final class ImportPlan {
     }
   }
 
-  /// Truncates a text to `max` characters. If it was too long, adds the affected account or room,
-  /// named by `of`, to the report of changes.
+  /// Truncates a text to `max` characters, and reports the change if the text was too long.
+  ///
+  /// @param of the name of the affected account or room, for the report
   private String shortened(String text, int max, String of) {
     String kept = Texts.cut(text, max);
     if (!kept.equals(text)) {
@@ -261,8 +262,9 @@ final class ImportPlan {
     }
   }
 
-  /// Plans a direct conversation between one or two users. Returns false if the channel must become
-  /// a room instead, for example because those users already have a direct conversation.
+  /// Plans the import of a channel as a direct conversation, which has one or two users. Returns
+  /// false if the channel must become a room, for example because its users already have a direct
+  /// conversation.
   private boolean planDirect(Channel channel) throws IOException, InterruptedException {
     List<String> pair = usernames(channel.members);
     if (!channel.name.isEmpty()
@@ -387,8 +389,8 @@ final class ImportPlan {
         });
   }
 
-  /// Returns true if all readers of the channel `in` also had access to the channel `mentioned`, so
-  /// that showing its name reveals nothing new.
+  /// Returns true if everyone who could read the channel with the mention (`in`) also had access to
+  /// the mentioned channel. If so, showing the mentioned channel's name reveals nothing new.
   private static boolean isKnownToReaders(Channel mentioned, Channel in) {
     if (mentioned.access == Access.EVERYBODY) {
       return true;

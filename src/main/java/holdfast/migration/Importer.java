@@ -35,11 +35,12 @@ import java.util.function.LongConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// One run of an import. `read`, `compare` and `plan` validate the whole export without changing
-/// the cluster, and `write` imports what the cluster lacks. All progress is stored in the cluster,
-/// so any run can resume another.
+/// One run of an import. The methods `read`, `compare` and `plan` validate the whole export without
+/// changing the cluster. `write` then imports everything that is not in the cluster yet. All
+/// progress is stored in the cluster, so a new run can resume an interrupted run.
 public final class Importer implements Closeable {
-  /// Estimated size of a message in the database and its indexes, in addition to twice its text.
+  /// The estimated overhead of one message in the database and its indexes, in bytes. The total
+  /// estimate is this value plus twice the length of the text.
   private static final int MESSAGE_BYTES = 160;
 
   private final Cluster cluster;
@@ -126,8 +127,8 @@ public final class Importer implements Closeable {
   }
 
   /// Checks whether the cluster has already imported another export of the same workspace, and
-  /// returns the conversations that came from it. Returns an empty list if this run resumes an
-  /// import of the same export.
+  /// returns the conversations that came from that export. Returns an empty list if this run
+  /// resumes an import of the same export.
   public List<String> compare() throws IOException, InterruptedException {
     long source = workspace.source();
     before = cluster.status(source);
@@ -158,8 +159,8 @@ public final class Importer implements Closeable {
         : Optional.empty();
   }
 
-  /// Downloads the files that the export only links to. Returns the origins that were skipped
-  /// because they are not allowed.
+  /// Downloads the files for which the export contains only a link. Returns the origins that were
+  /// skipped because they are not allowed.
   ///
   /// @param origins allowed origins in addition to Slack's
   public Set<String> fetchFiles(List<URI> origins) throws IOException, InterruptedException {
@@ -169,8 +170,8 @@ public final class Importer implements Closeable {
     }
   }
 
-  /// Assigns all names, does a dry run over all messages, and writes the table of names if it does
-  /// not exist.
+  /// Assigns all names, and does a dry run over all messages. Also writes the table of names,
+  /// unless that file already exists.
   public void plan(String owner) throws IOException, InterruptedException {
     NameTable table = new NameTable(names(), workspace);
     plan = new ImportPlan(workspace, cluster, before, abandoned, table, NameSyntax.fold(owner));
@@ -208,8 +209,8 @@ public final class Importer implements Closeable {
   private static final class StoredPart {
     long messages;
 
-    /// The number of files that the export attaches to these messages, whether it contains them or
-    /// only links to them.
+    /// The number of files attached to these messages in the export, counting both included and
+    /// linked files.
     long files;
 
     boolean hasLinks;
@@ -288,8 +289,8 @@ public final class Importer implements Closeable {
     return filesNotDownloaded;
   }
 
-  /// Returns the number of linked files that can no longer be added, because an earlier run has
-  /// already imported their messages without them.
+  /// Returns the number of linked files that can no longer be imported. An earlier run has already
+  /// imported their messages, with placeholders instead of the files.
   public long filesTooLate() {
     return filesTooLate;
   }
@@ -321,7 +322,8 @@ public final class Importer implements Closeable {
         : Optional.empty();
   }
 
-  /// Imports what the cluster lacks, verifies it by reading it back, and unlocks the conversations.
+  /// Imports everything that is not in the cluster yet, verifies it by reading it back, and unlocks
+  /// the conversations.
   ///
   /// @param onSent receives the number of messages in each batch
   public Result write(LongConsumer onSent) throws IOException, InterruptedException {
@@ -362,7 +364,8 @@ public final class Importer implements Closeable {
         : Optional.empty();
   }
 
-  /// Returns true if this run has to finish the conversation.
+  /// Returns true if the conversation was missing or still locked when this run started, so that
+  /// this run has to finish its import.
   private boolean isUnfinished(Conversation conversation) {
     ImportItem item = before.items().get(conversation.item());
     return item == null || item.locked();

@@ -52,7 +52,7 @@ final class MattermostReader {
   /// need no conversion.
   private boolean isOwn;
 
-  /// Whether an active user is in none of the `teams`.
+  /// Whether some active user belongs to no team in `teams`.
   private boolean hasUserWithoutTeam;
 
   private boolean hasVersion;
@@ -63,7 +63,7 @@ final class MattermostReader {
     this.workspace = workspace;
   }
 
-  /// Returns the file with the export's lines, if the archive has one.
+  /// Returns the name of the export's JSON lines file, or empty if the archive has no such file.
   static Optional<String> find(Archive archive) throws IOException {
     if (archive.has("import.jsonl")) {
       return Optional.of("import.jsonl");
@@ -84,8 +84,9 @@ final class MattermostReader {
     workspace.channels.values().stream()
         .filter(channel -> channel.hasStableKey)
         .forEach(channel -> teamsInUse.add(channel.team));
-    // If there is only one team and all users are in it, its public channels stay public even if
-    // the team was invite-only. The cluster's registration mode then decides who can get in.
+    // If there is only one team and all users are in it, the team is the whole workspace, so its
+    // public channels stay public even if the team was invite-only. Access is then controlled by
+    // the cluster's registration mode.
     boolean isWholeWorkspace = teamsInUse.size() <= 1 && !hasUserWithoutTeam;
     for (Channel channel : workspace.channels.values()) {
       if (teamsInUse.size() > 1 && !channel.name.isEmpty()) {
@@ -138,10 +139,10 @@ final class MattermostReader {
     }
   }
 
-  /// Reads a team, and records whether anyone may join it. The type `O` (open) is not enough,
-  /// because Mattermost gives that type to every team created in its web client. The field
-  /// `allow_open_invite` must also be true. Only hand-written files lack it, and then the type
-  /// decides.
+  /// Reads a team, and records whether anyone may join it. A team counts as open if its type is `O`
+  /// and its field `allow_open_invite` is true. The type alone is not enough, because Mattermost
+  /// gives the type `O` to every team created in its web client. If the field is missing, which
+  /// happens only in hand-written files, the type decides.
   private void team(JsonNode team) throws ImportException {
     boolean isOpen =
         text(team, "type").equals("O")
@@ -411,8 +412,8 @@ final class MattermostReader {
                         : link.group(1) + " (" + link.group(2) + ")"));
   }
 
-  /// Converts a possible mention. `word` may end with punctuation that is also legal in names, as
-  /// in `thanks @anna.`, so shorter prefixes are tried too.
+  /// Converts a possible mention to a reference. `word` may end with punctuation that is also legal
+  /// in names, as in `thanks @anna.`, so it is also tried without its trailing punctuation.
   private String mention(String team, char sigil, String word) {
     for (int end = word.length(); end > 0; end--) {
       String label = word.substring(0, end);
@@ -426,8 +427,8 @@ final class MattermostReader {
         return Texts.reference('@', name, sigil + label) + word.substring(end);
       }
       if (sigil == (isOwn ? '#' : '~') && workspace.channels.containsKey(team + "/" + name)) {
-        // If the channel is private, the text keeps the name as it was typed. That reveals nothing,
-        // because the readers of the post have already seen it.
+        // The fallback for a private channel is its name as it was typed. This reveals nothing new,
+        // because the readers of the post have already seen that name.
         return Texts.reference('#', name, sigil + label) + word.substring(end);
       }
       if (Character.isLetterOrDigit(word.charAt(end - 1))) {

@@ -37,8 +37,9 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Writes a backup in Mattermost's bulk format: `import.jsonl`, with the files in `data`. Fields
-/// that start with `holdfast_` preserve what that format cannot express; Mattermost ignores them.
+/// Exports a backup in Mattermost's bulk format: `import.jsonl`, with the files in `data`. Data
+/// that the format cannot express is preserved in extra fields whose names start with `holdfast_`;
+/// Mattermost ignores those fields.
 ///
 /// Mattermost aborts its import at the first invalid line, so values that it would reject are
 /// changed and reported.
@@ -56,8 +57,8 @@ public final class MattermostWriter {
   /// value would do.
   private static final long ENDED = 1;
 
-  /// The maximum length of a file name. Even at four bytes per character, it stays within the 255
-  /// bytes that file systems allow.
+  /// The maximum length of a file name, in characters. Even at four bytes per character, such a
+  /// name stays within the file system limit of 255 bytes.
   private static final int FILE_NAME_CHARACTERS_MAX = 60;
 
   /// Mattermost's limit for usernames, and for the names and display names of channels.
@@ -75,8 +76,8 @@ public final class MattermostWriter {
 
   private static final Pattern EMOJI_NAME = Pattern.compile("[A-Za-z0-9_+-]{1,64}");
 
-  /// Matches what a username must not contain. Dots are restricted because the name is also used in
-  /// an e-mail address.
+  /// Matches the characters that are not allowed in a username. Trailing and consecutive dots are
+  /// matched too, because the name is also used in an e-mail address.
   private static final Pattern NOT_IN_USERNAME = Pattern.compile("[^a-z0-9_.-]|\\.(?=\\.|$)");
 
   private static final Pattern MENTION =
@@ -101,7 +102,8 @@ public final class MattermostWriter {
   private long files;
   private long missingFiles;
 
-  /// Totals of what was written, and the number of files that the backup lacks.
+  /// The totals of an export. `missingFiles` is the number of attached files that are not in the
+  /// backup.
   ///
   /// @param changes what was changed for Mattermost, one line per kind
   public record Summary(
@@ -173,8 +175,8 @@ public final class MattermostWriter {
         usernames.size(), rooms.size(), messages, files, missingFiles, changed.lines());
   }
 
-  /// Assigns a Mattermost channel name to each room. Rooms whose names need no change come first,
-  /// so that a generated name cannot take one of theirs.
+  /// Assigns a Mattermost channel name to each room. Rooms that can keep their names are handled
+  /// first, so that a name generated for another room cannot displace them.
   private void nameChannels(List<Room> rooms) {
     Set<String> taken = new HashSet<>();
     for (Room room : rooms) {
@@ -254,8 +256,8 @@ public final class MattermostWriter {
     return person.isDeleted() || person.isDisabled();
   }
 
-  /// Assigns a Mattermost username to each account. Accounts whose names need no change come first,
-  /// so that a generated name cannot take one of theirs.
+  /// Assigns a Mattermost username to each account. Accounts that can keep their names are handled
+  /// first, so that a name generated for another account cannot displace them.
   private void nameAccounts(List<Account> accounts, Set<String> taken) {
     for (Account account : accounts) {
       if (!NOT_IN_USERNAME.matcher(ownName(account)).find() && taken.add(ownName(account))) {
@@ -274,8 +276,8 @@ public final class MattermostWriter {
     }
   }
 
-  /// Returns a user record with a placeholder e-mail address: Mattermost requires one, and Holdfast
-  /// stores none.
+  /// Returns a user record with a placeholder e-mail address. Mattermost requires an address, but
+  /// Holdfast does not store e-mail addresses.
   private static ObjectNode user(String username, boolean isDeactivated) {
     return object()
         .put("username", username)

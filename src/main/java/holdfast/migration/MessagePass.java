@@ -31,8 +31,8 @@ final class MessagePass {
   private static final int EMOJI_CHARACTERS_MAX = 16;
   private static final int EMOJI_KINDS_MAX = 20;
 
-  /// The number of characters that a message with files reserves for `[file not imported: NAME]`
-  /// placeholders.
+  /// The number of characters reserved for `[file not imported: NAME]` placeholders in each message
+  /// that has files.
   private static final int PLACEHOLDERS_CHARACTERS_MAX = 1_600;
 
   private static final long TIME_MS_MAX = 1L << 52;
@@ -137,8 +137,9 @@ final class MessagePass {
     }
   }
 
-  /// Adds each importable file in `group` to `available`. For each other file, adds a placeholder
-  /// to `lines`. Returns the number of files that were left out because they were not downloaded.
+  /// Sorts out the files in `group`: adds each importable file to `available`, and adds a
+  /// placeholder to `lines` for every file that cannot be imported. Returns the number of files
+  /// that were left out because they were not downloaded.
   private int attach(List<FileRef> group, List<FileRef> available, List<String> lines)
       throws IOException {
     int notDownloaded = 0;
@@ -171,8 +172,9 @@ final class MessagePass {
     return Texts.fileName(file.name(), FILE_NAME_CHARACTERS_MAX);
   }
 
-  /// Returns the attachment for a file that will be uploaded. It gets a new random ID in every run,
-  /// because a file ID can be attached only once, and an abandoned import may already have used it.
+  /// Returns the attachment for a file that will be uploaded. The file gets a new random ID in
+  /// every run. A file ID can be attached only once, so a deterministic ID might already have been
+  /// used by an abandoned import.
   private static ClientRequest.SentFile sent(FileRef file) {
     return new ClientRequest.SentFile(
         UUID.randomUUID().toString().replace("-", ""), name(file), Optional.empty(), 0, 0);

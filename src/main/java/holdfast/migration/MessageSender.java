@@ -19,8 +19,8 @@ import java.util.function.LongConsumer;
 /// Sends the messages that the cluster does not have yet, one batch at a time. The files of a batch
 /// are uploaded first.
 final class MessageSender implements MessagePass.Visitor {
-  /// The maximum estimated size of a batch. A single message may exceed it, but always fits into a
-  /// request.
+  /// The maximum estimated size of a batch, in bytes. A message that exceeds this limit is sent in
+  /// a batch of its own, and still fits into one request.
   private static final int BATCH_BYTES_MAX = 192 << 10;
 
   private static final int MESSAGE_BYTES_MAX = 256;

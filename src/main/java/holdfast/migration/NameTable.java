@@ -96,7 +96,7 @@ final class NameTable {
         .append('\n');
   }
 
-  /// Writes the proposed names, unless the table exists.
+  /// Writes the proposed names to the file, unless the file already exists.
   void saveProposal() throws IOException {
     if (!Files.exists(file)) {
       replace(file, proposal.toString());

@@ -44,8 +44,8 @@ final class SlackReader {
   private static final Pattern TIME = Pattern.compile("(\\d{1,11})(?:\\.(\\d{0,6})\\d*)?");
   private static final Pattern MARKUP = Pattern.compile("<([^<>|]++)(?:\\|([^<>]*+))?+>");
 
-  /// Matches a user or channel ID with its `@` or `#`, unless it is already part of a reference
-  /// (see `Texts.reference`).
+  /// Matches a user or channel ID with its leading `@` or `#`, unless the ID is already part of a
+  /// placeholder created by `Texts.reference`.
   private static final Pattern BARE_ID = Pattern.compile("(?<!\\x02)([@#])([UWCG][A-Z0-9]{6,})\\b");
 
   private static final Pattern LINK_TOKEN = Pattern.compile("[?&]t=xox[a-z]-[\\w-]++");
@@ -60,8 +60,8 @@ final class SlackReader {
   /// hides the name in the same way.
   private static final String HIDDEN_CHANNEL = "[private channel]";
 
-  /// The text that precedes the user's comment in the messages with which Slack announced file
-  /// uploads until 2018.
+  /// The text that precedes the user's comment in an old file upload message. Until 2018, Slack
+  /// announced each upload with a generated message.
   private static final String COMMENT_PREFIX = " and commented: ";
 
   /// Profile fields that Holdfast accounts cannot store.
@@ -75,7 +75,8 @@ final class SlackReader {
   private static final Pattern STORED_FILE =
       Pattern.compile("(?:__uploads/(F\\w+)/|(?:[^/]+/)?attachments/(F[A-Z0-9]+)-)[^/]+");
 
-  /// Subtypes that report an event, or hold the text from before an edit or deletion.
+  /// Matches the subtypes of messages that are not imported: those that report an event, and those
+  /// that hold the text from before an edit or deletion.
   private static final Pattern EVENT =
       Pattern.compile(
           "(channel|group|sh_room|joiner|app_conversation|tabbed_canvas)_.*|(un)?pinned_item|bot_(add|remove|enable|disable)|reminder_(add|delete)|message_(changed|deleted)");
@@ -115,11 +116,11 @@ final class SlackReader {
     for (String directory : directories) {
       readList(directory + "users.json", (user, _) -> user(user));
     }
-    // Read the organization's user list last, so that it overrides the lists of the workspaces.
-    // Only this list shows whether a user has left all workspaces.
+    // Read the organization's user list last, so that it overrides the user lists of the individual
+    // workspaces. Only the organization's list shows whether a user has left all workspaces.
     readList("org_users.json", (user, _) -> user(user));
-    // Read the lists of private conversations last, so that a channel that appears in both kinds of
-    // list ends up private.
+    // Read the lists of private conversations last, so that a channel ends up private if it is
+    // listed as both public and private.
     for (String list : List.of("channels.json", "groups.json", "mpims.json", "dms.json")) {
       for (String directory : directories) {
         readList(
@@ -170,8 +171,8 @@ final class SlackReader {
     workspace.putPerson(id, handle, name, status, avatar(id, profile));
   }
 
-  /// Returns the avatar that a user uploaded, if any. For users without one, Slack links to a
-  /// generated image, which is ignored.
+  /// Returns the avatar that the user uploaded, if any. If the user uploaded no avatar, Slack links
+  /// to a generated image, which is ignored.
   private Optional<FileRef> avatar(String user, JsonNode profile) {
     boolean isChosen = is(profile, "is_custom_image") || profile.has("image_original");
     String url = isChosen ? first(text(profile, "image_192"), text(profile, "image_original")) : "";
@@ -207,8 +208,8 @@ final class SlackReader {
             ? channel.team + "-" + channel.title
             : channel.title;
     // An Enterprise Grid export does not say which of its workspaces were open to the whole
-    // organization. With several workspaces, a public channel therefore counts as open only to its
-    // own.
+    // organization. If there are several workspaces, a public channel is therefore assumed to be
+    // open only to the members of its own workspace.
     channel.access = isPrivate ? Access.NOBODY : hasSeveralTeams ? Access.TEAM : Access.EVERYBODY;
     channel.isArchived = is(record, "is_archived");
     // Ignore the purpose of a group conversation, because Slack generates that text.
@@ -226,7 +227,8 @@ final class SlackReader {
     byDirectory.put(workspace.retainKey(directory + name), channel);
   }
 
-  /// Returns the channel whose messages are in `directory`, creating it if no list mentions it.
+  /// Returns the channel whose messages are in `directory`. Creates the channel if it is not in any
+  /// of the export's channel lists.
   private Channel channelIn(String directory) throws ImportException {
     if (!byDirectory.containsKey(directory)) {
       Channel channel = workspace.channel(directory);
@@ -347,7 +349,8 @@ final class SlackReader {
   private String content(JsonNode message, String subtype, List<JsonNode> files) {
     String text = text(message, "text");
     if (subtype.startsWith("file_") && message.path("file").isObject()) {
-      // Until 2018 the text only announced the file, with a link to it.
+      // Until 2018, the text of such a message was only a generated announcement with a link to the
+      // file, so keep just the user's comment.
       int comment = text.indexOf(COMMENT_PREFIX);
       text =
           first(
@@ -356,8 +359,8 @@ final class SlackReader {
               text(message, "file", "initial_comment", "comment"),
               comment < 0 ? "" : text.substring(comment + COMMENT_PREFIX.length()));
     }
-    // Rich text blocks only repeat `text`. Blocks of other kinds must be converted, because `text`
-    // only summarizes them.
+    // Rich text blocks have the same content as `text`, and can be ignored. Other kinds of block
+    // must be converted, because for them `text` is only a summary.
     boolean needsBlocks =
         text.isBlank()
             || message
@@ -420,14 +423,15 @@ final class SlackReader {
   }
 
   /// Returns a reference to a channel, with a neutral fallback text. The label in Slack's markup is
-  /// not used as the fallback, because it would reveal the name of a private channel, even of one
-  /// that the export omits.
+  /// not used as the fallback, because it could reveal the name of a private channel, including a
+  /// channel that is not in the export.
   private static String channelReference(String id) {
     return Texts.reference('#', id, HIDDEN_CHANNEL);
   }
 
-  /// Converts the IDs in the output of `SlackFormat` to references. A word like `#CHANGELOG` only
-  /// looks like an ID, and keeps its text.
+  /// Converts the user and channel IDs in the output of `SlackFormat` to references. A word that
+  /// merely looks like an ID, such as `#CHANGELOG`, matches no user or channel, and so ends up
+  /// unchanged.
   private String withReferences(String text) {
     return Texts.withEmoji(
         Texts.replace(
@@ -439,7 +443,8 @@ final class SlackReader {
                     : Texts.reference(id.group(1).charAt(0), id.group(2), id.group())));
   }
 
-  /// Converts Slack's markup. Unescaping comes last, so that an escaped `<` stays text.
+  /// Converts Slack's markup. HTML entities are unescaped last, so that an escaped `<` is not
+  /// mistaken for the start of markup.
   private static String markup(String text) {
     BitSet code = text.indexOf('<') < 0 ? new BitSet() : Texts.codePositions(text);
     String converted =
@@ -451,7 +456,8 @@ final class SlackReader {
               String label = Objects.toString(found.group(2), "");
               boolean isCode = code.get(found.start());
               String shown = linkOrMention(target, label, isCode);
-              // Without a space, the next word would become part of the address or name.
+              // If a word follows directly, insert a space. Otherwise the word would become part of
+              // the URL or the name.
               int next = found.end() < text.length() ? text.codePointAt(found.end()) : ' ';
               boolean wouldJoin =
                   Character.isLetterOrDigit(next) && (next <= 'z' || shown.equals(target));
@@ -477,9 +483,9 @@ final class SlackReader {
   }
 
   /// Converts a Slack link to plain text. Normally the result is `label (target)`. If the label
-  /// only repeats or abbreviates the address, the result is just the full address, whose scheme
-  /// Holdfast needs to recognize a link. In code, a label that repeats the address is kept as
-  /// typed, because Slack turns `example.org` into a link even there.
+  /// only repeats or abbreviates the URL, the result is just the full URL, because Holdfast
+  /// recognizes a link only by its scheme. Inside code, a label that repeats the URL is kept as it
+  /// was typed, because Slack turns text such as `example.org` into a link even in code.
   private static String link(String target, String label, boolean isCode) {
     String address = SCHEME.matcher(target).replaceFirst("");
     if (label.equals(address) || label.equals(target) || (label + "/").equals(address)) {
@@ -490,7 +496,7 @@ final class SlackReader {
     return label.isEmpty() || isAbbreviated ? target : label + " (" + target + ")";
   }
 
-  /// Returns the files of a message, and of the messages that it shares.
+  /// Returns the files of a message, including the files of any messages shared in it.
   private List<JsonNode> fileRecords(JsonNode message) {
     return workspace.limitFiles(
         Stream.of(
@@ -517,9 +523,9 @@ final class SlackReader {
     return first(text(file, "external_url"), text(file, "url_private"));
   }
 
-  /// Returns the text to add to a message for a file. For an external file, that is its link. For
-  /// other files, it is the title, unless that is only the default that Slack derives from the
-  /// file's name.
+  /// Returns the text to add to a message for one of its files. For an external file, this is the
+  /// link to the file. For other files, it is the file's title, or an empty string if Slack merely
+  /// derived the title from the file name.
   private String caption(JsonNode file) {
     String title = markup(text(file, "title"));
     if (isExternal(file)) {

@@ -24,10 +24,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The content of an export, independent of its format. People and channels are in memory. Posts
-/// are sorted in a temporary SQLite file, so their number does not affect the heap.
+/// The content of an export, independent of its format. People and channels are kept in memory.
+/// Posts are stored and sorted in a temporary SQLite file, so heap usage does not grow with the
+/// number of posts.
 final class Workspace implements Closeable {
-  // Kinds of findings that several steps report.
+  // Descriptions of skipped content, shared by several steps of the import.
   static final String SKIPPED_EVENTS = "events, such as joins and changes of a topic";
   static final String SKIPPED_EMPTY = "empty messages";
   static final String SKIPPED_PROFILES =
@@ -38,7 +39,8 @@ final class Workspace implements Closeable {
   private static final int CACHE_KIB = 32 << 10;
   private static final int PAGE_POSTS = 200;
 
-  /// A page of posts ends once it exceeds this size.
+  /// The maximum size of a page of posts read from the temporary file. The post that crosses this
+  /// limit is still included.
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
   private static final int BOT_NAME_CHARACTERS_MAX = 24;
@@ -54,15 +56,16 @@ final class Workspace implements Closeable {
   /// lists the members, and Mattermost allows at most 8, with names of up to 64 characters.
   private static final int MEMBERS_KEY_CHARACTERS_MAX = 1_024;
 
-  /// Names, titles and topics are cut to this length when they are read. The cluster's limits are
-  /// lower.
+  /// The length to which names, titles and topics are truncated when the export is read. They are
+  /// shortened further later, to meet the cluster's lower limits.
   private static final int NAME_CHARACTERS_MAX = 2_048;
 
   /// The maximum text length of one post with its attachments. The limit protects the heap, because
   /// converting a post makes many copies of its text.
   private static final int POST_CHARACTERS_MAX = 512 << 10;
 
-  /// Fields of a post that hold other posts, or the content of a file.
+  /// The fields that do not count toward a post's text length, because they hold other posts or the
+  /// content of a file.
   private static final Set<String> NOT_POST_TEXT =
       Set.of("replies", "root", "plain_text", "simplified_html", "preview_highlight");
 
@@ -74,7 +77,8 @@ final class Workspace implements Closeable {
   private static final int MEMBER_BYTES = 72;
   private static final int KEY_BYTES = 120;
 
-  /// Number of copies of a name in the plan, the table of names and the requests.
+  /// The estimated number of copies that an import makes of each name: in the plan, in the table of
+  /// names and in requests.
   private static final int NAME_COPIES = 8;
 
   /// The disk space to keep free, because a server may use the same disk. The free space is checked
@@ -141,8 +145,8 @@ final class Workspace implements Closeable {
     Access access = Access.NOBODY;
     boolean isArchived;
 
-    /// Whether it appears in one of the export's channel lists. If not, its authors become its
-    /// members.
+    /// Whether the channel appears in one of the export's channel lists. If it does not, the
+    /// authors of its posts become its members.
     boolean isListed;
 
     /// Whether its key is the same in every export of this workspace.
@@ -225,8 +229,8 @@ final class Workspace implements Closeable {
     return kept;
   }
 
-  /// Charges the heap budget for an identifier that a reader keeps in its own set or map, and
-  /// returns the identifier.
+  /// Charges the heap budget for an identifier that an export reader keeps in a set or map of its
+  /// own. Returns the identifier.
   String retainKey(String key) throws ImportException {
     budget.charge("identifiers", KEY_BYTES, key);
     return key;
@@ -293,8 +297,8 @@ final class Workspace implements Closeable {
     return key;
   }
 
-  /// Returns the key for a user ID. An ID that the export does not define becomes a disabled
-  /// account.
+  /// Returns the key for a user ID. If the export has no user with that ID, adds a placeholder
+  /// user, who is imported as a disabled account.
   String userKey(String id) throws ImportException {
     String key = shortKey(id);
     if (!people.containsKey(key)) {
@@ -420,7 +424,8 @@ final class Workspace implements Closeable {
     }
   }
 
-  /// Records the seq of a post, if it has replies.
+  /// Records the seq assigned to a post, so that its replies can refer to it. Does nothing if the
+  /// post has no replies.
   void setSeq(Post post, long seq) {
     sorted
         .query("UPDATE root SET seq = ? WHERE channel = ? AND key = ?")

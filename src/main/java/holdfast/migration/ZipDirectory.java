@@ -6,16 +6,17 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 
-/// Reads the size of a zip's central directory, which `ZipFile` loads into the heap without a
-/// limit. The records are described in PKWARE's APPNOTE, sections 4.3.14 to 4.3.16.
+/// Reads the size of a zip's central directory. `ZipFile` loads that directory into the heap
+/// however large it is, so its size must be checked first. The zip records are described in
+/// PKWARE's APPNOTE, sections 4.3.14 to 4.3.16.
 final class ZipDirectory {
   private static final int END_SIGNATURE = 0x06054b50;
   private static final int END_BYTES = 22;
   private static final int END_SIZE_OFFSET = 12;
 
-  /// The number of bytes at the end of the file that are searched for the end record. It covers
-  /// that record and the longest possible comment. A margin is added because `ZipFile` searches in
-  /// whole blocks, and so may look a little further back.
+  /// The number of bytes at the end of the file that are searched for the end record. This is
+  /// enough for that record and the longest possible zip comment. A margin is added because
+  /// `ZipFile` searches in whole blocks, and so may look a little further back.
   private static final int TAIL_BYTES = END_BYTES + 0xFFFF + 1_024;
 
   private static final int LOCATOR_SIGNATURE = 0x07064b50;
@@ -27,8 +28,8 @@ final class ZipDirectory {
   private ZipDirectory() {}
 
   /// Returns the size of the zip's central directory, in bytes. If several byte sequences look like
-  /// an end record, returns the largest size that they state. Sizes that exceed the file's length
-  /// are ignored.
+  /// an end record, returns the largest size declared by any of them. Sizes that exceed the file's
+  /// length are ignored.
   static long bytes(Path zip) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(zip.toFile(), "r")) {
       long length = file.length();

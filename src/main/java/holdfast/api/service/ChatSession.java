@@ -20,8 +20,8 @@ public interface ChatSession {
   ///   until the response is sent; 0 for a request that the protocol generated itself
   void submit(ClientRequest request, int bytes, Function<Response, byte[]> encoder);
 
-  /// Submits a barrier request. It gets an OK response once the client has been sent every event
-  /// that the client's earlier requests caused on this server. The parameters are as in [#submit].
+  /// Submits a barrier request. Its OK response is sent only after this server has sent the client
+  /// all events caused by the client's earlier requests. The parameters are as in [#submit].
   void submitAfterEvents(int bytes, Function<Response, byte[]> encoder);
 
   /// Submits a POST_WEBHOOK whose text has not been received yet. `text` is called on a thread that
@@ -42,7 +42,7 @@ public interface ChatSession {
   /// request, or until the connection starts closing.
   void awaitReady();
 
-  /// Rejects input that is not a valid request. The rejection takes its place in the order of
+  /// Rejects input that is not a valid request. The rejection is sent in order with the other
   /// responses, as if a request had been submitted.
   ///
   /// @param needsLogin whether an unauthenticated client gets NOT_LOGGED_IN instead of `rejection`
@@ -57,8 +57,8 @@ public interface ChatSession {
   Optional<String> fileLink(String file);
 
   /// Returns the cluster time in ms since the epoch. Compare the times of messages and events with
-  /// this value, never with the local clock. It may lag behind the newest message by one heartbeat
-  /// interval. Does not block.
+  /// this value, never with the local clock. The value may lag behind the time of the newest
+  /// message by one heartbeat interval. Does not block.
   long clusterTime();
 
   /// Signals the end of the client's input. Waits a bounded time for the requests in flight, then

@@ -2,13 +2,13 @@ package holdfast.api.service;
 
 import java.time.Duration;
 
-/// The connection to one client: a bounded send queue, and the memory that the connection holds.
+/// The connection to one client, with its bounded send queue and its memory accounting.
 /// Thread-safe; only [#awaitBelow] blocks.
 public interface ClientChannel {
   /// Returns the client's address and port, for logging.
   String remote();
 
-  /// Returns the client's address in the form that per-address limits use as their key.
+  /// Returns the client's address in the form used as the key for per-address limits.
   String origin();
 
   /// Returns whether the client uses TLS.
@@ -18,8 +18,9 @@ public interface ClientChannel {
   /// the queue would exceed its limit or the connection is closing.
   boolean send(byte[] frame);
 
-  /// Queues a frame that the caller can drop or send later. Unlike [#send], it also returns false
-  /// if memory is low and the connection has used up its quota.
+  /// Queues a non-essential frame, which the caller can drop or send later if this method returns
+  /// false. It fails in the same cases as [#send], and also if memory is low and the connection has
+  /// used up its quota.
   default boolean offer(byte[] frame) {
     return send(frame);
   }
@@ -56,7 +57,7 @@ public interface ClientChannel {
   /// Returns the memory accounting of this connection.
   Memory memory();
 
-  /// One connection's part of the memory budget that all connections share. Unauthenticated
+  /// One connection's share of the server's memory budget for all connections. Unauthenticated
   /// connections have a lower limit, and are evicted first.
   interface Memory {
     /// Adds `bytes` to the memory in use. A negative value releases memory.

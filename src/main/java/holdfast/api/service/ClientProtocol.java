@@ -11,9 +11,9 @@ public interface ClientProtocol {
   /// the connection.
   byte[] notice(Response.Rejected notice);
 
-  /// Returns whether the client receives presence events for the members of its rooms, except for
-  /// large rooms. Every client receives them for the users that it has a direct conversation with.
-  /// The result must be the same on every call.
+  /// Returns whether the client receives presence events for the members of its rooms, except in
+  /// large rooms. Regardless of the result, every client receives presence events for its partners
+  /// in direct conversations. The result must be the same on every call.
   default boolean seesPresenceInRooms() {
     return false;
   }

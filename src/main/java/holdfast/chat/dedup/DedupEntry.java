@@ -13,7 +13,8 @@ import holdfast.chat.model.RequestKey;
 /// @param key the digest of the principal and the request_id
 /// @param payload the digest of the request's content
 public record DedupEntry(long id, long time, long principal, Digest key, Digest payload) {
-  /// Returns the entry for `request`, which the command `id` carried at `time`.
+  /// Returns the entry for `request`. `id` and `time` are those of the command that contained the
+  /// request.
   public static DedupEntry of(long id, long time, RequestKey request) {
     return new DedupEntry(id, time, principalOf(request), keyOf(request), request.payload());
   }
@@ -27,8 +28,8 @@ public record DedupEntry(long id, long time, long principal, Digest key, Digest 
         .orElse(request.account());
   }
 
-  /// Returns the digest of the principal and the request_id, which a retry shares with the original
-  /// request.
+  /// Returns the deduplication key: a digest of the requester and the request_id. A retry has the
+  /// same key as the original request.
   public static Digest keyOf(RequestKey request) {
     return Digest.of(Digest.bytesOf(principalOf(request)), Digest.bytesOf(request.requestId()));
   }

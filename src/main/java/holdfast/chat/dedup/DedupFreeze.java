@@ -4,12 +4,13 @@ import holdfast.chat.model.EntryId;
 import holdfast.util.Check;
 import java.util.OptionalLong;
 
-/// Suspends the expiry of deduplication entries while a member may still have writes from another
-/// timeline to resubmit. Those writes are replayed under their original request ids, so duplicates
-/// must still be recognized (survivor rule 8).
+/// Suspends the expiry of deduplication entries while a cluster member may still have writes from
+/// another timeline to resubmit. Those writes are replayed under their original request ids, so
+/// duplicates must still be recognized (survivor rule 8).
 ///
-/// The code calls that member *outside*: it has lost its vote and may return with writes of its
-/// own, or it has returned and has not yet resubmitted all of them. All other members are *inside*.
+/// The code calls such a member *outside*. Either it has lost its vote and may return with writes
+/// that it accepted in the meantime, or it has returned and has not yet resubmitted all of those
+/// writes. All other members are *inside*.
 ///
 /// The freeze starts when a member is first reported as outside, and ends `requestAgeMs` after all
 /// members are inside again. During that time, an entry is evicted only if it had already expired
@@ -19,8 +20,8 @@ import java.util.OptionalLong;
 ///
 /// @param id the id of the MEMBERS command that first reported a member as outside, or 0 if all are
 ///   inside
-/// @param since the time at which entries stopped ageing, in ms. This is the time of the command
-///   `id`, or the start of the previous freeze if that had not ended by then
+/// @param since the time at which entries stopped ageing, in ms. Normally this is the time of the
+///   command `id`. If the previous freeze was still in effect then, it is the start of that freeze
 /// @param until when expiry resumes, in ms, or 0 while a member is outside
 public record DedupFreeze(long id, long since, long until) {
   /// The initial state, in which expiry has never been suspended.
@@ -46,10 +47,11 @@ public record DedupFreeze(long id, long since, long until) {
     return outside() ? OptionalLong.of(EntryId.indexOf(id) - 1) : OptionalLong.empty();
   }
 
-  /// Starts the freeze, because a member may have writes from another timeline to resubmit, and
-  /// returns the new state. Changes nothing if another member has already caused that.
+  /// Returns the new state after a command has reported that a member may have writes from another
+  /// timeline to resubmit. This starts the freeze. If some member is already in that situation, the
+  /// state is unchanged.
   ///
-  /// @param command the id of the command that reports this
+  /// @param command the id of the reporting command
   /// @param now the time of that command
   public DedupFreeze onMemberOutside(long command, long now) {
     return outside() ? this : new DedupFreeze(command, isFrozen(now) ? since : now, 0);

@@ -16,8 +16,9 @@ final class KeyIndex {
 
   private static final int TAG_MASK = Integer.MAX_VALUE & ~RequestRing.SLOT_MAX;
 
-  /// The right shift that aligns bit 32 of a key with the lowest bit of the tag. The tag is taken
-  /// from there because those bits determine neither the segment nor the position within it.
+  /// The right shift that aligns bit 32 of a key with the lowest bit of the tag. The tag uses the
+  /// key's bits from 32 upwards because they determine neither the segment nor the position within
+  /// the segment, so they still differ between colliding keys.
   private static final int TAG_SHIFT = Integer.SIZE - Integer.numberOfTrailingZeros(TAG_MASK);
 
   private final RequestRing ring;
@@ -77,8 +78,8 @@ final class KeyIndex {
       slots[at] = slot;
       keysLow[at] = keyLow;
     });
-    // The low half of the key at each position of the segment that is being filled. On a collision,
-    // the ring then has to be read only if the low halves match.
+    // `lowAt` caches the low half of the key at each position of the segment being filled. On a
+    // collision, the full key has to be read from the ring only if the low halves match.
     long[] lowAt = new long[longest];
     int at = 0;
     for (int number = 0; number < segments.length; number++) {

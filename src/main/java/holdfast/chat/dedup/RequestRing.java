@@ -39,9 +39,9 @@ final class RequestRing {
   /// Holds at most one empty chunk for reuse.
   private final ArrayDeque<Chunk> spare = new ArrayDeque<>(1);
 
-  /// A block of entries whose ids and times are stored as 32-bit deltas from those of its first
-  /// entry. An entry whose delta does not fit starts a new chunk. That happens when a new timeline
-  /// starts, or after weeks without requests.
+  /// A block of entries. The id and time of each entry are stored as 32-bit deltas from the id and
+  /// time of the block's first entry. An entry whose delta does not fit starts a new chunk. That
+  /// happens when a new timeline starts, or after weeks without requests.
   private static final class Chunk {
     private final long[] numbers = new long[LONGS * CHUNK_REQUESTS];
     private long firstId;
@@ -111,13 +111,13 @@ final class RequestRing {
 
   /// Returns the slot of the oldest entry. The ring must not be empty.
   int first() {
-    Check.that(size > 0, "the ring is empty");
+    Check.that(size > 0, "the deduplication ring is empty");
     return slot(firstChunk, firstOffset);
   }
 
   /// Returns the slot of the newest entry. The ring must not be empty.
   int newest() {
-    Check.that(size > 0, "the ring is empty");
+    Check.that(size > 0, "the deduplication ring is empty");
     return slot(lastChunk, last().count - 1);
   }
 
@@ -169,7 +169,7 @@ final class RequestRing {
   }
 
   void removeFirst() {
-    Check.that(size > 0, "the ring is empty");
+    Check.that(size > 0, "the deduplication ring is empty");
     Chunk chunk = chunks[(int) firstChunk & (chunks.length - 1)];
     size--;
     firstOffset++;

@@ -22,7 +22,8 @@ public final class RequestTable {
   /// suspension started.
   private static final double FROZEN_FRACTION_MAX = 0.75;
 
-  /// A match: the id of the earlier command, and whether its content was the same.
+  /// A successful lookup: the id of the earlier command with the same key, and whether that command
+  /// had the same content.
   public record Hit(long id, boolean samePayload) {}
 
   private final long ageMs;
@@ -31,8 +32,9 @@ public final class RequestTable {
   private final KeyIndex index = new KeyIndex(ring);
   private DedupFreeze freeze = DedupFreeze.NONE;
 
-  /// The id of the newest request that is no longer in the ring, or 0 if there is none. Expired
-  /// requests that are still in the ring also count as forgotten.
+  /// The id of the newest request that has been evicted from the ring, or 0 if there is none. Newer
+  /// requests may be unavailable too, because lookups ignore expired requests that are still in the
+  /// ring.
   private long newestEvictedId;
 
   public RequestTable(ChatLimits limits) {
@@ -60,8 +62,8 @@ public final class RequestTable {
   }
 
   /// Returns whether every request that was applied after the command `id` is still in the table
-  /// and unexpired at `now`. If so, a request that the table does not find cannot have been applied
-  /// after that command.
+  /// and unexpired at `now`. If so, a failed lookup proves that the request was not applied after
+  /// that command.
   public boolean hasAllAfter(long id, long now) {
     if (id < newestEvictedId) {
       return false;

@@ -1,9 +1,10 @@
 /// Request deduplication: a retried request returns its original outcome instead of being applied
 /// twice. Start with [RequestTable].
 ///
-/// Entries are evicted by command time and by count. Both follow from the log, so every server
-/// evicts the same entries. Expiry is suspended while a member without a vote may still return with
-/// writes of its own ([DedupFreeze]).
+/// Entries are evicted when they are too old, judged by the commands' timestamps, or when the table
+/// is full. Both conditions depend only on the log, so every server evicts the same entries. Expiry
+/// is suspended while a cluster member may still have writes from another timeline to resubmit
+/// ([DedupFreeze]).
 ///
 /// The tables are primitive arrays with 40 bytes per request, because two million objects would
 /// cause long garbage collection pauses.

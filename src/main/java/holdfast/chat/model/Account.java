@@ -37,16 +37,17 @@ public record Account(
   /// this character.
   private static final char FORMER_GUEST_SEPARATOR = '~';
 
-  /// The maximum lifetime of a login token for an account that uses single sign-on. The provider
-  /// does not tell the cluster when it disables a user, so users must sign in at the provider again
-  /// periodically.
+  /// The maximum lifetime of a login token for an account that uses single sign-on. The cluster is
+  /// not told when the provider disables a user. The limit forces users to sign in at the provider
+  /// periodically, which locks out disabled users.
   public static final long SSO_TOKEN_LIFETIME_MS_MAX = 14 * ChatLimits.DAY_MS;
 
   /// The placeholder password hash of an account that uses single sign-on. No password matches it.
   /// It must not be empty, because an empty hash marks a guest.
   public static final String SSO_PASSWORD_HASH = "*";
 
-  /// The password hash of an imported account, and the prefix of every `claimHash`.
+  /// The placeholder password hash of an imported account that has not been claimed. It is also the
+  /// prefix of every `claimHash`.
   public static final String UNCLAIMED = "?";
 
   /// The value of `reset` that marks a one-time password as revoked. It is a time so far in the
@@ -117,8 +118,8 @@ public record Account(
     return isSso() ? Math.min(configuredMs, SSO_TOKEN_LIFETIME_MS_MAX) : configuredMs;
   }
 
-  /// Returns whether the account belongs to a registered or imported user: it is not deleted, a
-  /// guest or a bot.
+  /// Returns whether the account belongs to a registered or imported user. Returns false for
+  /// deleted accounts, guests and bots.
   public boolean isPerson() {
     return !isDeleted() && !isGuest() && !username.endsWith(Webhook.SUFFIX);
   }
@@ -135,7 +136,7 @@ public record Account(
     return UNCLAIMED + Long.toHexString(digest.high()) + "-" + Long.toHexString(digest.low());
   }
 
-  /// Returns the name that a guest's account gets when it is deleted, such as `anna~3f`. Renaming
+  /// Returns the new name for a guest's account that is being deleted, such as `anna~3f`. Renaming
   /// the account makes `anna` available again, without attributing the guest's messages to the next
   /// user with that name.
   public String nameAfterLeaving() {

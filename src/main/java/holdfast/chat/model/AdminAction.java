@@ -9,9 +9,9 @@ package holdfast.chat.model;
 /// @param detail depends on the kind, and never contains a secret
 public record AdminAction(
     long id, long time, long by, Kind kind, long account, long room, String detail) {
-  /// The number of most recent actions that are kept regardless of their age, not counting
-  /// permanent ones. Before command version 3, only these are kept, and `RETENTION_MS` does not
-  /// apply.
+  /// The number of most recent actions that are kept regardless of their age. Permanent actions do
+  /// not count toward this number. Before command version 3, all older non-permanent actions are
+  /// deleted, and `RETENTION_MS` does not apply.
   public static final int NEWEST_KEPT = 10_000;
 
   /// Every action is kept at least this long.
@@ -42,7 +42,7 @@ public record AdminAction(
 
   /// Returns whether this action stays in the audit log forever, which is true of password resets
   /// by administrators. An administrator who resets a password can sign in to the account, and must
-  /// not be able to hide that from its owner.
+  /// not be able to hide the reset from the account's owner.
   public boolean isPermanent() {
     return kind == Kind.RESET_PASSWORD && by != 0;
   }

@@ -46,13 +46,13 @@ public record Attachment(
     return Stream.concat(Stream.of(content), preview.stream());
   }
 
-  /// Returns the disk space that the content and the preview use.
+  /// Returns the disk space used by the content and the preview, in bytes.
   public long storedBytes() {
     return stored().mapToLong(StoredFile::size).sum();
   }
 
-  /// Returns a copy of `attachments` in which those with one of the given content ids are marked as
-  /// removed.
+  /// Returns a copy of `attachments` in which each attachment whose content id is in `ids` is
+  /// marked as removed.
   public static List<Attachment> markRemoved(List<Attachment> attachments, List<String> ids) {
     return attachments.stream()
         .map(file -> ids.contains(file.content.id()) ? file.asRemoved() : file)

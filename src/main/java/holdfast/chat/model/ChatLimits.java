@@ -68,7 +68,7 @@ public record ChatLimits(
         PREFERENCES_MAX);
   }
 
-  /// Returns the limits that PROTOCOL documents.
+  /// Returns the default limits, as documented in docs/PROTOCOL.md.
   public static ChatLimits defaults() {
     return new ChatLimits(DAY_MS, 2_000_000, 10_000, 1_000);
   }

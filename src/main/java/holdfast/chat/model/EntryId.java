@@ -2,8 +2,8 @@ package holdfast.chat.model;
 
 import holdfast.util.Check;
 
-/// The id of a command, which is also the id of the account, room or message that it creates. It
-/// packs the command's timeline and log index into 63 bits, so that it can be a row key: 12 bits
+/// The id of a command. An account, room or message has the id of the command that created it. The
+/// id packs the command's timeline and log index into 63 bits, so that it can be a row key: 12 bits
 /// for the timeline's number, 12 for the server that created the timeline, and 39 for the index.
 /// Within one history, ids ascend in log order. In the first timeline, (0,0), the id equals the log
 /// index.
@@ -14,8 +14,8 @@ public final class EntryId {
 
   private static final int INDEX_BITS = 39;
 
-  /// The number of low bits of a timeline that hold the id of the server that created it, or 0 if
-  /// an operator did.
+  /// The number of low bits in a timeline that identify its creator. They hold the id of the server
+  /// that created the timeline, or 0 if an operator created it.
   public static final int CREATOR_BITS = 12;
 
   private static final int TIMELINE_NUMBER_MAX = (1 << 12) - 1;
@@ -24,7 +24,10 @@ public final class EntryId {
 
   /// Returns the id of the entry with this term and index.
   public static long of(long term, long index) {
-    Check.that(index > 0 && index < 1L << INDEX_BITS, "log index %d does not fit an id", index);
+    Check.that(
+        index > 0 && index < 1L << INDEX_BITS,
+        "log index %d is out of range for a command id",
+        index);
     return inTimeline(timelineOfTerm(term), index);
   }
 
@@ -33,10 +36,10 @@ public final class EntryId {
     return timeline << INDEX_BITS | index;
   }
 
-  /// Returns the initial term of a cluster that an operator restores from a backup whose highest
-  /// term is `term`. The result is the first term of the next timeline. That timeline's creator is
-  /// 0, which stands for an operator, so it is never mistaken for a timeline that a last surviving
-  /// server created.
+  /// Returns the initial term of a cluster that is restored from a backup. `term` is the highest
+  /// term in the backup, and the result is the first term of the next timeline. The new timeline
+  /// has the creator 0, which stands for an operator, so it can never be mistaken for a timeline
+  /// created by a last surviving server.
   public static long firstTermAfter(long term) {
     long number = (term >>> TERM_BITS >>> CREATOR_BITS) + 1;
     Check.that(number <= TIMELINE_NUMBER_MAX, "timeline number %d is too large", number);

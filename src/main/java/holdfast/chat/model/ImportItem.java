@@ -6,7 +6,8 @@ import java.util.Optional;
 /// or conversation it became. Items are kept after the import, so that a repeated import skips
 /// them.
 ///
-/// @param id identifies the user or channel; the same one has a different id in another export
+/// @param id identifies the user or channel within one export; the same user or channel has a
+///   different id in another export
 /// @param source identifies the export
 /// @param account the account's id, or 0 for a conversation
 /// @param locked whether the conversation is still being imported, in which case other writes to it

@@ -5,13 +5,13 @@ import java.util.regex.Pattern;
 
 /// A secret code that lets a user sign up and join a room. Only its digest is stored.
 ///
-/// @param room the room that its users join, or 0 if there is none
-/// @param by the room owner or administrator who created it; 0 for an operator, and for an
-///   administrator before command version 3
-/// @param uses how many more accounts may use it
-/// @param until when it expires, in ms since the epoch
-/// @param made the id of the command that created it; members who are kicked after that cannot use
-///   it
+/// @param room the room to join, or 0 if the code only allows signing up
+/// @param by the room owner or administrator who created the code. It is 0 for an operator and,
+///   before command version 3, also for an administrator
+/// @param uses how many more accounts may use the code
+/// @param until when the code expires, in ms since the epoch
+/// @param made the id of the command that created the code; a member who is kicked after that
+///   command cannot rejoin with the code
 public record InviteCode(Digest code, long room, long by, long uses, long until, long made) {
   /// The maximum number of uses of one code.
   public static final int USES_MAX = 1_000;
@@ -41,8 +41,9 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
     return ID_PREFIX + HexFormat.of().toHexDigits(high);
   }
 
-  /// Returns the digest that a command uses to revoke a code. If only the id is given, the second
-  /// half is 0.
+  /// Returns the digest to put into a command that revokes an invite code. If the argument is the
+  /// code's id rather than the code itself, only the first half of the digest is known, and the
+  /// second half is set to 0.
   public static Digest digestToRevoke(String codeOrId) {
     return isId(codeOrId) ? new Digest(digestHighOf(codeOrId), 0) : digest(codeOrId);
   }
@@ -51,7 +52,7 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
     return ID_PATTERN.matcher(text).matches();
   }
 
-  /// Returns the first half of the digest that an id encodes.
+  /// Decodes an invite code's id into the first half of the code's digest.
   public static long digestHighOf(String id) {
     return HexFormat.fromHexDigitsToLong(id, ID_PREFIX.length(), id.length());
   }

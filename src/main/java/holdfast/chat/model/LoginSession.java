@@ -2,9 +2,9 @@ package holdfast.chat.model;
 
 import java.util.Optional;
 
-/// A sign-in on one device, including all later logins with the token that it produced. Servers add
-/// a session to the log only after it has started. A token is therefore valid even if its session
-/// has no row, and is revoked only by a row that is `ended`.
+/// A sign-in on one device, including all later logins with the resulting token. A session is
+/// written to the log only after it has started, so a token is valid even if its session has no
+/// row. To revoke a single token, its session must have a row with `ended` set.
 ///
 /// @param id a random number that is part of the token, and unique within the account
 /// @param client the name of the client program, from HELLO
@@ -36,9 +36,9 @@ public record LoginSession(
     return time - lastSeen > LAST_SEEN_INTERVAL_MS;
   }
 
-  /// Returns a copy whose `lastSeen` is `time`, unless the current value is still recent enough.
-  /// Several servers may log the same session, so `client` is used only if the session has no
-  /// client name yet.
+  /// Returns a copy with `lastSeen` updated to `time`, unless the current value is still recent
+  /// enough. Several servers may report the same session, and the first non-empty client name wins:
+  /// `client` is used only if the session has no client name yet.
   public LoginSession seenAt(long time, String client) {
     return new LoginSession(
         account,

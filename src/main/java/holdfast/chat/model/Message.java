@@ -8,13 +8,14 @@ import java.util.Optional;
 /// @param id the id of the command that sent it, so ids ascend in log order
 /// @param seq its sequence number in the conversation, which starts at 1 and has no gaps
 /// @param time the command's time, which never decreases along the log; users see [#sentAt] instead
-/// @param replyTo the id of the message that it replies to
-/// @param replyToSeq the seq of the message that it replies to
+/// @param replyTo for a reply, the id of its parent message
+/// @param replyToSeq for a reply, the seq of its parent message
 /// @param request the key that identifies a retry of the SEND
-/// @param edited the time of the last EDIT, or 0 if there was none
+/// @param edited the time of the last EDIT, or 0 if it was never edited
 /// @param deleted whether only a tombstone without text and files is left
-/// @param originalTime when an imported message was originally sent; 0 if the message was not
-///   imported, or was imported before command version 3, which keeps that time in the request id
+/// @param originalTime when an imported message was originally sent, or 0 if the message was not
+///   imported. It is also 0 for a message imported before command version 3, whose original time is
+///   stored in its request id
 /// @param broadcast whether a reply is also shown outside its thread
 public record Message(
     long id,
@@ -32,8 +33,8 @@ public record Message(
     List<Attachment> files,
     long originalTime,
     boolean broadcast) {
-  /// The prefix of an imported message's request id. Clients cannot send a tab in a request id, so
-  /// they cannot forge it.
+  /// The prefix of an imported message's request id. The prefix contains a tab, which is not
+  /// allowed in a client's request id, so clients cannot pass off their messages as imported.
   public static final String IMPORTED_ID_PREFIX = "import\t";
 
   /// The kinds of message. Their ordinals are stored in the database, so the order must not change.
@@ -90,7 +91,7 @@ public record Message(
         false);
   }
 
-  /// Returns the text that searches match: the message's text followed by the names of its files.
+  /// Returns the searchable text of a message: its own text, followed by the names of its files.
   public static String searchedText(String text, List<Attachment> files) {
     return files.stream().map(Attachment::name).reduce(text, (all, name) -> all + "\n" + name);
   }
@@ -103,7 +104,8 @@ public record Message(
   }
 
   /// Returns the request id for an imported message, in the format used before command version 3.
-  /// Those versions have no column for the original time, so the time is embedded in the id.
+  /// This format embeds the message's original time in the id, because the schema of those command
+  /// versions has no column for that time.
   public static String importedRequestId(long originalTime, String nonce) {
     return importedRequestId(originalTime + "\t" + nonce);
   }

@@ -8,8 +8,8 @@ public enum MessageFlag {
   /// The message is the root of a thread whose replies do not notify the account.
   MUTED(1_000);
 
-  /// The size of the largest room in which a mention of all members sets the `UNSEEN` flag for each
-  /// of them. In larger rooms it sets none, because each flag takes a database row.
+  /// The maximum room size at which a mention of all members sets the `UNSEEN` flag for every
+  /// member. In larger rooms such a mention sets no flags, because each flag takes a database row.
   public static final int FLAGGED_MEMBERS_MAX = 256;
 
   private final int messagesMax;

@@ -13,6 +13,6 @@ public sealed interface Outcome {
   record Sent(long id, ConversationId conversation, long seq, long time) implements Outcome {}
 
   /// The command was rejected and changed nothing. `message` explains why, and what the user can
-  /// do. It is stored with the request, but no checksum covers it.
+  /// do. That text is stored with the request, but is not covered by any checksum.
   record Rejected(long id, RejectionCode code, String message) implements Outcome {}
 }

@@ -4,9 +4,9 @@ package holdfast.chat.model;
 /// to them.
 ///
 /// @param name the real name, or an empty string if there is none
-/// @param folded `name` in the form that searches compare
+/// @param folded the real name, normalized for searching
 /// @param face the avatar as a JPEG in base64, or an empty string if there is none
-/// @param faceId the id of the command that set the avatar, or 0 if there is none
+/// @param faceId the id of the command that set the avatar, or 0 if there is no avatar
 /// @param changes counts recent changes for the rate limit
 public record Profile(
     long account, String name, String folded, String face, long faceId, Changes changes) {

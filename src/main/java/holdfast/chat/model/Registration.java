@@ -29,7 +29,7 @@ public enum Registration {
   public static final String NEEDS_CODE =
       "signing up requires an invitation; ask a member or an administrator for an invite code";
 
-  /// Returns the name that requests and settings use.
+  /// Returns the name of this mode as it is written in requests and settings.
   @JsonValue
   public String text() {
     return name().toLowerCase(Locale.ROOT);

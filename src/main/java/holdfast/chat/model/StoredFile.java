@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 public record StoredFile(String id, long account, long size, String sha256) {
   public static final long BYTES_MAX = 100L << 20;
 
-  /// The largest file size that release 1.0 accepts in a command or a frame.
+  /// The largest file size that is accepted by release 1.0, in a command or in a frame.
   public static final long BYTES_MAX_1_0 = 10L << 20;
 
-  /// The minimum number of bytes that a file counts against a quota. This makes a quota also limit
-  /// the number of files.
+  /// The minimum number of bytes charged against a quota for one file. Because of this minimum, a
+  /// quota also limits the number of files.
   public static final long CHARGE_BYTES_MIN = 16L << 10;
 
   private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
@@ -53,7 +53,7 @@ public record StoredFile(String id, long account, long size, String sha256) {
         .map(size -> new StoredFile(parts.group(1), account, size, parts.group(4)));
   }
 
-  /// Returns the number of bytes that a file of this size counts against quotas.
+  /// Returns the number of bytes charged against quotas for a file of this size.
   public static long charge(long size) {
     return Math.max(size, CHARGE_BYTES_MIN);
   }

@@ -4,9 +4,10 @@ import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The timelines in a state's history, given as the id of the first command applied in each, in
-/// ascending order. All earlier commands belong to timeline (0,0). This list determines whether an
-/// id belongs to this history, or to a branch that was lost when a later timeline replaced it.
+/// The timelines in a state's history, in ascending order. Each timeline is represented by the id
+/// of the first command applied in it. Commands before the first listed id belong to the initial
+/// timeline, (0,0). The list determines whether an id belongs to this history, or to a branch that
+/// was lost when a later timeline replaced it.
 public record Timelines(List<Long> firstIds) {
   /// A history with only the first timeline.
   public static final Timelines FIRST = new Timelines(List.of());
@@ -71,7 +72,8 @@ public record Timelines(List<Long> firstIds) {
         return firstId;
       }
     }
-    throw new IllegalArgumentException("id %d is not lost".formatted(id));
+    throw new IllegalArgumentException(
+        "id %d is not lost, so there is no point at which its timeline forked".formatted(id));
   }
 
   /// Returns the id that the command at `index` has in this history, assuming that no new timeline

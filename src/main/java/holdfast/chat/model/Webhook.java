@@ -25,8 +25,9 @@ public record Webhook(Digest secret, long room, long account, long by, long used
     return Digest.of(Digest.bytesOf("webhook"), Digest.bytesOf(secret));
   }
 
-  /// Returns whether the webhooks that an account has created are active. The creator knows their
-  /// secrets, so they stop working when the creator is disabled or no longer owns the room.
+  /// Returns whether a webhook is active, given its creator's account and the creator's membership
+  /// in the room. The creator knows the webhook's secret, so the webhook must stop working when the
+  /// creator is disabled or no longer owns the room.
   public static boolean isActive(Optional<Account> creator, Optional<RoomMember> membership) {
     return creator.filter(account -> !account.isDisabled()).isPresent()
         && membership.filter(member -> member.role() == RoomRole.OWNER).isPresent();
