@@ -42,7 +42,7 @@ final class CommandHelp {
           "Up, empty line     edits your newest message; press again for your input history",
           "Ctrl-L             clears the screen",
           "Ctrl-C             clears the line; Ctrl-D on an empty line quits",
-          "Other keys: as in emacs, /.inputrc says~or as set in ~/.inputrc~/.inputrc says.");
+          "Other keys: as in Emacs, or as set in ~/.inputrc.");
 
   private CommandHelp() {}
 

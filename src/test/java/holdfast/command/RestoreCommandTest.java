@@ -156,7 +156,7 @@ final class RestoreCommandTest {
       client.ok("CREATE_ROOM", "{'room':'#town'}");
       client.ok("SET_ROOM", "{'room':'#town','title':'Town'}");
     }
-    Path corrupt = Files.copy(database, directory.resolve("corrupt-1.db"));
+    Path corrupt = Files.copy(database, directory.resolve("damaged-1.db"));
     try (Sqlite rows = Sqlite.open(corrupt, 1_024)) {
       rows.run("UPDATE room_option SET posting = 'MEMBERR'");
       rows.run("UPDATE room_event SET change = 'TITLD' WHERE change = 'TITLE'");

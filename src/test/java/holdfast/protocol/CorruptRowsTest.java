@@ -186,7 +186,7 @@ final class CorruptRowsTest {
   void fileIsKeptIfItsRowsAreInconsistent(String corruption) throws Exception {
     start();
     restartAfter(corruption);
-    await().until(() -> warning().contains("contradicts"));
+    await().until(() -> warning().contains("quarantined"));
     assertArrayEquals(
         PHOTO, Files.readAllBytes(FileClient.copyIn(directory(), photo).orElseThrow()));
   }

@@ -143,7 +143,7 @@ class IrcTest {
       client.send(
           "TOPIC #" + alice + " :a\u0007b", "LIST *a*b*c*d*e*", "PRIVMSG " + alice + " :\u0007");
       assertTrue(
-          client.next().startsWith(":holdfast 400 " + alice + " * :The topic has a control"));
+          client.next().startsWith(":holdfast 400 " + alice + " * :The topic contains a control"));
       assertTrue(client.until(" 400 ").getLast().contains(" * :The pattern must be"));
       assertTrue(client.next().startsWith(":holdfast 404 " + alice + " " + alice + " :Not sent. "));
       assertEquals(List.of(), client.all());
