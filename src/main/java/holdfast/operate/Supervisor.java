@@ -238,8 +238,8 @@ public final class Supervisor {
       boolean isUp =
           primary.flatMap(view -> view.row(server.member)).filter(ServerStatus::up).isPresent();
       if (primary.isEmpty() || isUp) {
-        // Without a primary, nothing confirms that the server is down, so start counting its
-        // downtime again.
+        // Downtime counts only while a primary reports the server as down. Clear the timer if the
+        // server is up and not rejected; otherwise restart it.
         server.deadNanos =
             isUp && !server.isRejected ? Optional.empty() : Optional.of(System.nanoTime());
       } else if (System.nanoTime() - server.deadNanos.get() >= after.toNanos()) {

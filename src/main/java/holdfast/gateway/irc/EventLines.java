@@ -54,9 +54,9 @@ record EventLines(
     return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
-  /// Returns the most widely shared format that still shows `message` correctly. A message with
-  /// files needs a format per session, because file links are signed per session. A direct message,
-  /// or a message that notifies the receiver, needs a format per nick.
+  /// Returns a format for `message` that as many receivers as possible can share. A message with
+  /// files is encoded per session, because file links are signed per session. A direct message, or
+  /// one that notifies the receiver, is encoded per nick.
   EventLines sharedFor(ServerEvent.Message message) {
     if (isLong(message)) {
       return forAllClients();

@@ -326,7 +326,8 @@ public final class MissedEventsScan {
       return fromPart < 0 ? from : from + 1;
     }
 
-    /// Returns the first id that may still have events after the start position.
+    /// Returns the id of the first command to scan. A command can produce several events, so the
+    /// command at the start position is included unless that position is past all of them.
     long fromUnfinished() {
       return fromPart == MissedEvents.WHOLE_COMMAND ? from + 1 : from;
     }

@@ -76,9 +76,9 @@ final class Memtable {
     }
   }
 
-  /// A read position `seq` that was set by the command `id`. Readers that cannot see that command
-  /// yet use `before` instead. `before` is the position that was committed when the command was
-  /// applied, or 0 if this memtable had no such position.
+  /// An account's read position, which the command `id` set to `seq`. Queries that cannot see that
+  /// command get `before`: the last position that had already been committed when the command was
+  /// applied, or 0 if this memtable had none.
   private record Position(long id, long seq, long before) {
     long upTo(long lastId) {
       return id <= lastId ? seq : before;
