@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { withoutIgnored } from '../../main/resources/holdfast/web/core/messages.js';
 import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
 import { ROOM, texts, twoPeople } from './fakes/scenario.js';
 
@@ -60,6 +61,66 @@ for (const [servers, settings] of Object.entries({ 'skip them': {}, 'skip a few'
     assert.equal(unreadOf(page.state, ROOM).count, 0);
   });
 }
+
+test('a quoted reply follows edits and deletions', async () => {
+  const { clock, alice, bob, within } = await twoPeople();
+  const quoted = () => alice.state.open.quoted.map(message => message.text);
+  bob.send('question');
+  bob.send('secret', { replyTo: 1 });
+  bob.send('see above', { replyTo: 2, isBroadcast: true });
+  await clock.advance(1_000);
+  await within(alice.loadQuoted(2));
+  assert.deepEqual(quoted(), ['secret']);
+  bob.edit(2, 'less secret');
+  await clock.advance(1_000);
+  assert.deepEqual(quoted(), ['less secret']);
+  bob.remove(2);
+  await clock.advance(1_000);
+  assert.deepEqual(quoted(), [null]);
+});
+
+test('quoted messages are dropped when the server cannot replay the missed events', async () => {
+  const { clock, cluster, alice, bob, within } = await twoPeople();
+  bob.send('question');
+  bob.send('secret', { replyTo: 1 });
+  bob.send('see above', { replyTo: 2, isBroadcast: true });
+  await clock.advance(1_000);
+  await within(alice.loadQuoted(2));
+  cluster.resetsCursors = true;
+  cluster.server(1).kill();
+  await clock.advance(10_000);
+  assert.deepEqual(texts(alice), ['question', 'see above']);
+  assert.deepEqual(alice.state.open.quoted, []);
+});
+
+test('the divider of a thread stays at the first unread reply until the thread is closed', async () => {
+  const { clock, alice, bob, within } = await twoPeople();
+  await within(alice.send('question'));
+  await clock.advance(1_000);
+  for (const text of ['one', 'two', 'three']) bob.send(`@alice ${text}`, { replyTo: 1 });
+  await clock.advance(1_000);
+  alice.markShown([2], { inThread: true });
+  await within(alice.openThread(1));
+  assert.equal(alice.state.open.thread.firstUnread, 3);
+  alice.markShown([3, 4], { inThread: true });
+  await within(alice.openThread(1, 2));
+  assert.equal(alice.state.open.thread.firstUnread, 3);
+  alice.closeThread(1);
+  await within(alice.openThread(1));
+  assert.equal(alice.state.open.thread.firstUnread, null);
+});
+
+test('the root of an ignored user stays as a placeholder if others have replied', async () => {
+  const { clock, alice, bob } = await twoPeople();
+  for (const text of ['answered', 'monologue', 'unanswered']) bob.send(text);
+  bob.send('more', { replyTo: 2 });
+  await clock.advance(1_000);
+  alice.send('answer', { replyTo: 1 });
+  await clock.advance(1_000);
+  const shown = openRoot => withoutIgnored(alice.state.open.messages, ['bob'], openRoot).map(({ seq, text }) => [seq, text]);
+  assert.deepEqual(shown(), [[1, null]]);
+  assert.deepEqual(shown(3), [[1, null], [3, null]]);
+});
 
 test('the sender learns that a mention has not reached a non-member', async () => {
   const { clock, cluster, alice } = await twoPeople();

@@ -12,6 +12,9 @@ const LOGGED_OUT = { code: 'NOT_LOGGED_IN', message: 'LOGIN first', retry: false
 // Fake servers that share one chat, and the network to them. A server can be killed, hang, restart, or shut down
 // gracefully.
 export class Cluster {
+  // If true, servers respond to every login with a cursor as they do after a restore.
+  resetsCursors = false;
+
   chat = new Chat();
   hasPrimary = true;
 
@@ -180,7 +183,7 @@ class Link {
     this.#loggedInAt = chat.index;
     this.#failed = null;
     this.#token = credentials.token ?? chat.newToken(account);
-    const isReset = credentials.cursor != null && Number(credentials.cursor) > chat.index;
+    const isReset = credentials.cursor != null && (this.cluster.resetsCursors || Number(credentials.cursor) > chat.index);
     this.#place = credentials.cursor != null && !isReset ? Number(credentials.cursor) : chat.index;
     respond({ payload: { username: account, token: this.#token, cursor: String(this.#place), reset: isReset } });
     this.push();

@@ -7,7 +7,7 @@ import { registerWorker } from './ui/service-worker.js';
 import { finishSso } from './ui/sso.js';
 import { applyTheme } from './ui/theme.js';
 import { askTicket } from './ui/ticket.js';
-import { followKeyboard, ignoreImeKeys } from './ui/viewport.js';
+import { followKeyboard, ignoreImeKeys, trackInput } from './ui/viewport.js';
 
 /** Stops the browser from navigating to a dropped file or link. */
 function preventDropNavigation(event) {
@@ -22,6 +22,7 @@ pageLoader.start(() => {
   applyTheme();
   followKeyboard();
   ignoreImeKeys();
+  trackInput();
   addEventListener('hashchange', askTicket);
   askTicket();
   finishSso();

@@ -69,6 +69,7 @@ final class WebPageThreadsIT {
       aMentionOfANonMemberOffersAnInvitation();
       // At this point no divider separates the root from the next message.
       theToolbarLeavesTheLinkFree();
+      aQuoteFollowsItsMessage();
       assertEquals(List.of(), browsers.problems());
       servers.passed();
     }
@@ -102,6 +103,7 @@ final class WebPageThreadsIT {
   private void readingTheThreadClearsEveryBadge() {
     link("7 replies").tap();
     bob.page().getByText("answer 7").waitFor();
+    bob.page().locator(".thread .new-line + [data-seq='2']").waitFor();
     assertThat(bob.page()).hasTitle(Pattern.compile("^#town"));
     bob.page().getByLabel("Also send to the room").check();
     send("Reply", "found it");
@@ -111,7 +113,9 @@ final class WebPageThreadsIT {
     assertThat(bob.log().locator(".text"))
         .hasText(new String[] {"who has the key?", "lunch?", "found it"});
     bob.page().waitForFunction("() => !document.querySelector('.sidebar .count')");
-    link("Back to the list").tap();
+    assertThat(bob.page().locator(".thread")).hasCount(0);
+    // Closing the thread has left no history entry.
+    bob.page().goBack();
     link("#town$").waitFor();
   }
 
@@ -123,6 +127,9 @@ final class WebPageThreadsIT {
     // A push notification, like an old link, names only the message.
     bob.page().evaluate("() => { location.hash = '#/town/11'; }");
     assertThat(bob.page().locator(".thread .message.target .text")).hasText("where?");
+    assertThat(bob.page().locator(".thread .toolbar")).hasCount(0);
+    bob.page().locator(".thread .message.target .text").tap();
+    bob.page().locator(".thread .toolbar").waitFor();
     bob.button("Close").tap();
   }
 
@@ -133,6 +140,15 @@ final class WebPageThreadsIT {
     bob.log().getByText("Invited.").waitFor();
     ann.ok("LOGIN", TestServers.credentials("carol"));
     assertEquals("#town", ann.ok("CONVERSATIONS", "{}").at("/invited/0").asString());
+  }
+
+  private void aQuoteFollowsItsMessage() throws IOException {
+    ann.ok("LOGIN", TestServers.credentials("ann"));
+    ann.ok("SEND", "{'to':'#town','text':'see above','reply_to':2,'broadcast':true}");
+    Locator quote = bob.log().locator(".quote").last();
+    assertThat(quote).containsText("answer 1");
+    ann.ok("DELETE", "{'conversation':'#town','seq':2,'for':'everyone'}");
+    assertThat(quote).containsText("Deleted message");
   }
 
   private void send(String box, String text) {

@@ -396,7 +396,7 @@ class Client {
     Promise.all([
       this.#sync.load(login),
       this.#timeline.reload(login.reset),
-      this.#thread.reload(),
+      this.#thread.reload(login.reset),
       this.#room.refresh(),
     ]).catch(() => {});
   }
@@ -523,6 +523,10 @@ class Client {
 
   showNewest() {
     return this.#timeline.showNewest();
+  }
+
+  loadQuoted(seq) {
+    return this.#timeline.loadQuoted(seq);
   }
 
   wantProfile(username) {

@@ -80,6 +80,17 @@ export const isFor = ({ sender, deleted, notifies, notifiesAll }, me) =>
 export const isInTimeline = (name, { replyTo, isBroadcast }) =>
   !name.startsWith('#') || replyTo === null || isBroadcast;
 
+// Removes the messages of the `ignored` accounts. The root of a thread stays as a placeholder without content, if other
+// users have replied to it or if it is `openRoot`.
+/** @param {Message[]} messages @param {string[]} ignored @returns {Message[]} */
+export function withoutIgnored(messages, ignored, openRoot = undefined) {
+  return messages.flatMap(message => {
+    if (!ignored.includes(message.sender)) return [message];
+    const isNeeded = message.seq === openRoot || message.thread?.repliers.some(name => !ignored.includes(name));
+    return isNeeded ? [{ ...message, text: null, files: [], reactions: {}, notifies: [], notifiesAll: false }] : [];
+  });
+}
+
 // Adds a reply to its root's thread summary, unless it is already counted.
 /** @param {Message[]} messages */
 export function withReplyCounted(messages, { root, seq, sender }) {

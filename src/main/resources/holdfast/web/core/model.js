@@ -2,7 +2,8 @@
 
 /** @import { Message } from './messages.js' */
 
-// Servers list at most this many unread messages per timeline. A full list may omit older ones.
+// Servers list at most this many unread messages per timeline. If a list reaches this limit, older unread
+// messages may be missing from it.
 export const UNREAD_LISTED_MAX = 100;
 
 // An item of the mentions list. unread.js decides from `isUnseen` and `isUntracked` whether it is unread.
@@ -95,6 +96,8 @@ export function opened(name, visit) {
     typing: [],
     /** @type {Message[]} */
     pins: null,
+    /** @type {Message[]} Messages that were loaded separately, because a loaded reply quotes them. */
+    quoted: [],
     /** @type {OpenThread} */
     thread: null,
     // True if the user has scrolled back to older messages. Incoming messages must not evict those from `messages`.
@@ -116,6 +119,8 @@ export function openedThread(root, visit) {
     hasOlder: false,
     hasNewer: false,
     isLoading: true,
+    // The seq of the reply below the "New since …" divider, or null if there is no divider.
+    firstUnread: null,
     isMuted: false,
     // Whether all servers support "Also send to the room".
     canBroadcast: false,

@@ -213,12 +213,19 @@ export function inMessages(state, name, edit) {
   return { ...state, open: { ...state.open, messages: edit(state.open.messages) } };
 }
 
-// Changes messages both in the timeline and in the open thread.
+// Changes every copy of the open conversation's messages: in the timeline, the open thread, the quotes and the pins.
 /** @param {State} state @param {(messages: Message[]) => Message[]} edit @returns {State} */
 export function inAllMessages(state, name, edit) {
-  const next = inMessages(state, name, edit);
-  const thread = next.open?.name === name && next.open.thread;
-  return thread ? { ...next, open: { ...next.open, thread: { ...thread, messages: edit(thread.messages) } } } : next;
+  if (state.open?.name !== name) return state;
+  const { messages, thread, quoted, pins } = state.open;
+  const open = {
+    ...state.open,
+    messages: edit(messages),
+    thread: thread && { ...thread, messages: edit(thread.messages) },
+    quoted: edit(quoted),
+    pins: pins && edit(pins).filter(pin => !pin.deleted),
+  };
+  return { ...state, open };
 }
 
 /** @param {State} state */

@@ -3,6 +3,7 @@
 import { fromServer, merge } from './messages.js';
 import { openedThread } from './model.js';
 import { oldestReply } from './state.js';
+import { unreadReplies } from './unread.js';
 
 const PAGE = 100;
 // Number of replies to show before a linked reply.
@@ -28,14 +29,17 @@ export class Thread {
     const { open } = this.#store.state;
     if (!open) return;
     const visit = ++this.#visits;
-    this.#store.change({ open: { ...open, thread: openedThread(root, visit) } });
+    // The "New since …" divider stays in place until the user leaves the thread.
+    const divider = open.thread?.root === root ? open.thread.firstUnread : null;
+    this.#store.change({ open: { ...open, thread: { ...openedThread(root, visit), firstUnread: divider } } });
     try {
       await this.#page(visit, {});
       if (seq && this.#lacks(visit, seq)) {
         await this.#page(visit, { before: seq, limit: AROUND }, { messages: [], hasNewer: true });
         if (this.#thread?.visit === visit) await this.#page(visit, { after: seq - 1 });
       }
-      this.#change(visit, { status: 'ready' });
+      const firstUnread = divider ?? unreadReplies(this.#store.state, open.name, root)[0] ?? null;
+      this.#change(visit, { status: 'ready', firstUnread });
     } catch ({ code, message }) {
       this.#change(visit, { status: 'rejected', error: { code, message } });
     }
@@ -46,9 +50,12 @@ export class Thread {
     if (open?.thread) this.#store.change({ open: { ...open, thread: null } });
   }
 
-  // Loads the thread again when events may have been missed.
-  async reload() {
-    if (this.#thread) await this.open(this.#thread.root);
+  // Loads the thread again when events may have been missed. `isReset` means that the loaded messages are invalid.
+  async reload(isReset) {
+    const thread = this.#thread;
+    if (!thread) return;
+    if (isReset) this.#change(thread.visit, { firstUnread: null });
+    await this.open(thread.root);
   }
 
   async loadOlder() {

@@ -44,6 +44,8 @@ export class Timeline {
     if (!open) return;
     const sent = sentMessages(open.messages);
     const place = open.isReadingBack && !isReset ? (sent[Math.floor(sent.length / 2)]?.seq ?? null) : null;
+    // The quoted messages may have been edited or deleted in the meantime. Each quote then loads its message again.
+    this.#change(open.visit, { quoted: [] });
     if (isReset)
       this.#change(open.visit, { messages: this.#unsentOf(open.name), firstUnread: null, unreadSince: null });
     await this.#load(place);
@@ -66,6 +68,20 @@ export class Timeline {
     await this.#page(open, { after: last.seq, limit: PAGE }, (now, loaded, more) => {
       const { messages, isTrimmed } = trim(merge(now.messages, loaded), true);
       return { messages, hasNewer: more, hasOlder: now.hasOlder || isTrimmed, isReadingBack: more };
+    });
+  }
+
+  // Loads a message that a reply quotes, and drops the quoted messages that no loaded reply refers to any more.
+  async loadQuoted(seq) {
+    if (!this.#open) return;
+    const { name, visit } = this.#open;
+    await this.#read('HISTORY', { conversation: name, before: seq + 1, limit: 1 }, (state, page) => {
+      const { open } = state;
+      if (open?.visit !== visit) return state;
+      const needed = new Set([...open.messages, ...(open.thread?.messages ?? [])].map(message => message.replyTo));
+      const others = open.quoted.filter(message => message.seq !== seq && needed.has(message.seq));
+      const loaded = page.messages.filter(message => message.seq === seq).map(fromServer);
+      return { ...state, open: { ...open, quoted: [...others, ...loaded] } };
     });
   }
 

@@ -162,9 +162,10 @@ function AboutPerson({ name }) {
 /** A button that asks for confirmation before it acts. */
 export function ConfirmButton({ label, question, run }) {
   const [asks, setAsks] = useState(false);
-  if (!asks) return html`<button type="button" class="button danger" onClick=${() => setAsks(true)}>${label}</button>`;
+  if (!asks)
+    return html`<button type="button" class="button danger wraps" onClick=${() => setAsks(true)}>${label}</button>`;
   return html`
     <p class="hint">${question}</p>
-    <div class="buttons"><button type="button" class="button danger" autofocus onClick=${run}>${label}</button><button type="button"
+    <div class="buttons"><button type="button" class="button danger wraps" autofocus onClick=${run}>${label}</button><button type="button"
       class="button quiet" onClick=${() => setAsks(false)}>Cancel</button></div>`;
 }

@@ -74,10 +74,20 @@ export function go(address, { replace = false } = {}) {
   }
 }
 
+/** Stores in a new history entry the address of the entry before it, or null if that address is unknown. */
+function recordOrigin(previous) {
+  if (history.state === null) history.replaceState({ previous }, '');
+}
+
 export function useAddress() {
   const [address, setAddress] = useState(() => parseAddress(location.hash));
   useEffect(() => {
-    const read = () => setAddress(parseAddress(location.hash));
+    const read = event => {
+      if (event.newURL === location.href) recordOrigin(new URL(event.oldURL).hash);
+      else recordOrigin(null);
+      setAddress(parseAddress(location.hash));
+    };
+    recordOrigin(null);
     addEventListener('hashchange', read);
     return () => removeEventListener('hashchange', read);
   }, []);
@@ -93,5 +103,12 @@ const FITS_THREAD = matchMedia('(min-width: 62rem)');
 export const hidesConversation = panel => (panel === 'thread' ? !FITS_THREAD.matches : Boolean(panel) && !WIDE.matches);
 
 /** Shows or hides a panel. If the panel covers the conversation, the back button closes it. */
-export const togglePanel = (name, panel, shown) =>
-  go(conversationAddress(name, panel === shown ? null : panel), { replace: FITS_PANEL.matches || panel === shown });
+export function togglePanel(name, panel, shown) {
+  const isClosing = panel === shown;
+  const address = conversationAddress(name, isClosing ? null : panel);
+  if (isClosing && hidesConversation(panel) && history.state?.previous === address) {
+    // Replacing the entry would leave two equal entries, and the back button would seem to do nothing.
+    history.replaceState({ previous: null }, ''); // A double tap must not go back twice.
+    history.back();
+  } else go(address, { replace: FITS_PANEL.matches || isClosing });
+}

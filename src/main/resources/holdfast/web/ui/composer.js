@@ -47,7 +47,9 @@ export function useWriting(messages, box) {
     const last = messages.findLast(one => one.seq && one.sender === client.state.me && !one.deleted);
     if (last) setEditing(last.seq);
   };
-  return { replyTo, endReply: () => setReplyTo(null), editing, editLast, actions };
+  // The message may have been edited or deleted since the user chose to reply to it.
+  const current = replyTo && (messages.find(one => one.seq === replyTo.seq) ?? replyTo);
+  return { replyTo: current, endReply: () => setReplyTo(null), editing, editLast, actions };
 }
 
 /** The message box, or the reason why the user cannot post in the room. */
@@ -76,6 +78,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
   const attached = useAttached(place, box);
   const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
+  const goesToThread = Boolean(replyTo) && !root && isRoom(name);
   useLayoutEffect(() => autoResize(box.current), [text]);
   // Refresh the suggestions when members or real names arrive. They start loading at the first `@`, and the user may
   // have stopped typing by then.
@@ -127,7 +130,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
     setBroadcast(false);
     endReply();
     // Open the thread, because in a room the reply does not appear in the timeline.
-    if (replyTo && !root && isRoom(name)) go(threadAddress(name, replyTo.root ?? replyTo.seq));
+    if (goesToThread) go(threadAddress(name, replyTo.root ?? replyTo.seq));
   };
   const onKeyDown = event => {
     if (choices && choices.onKey(event, setChoices, insert)) return;
@@ -154,14 +157,14 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
       ${choices && html`<${Completion} choices=${choices} insert=${insert} />`}
       <div class="composer-box">
         ${replyTo && html`
-          <p class="replying"><${Icon} name="reply" size=${14} /><span>Reply to <bdi class="sender">${senderName(replyTo.sender)}</bdi> <span
-            dir="auto">${plain(replyTo.text)}</span></span>
+          <p class="replying"><${Icon} name="reply" size=${14} /><span>${goesToThread ? 'Reply in the thread to' : 'Reply to'} <bdi class="sender">${senderName(replyTo.sender)}</bdi> <span
+            dir="auto">${replyTo.text === null ? 'Deleted message' : plain(replyTo.text)}</span></span>
             <${IconButton} icon="close" label="Cancel reply" size=${14} onClick=${endReply} /></p>`}
         <${Tray} attached=${attached} />
         <div class="composer-row">
           <${AttachButton} add=${attached.add} />
           <textarea ref=${box} id=${id} aria-label=${root ? 'Reply' : 'Message'} rows="1" dir="auto"
-            placeholder=${root ? 'Reply…' : `Write to ${title(name)}`} value=${text}
+            placeholder=${root ? 'Reply…' : goesToThread ? 'Reply in the thread…' : `Write to ${title(name)}`} value=${text}
             aria-autocomplete="list" aria-controls=${choices ? 'choices' : null}
             aria-activedescendant=${choices ? `choice-${choices.at}` : null}
             onInput=${onInput} onKeyDown=${onKeyDown} onBlur=${() => setChoices(null)} />

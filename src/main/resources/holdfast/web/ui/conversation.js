@@ -80,12 +80,12 @@ function Rejected({ name, error }) {
     const decline = () => attempt(client.leaveRoom(name).then(() => go('#/')));
     return html`<div class="empty"><h2>${isInvited ? `You are invited to ${shown}` : errorMessage(error).slice(0, -1).replace(name, () => shown)}</h2>
       <p>Join it to read and send messages.</p>
-      <button type="button" class="button primary" onClick=${act(() => client.joinRoom(name))}>Join ${shown}</button>
+      <button type="button" class="button primary wraps" onClick=${act(() => client.joinRoom(name))}>Join ${shown}</button>
       ${isInvited && html`<button type="button" class="button" onClick=${decline}>No, thanks</button>`}</div>`;
   }
   if (error?.code === 'NO_SUCH_ROOM') {
     return html`<div class="empty"><h2>There is no room ${name}</h2><p>It was closed, never existed, or is private. If the name is free, you can create it.</p>
-      <button type="button" class="button primary" onClick=${act(() => client.createRoom(name, {}))}>Create ${name}</button></div>`;
+      <button type="button" class="button primary wraps" onClick=${act(() => client.createRoom(name, {}))}>Create ${name}</button></div>`;
   }
   return html`<div class="empty"><h2>${error?.code === 'NO_SUCH_USER' ? `Nobody is named ${title(name)}` :
     'This conversation cannot be shown'}</h2><p>${error?.code === 'NO_SUCH_USER' ?

@@ -7,6 +7,7 @@ import { isRoom, title, useChat, useTitle } from './client.js';
 import { searchAddress, togglePanel } from './address.js';
 import { Avatar, count, Icon, IconButton, Name } from './parts.js';
 import { relativeTime } from './time.js';
+import { titleOf } from './titles.js';
 
 /** @param {{ name: string, open: Open, panel: string }} props */
 export function Head({ name, open, panel }) {
@@ -17,11 +18,10 @@ export function Head({ name, open, panel }) {
   const presence =
     person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${relativeTime(lastSeen)}` : '';
   const room = open?.room;
-  const heading = useTitle(name);
-  // Titles are not unique, so the room's name is shown too.
-  const below = person
-    ? presence
-    : [heading !== name && !heading.endsWith(`(${name})`) && name, room?.topic].filter(Boolean).join(' · ');
+  useTitle(name);
+  const heading = useChat(state => titleOf(state, name)) || name;
+  // Titles are not unique, so the room's name is shown too. It is on the second line, where a long title cannot hide it.
+  const below = person ? presence : [heading !== name && name, room?.topic].filter(Boolean).join(' · ');
   return html`
     <header class="head">
       <a class="icon-button back" href="#/" aria-label="Back to the list"><${Icon} name="back" /></a>

@@ -1,7 +1,7 @@
 // The message list of a conversation or thread. It manages the scroll position, paging, and marking messages as read.
 
 /** @import { Open } from '../core/model.js' */
-import { isInTimeline } from '../core/messages.js';
+import { isInTimeline, withoutIgnored } from '../core/messages.js';
 import { unreadOf } from '../core/unread.js';
 import { Component, html } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
@@ -216,9 +216,8 @@ function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
   const { me } = client.state;
   // An unsent reply appears only in its thread. A failed one also appears in the timeline, so that the user notices it.
   const belongsHere = message => root || isInTimeline(open.name, message) || message.error;
-  const messages = open.messages.filter(
-    message => belongsHere(message) && !ignored.split(' ').includes(message.sender),
-  );
+  const ignoredNames = ignored.split(' ');
+  const messages = withoutIgnored(open.messages.filter(belongsHere), ignoredNames, root);
   const bySeq = new Map(messages.map(message => [message.seq, message]));
   const lastRead = messages.findLast(message => message.seq && message.sender === me && message.seq <= peerReadSeq);
   return messages.flatMap((message, i) => {
@@ -245,6 +244,7 @@ function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
           isTarget=${message.seq !== null && message.seq === address.seq}
           isPinned=${open.pins?.some(pin => pin.seq === message.seq) ?? false}
           isEditing=${message.seq !== null && message.seq === editing}
+          isFromIgnored=${ignoredNames.includes(message.sender)}
           isLast=${i === messages.length - 1} root=${root} actions=${actions} />`,
       message.seq === root &&
         html`<p key="replies" class="reply-count">${message.thread ? replyCount(message.thread) : 'No replies yet'}</p>`,

@@ -20,7 +20,7 @@ export function Mentions() {
     <main class="mentions">
       <header class="head">
         <a class="icon-button back" href="#/" aria-label="Back to the list"><${Icon} name="back" /></a>
-        <div class="head-text"><h1>Mentions</h1></div>
+        <div class="head-text"><h1>Mentions and replies</h1></div>
         ${unread.size > 0 && html`<button type="button" class="button quiet"
           onClick=${() => attempt(client.markAllSeen())}>Mark all as read</button>`}
       </header>

@@ -3,7 +3,7 @@
 /** @import { Message as MessageData } from '../core/messages.js' */
 import { namesOf } from '../core/files.js';
 import { isFor, own } from '../core/messages.js';
-import { unreadReplies } from '../core/unread.js';
+import { isIgnored, unreadReplies } from '../core/unread.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, ownRoomTitle, senderName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go, messageAddress, threadAddress } from './address.js';
@@ -17,7 +17,7 @@ import { NameButton, showPerson } from './person.js';
 import { action, formatted, isLong, isOnlyEmoji, plain } from './text.js';
 import { clock, full } from './time.js';
 import { Unreached } from './unreached.js';
-import { hasMouse } from './viewport.js';
+import { hasMouse, usesKeyboard } from './viewport.js';
 
 const FOLD_OPAQUE_PART = 0.8; // Fraction of a collapsed text's height that does not fade out, as in chat.css.
 
@@ -54,6 +54,7 @@ function MessageRow({
   isTarget,
   isPinned,
   isEditing,
+  isFromIgnored,
   isLast,
   root,
   actions,
@@ -76,6 +77,9 @@ function MessageRow({
     hasPopup && 'has-popup',
     isFolded && 'folded',
   ];
+  // A link's target receives the focus without a tap. On a touch screen, its toolbar appears only after a tap on it.
+  const focus = () => (!isTarget || hasMouse() || usesKeyboard()) && setFocus(true);
+  const tap = event => isTarget && event.currentTarget.contains(document.activeElement) && setFocus(true);
   const blur = event => !event.currentTarget.contains(event.relatedTarget) && setFocus(false);
   const unfoldForLink = event => {
     if (!isFolded || !isCutOff(event.target.closest('.text a[target]'))) return;
@@ -89,7 +93,7 @@ function MessageRow({
   return html`
     <article class=${names.filter(Boolean).join(' ')} data-key=${message.key} data-seq=${seq} tabindex=${isLast ? 0 : -1}
       aria-label="${senderName(sender)}, ${clock(time)}"
-      onPointerEnter=${hover(true)} onPointerLeave=${hover(false)} onfocusin=${() => setFocus(true)} onfocusout=${blur}>
+      onPointerEnter=${hover(true)} onPointerLeave=${hover(false)} onfocusin=${focus} onfocusout=${blur} onClick=${tap}>
       <div class="gutter">${grouped ? html`<time class="gutter-time" title=${full(time)}>${clock(time).replace(/ .*/, '')}</time>` :
         html`<${Avatar} name=${sender} />`}</div>
       <div class="message-body" onClick=${unfoldForLink} onAuxClick=${unfoldForLink}>
@@ -98,7 +102,7 @@ function MessageRow({
             ${senderNote(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
         ${message.replyTo && message.replyTo !== root && html`<${Quote} conversation=${conversation} reply=${message} original=${original} />`}
         ${isEditing ? html`<${EditBox} message=${message} end=${actions.endEdit} />`
-          : text === null ? html`<p class="text deleted">This message was deleted</p>`
+          : text === null ? html`<p class="text deleted">${isFromIgnored ? 'This message is hidden because you ignore its sender' : 'This message was deleted'}</p>`
           : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${text}`} message=${message} me=${me} />`}
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
         ${message.files.length > 0 && html`<${Attachments} message=${message} />`}
@@ -308,28 +312,21 @@ function Failure({ message: { key, status, error }, conversation }) {
     </p>`;
 }
 
-const fetched = new Map(); // Caches quoted messages that are not among the loaded ones.
-
-function useOriginal(conversation, seq, original) {
-  const id = `${conversation}/${seq}`;
-  const [found, setFound] = useState(fetched.get(id));
+/** Returns a quoted message. Loads it if the list that shows the quote does not have it as `original`. */
+function useOriginal(seq, original) {
+  const visit = useChat(state => state.open?.visit);
+  const quoted = useChat(state => state.open?.quoted.find(message => message.seq === seq));
+  const message = original ?? quoted;
   useEffect(() => {
-    if (original || found) return;
-    client.request('HISTORY', { conversation, before: seq + 1, limit: 1 }).then(
-      ({ messages: [message] }) => {
-        if (message?.seq !== seq) return;
-        fetched.set(id, message);
-        setFound(message);
-      },
-      () => {},
-    );
-  }, [id, original]);
-  return original ?? found;
+    if (!message) client.loadQuoted(seq).catch(() => {});
+  }, [visit, seq, !message]);
+  return message;
 }
 
 /** Shows the message that a reply refers to, as a link to it. */
 function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
-  const message = useOriginal(conversation, seq, original);
+  const message = useOriginal(seq, original);
+  const isHidden = useChat(state => Boolean(message) && isIgnored(state.preferences, message.sender));
   const address = root
     ? threadAddress(conversation, root, seq === root ? null : seq)
     : conversationAddress(conversation, seq);
@@ -338,7 +335,7 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
     <a class="quote" href=${address} onClick=${refollow}>
       <${Icon} name="reply" size=${14} /><span class="visually-hidden">In reply to </span>
         ${message ? html`<bdi class="sender">${senderName(message.sender)}</bdi> <span class="quote-text" dir="auto">
-          ${message.text === null ? 'Deleted message' : plain(message.text)}</span>` : `message ${seq}`}
+          ${isHidden ? 'Hidden message' : message.text === null ? 'Deleted message' : plain(message.text)}</span>` : `message ${seq}`}
     </a>`;
 }
 

@@ -96,8 +96,8 @@ export function Search({ query }) {
         ${error && !(begun && /^(NO_SUCH|BAD_REQUEST)/.test(error.code)) && html`<p class="notice bad">${errorMessage(error)}</p>`}
         ${!isAsked && html`<div class="empty"><h2>Search messages</h2>
           <p>A message must contain all the words. <code>plan</code> finds “planning”, too; <code>"plan b"</code> finds exactly this phrase.</p>
-          <p><code>from:anna</code> finds one person’s messages; <code>in:#room</code> or <code>in:@anna</code> searches one conversation.
-            <code>has:file</code> finds images and files.</p></div>`}
+          <p><code>from:anna</code> finds one person’s messages; <code>in:#room</code> or <code>in:@anna</code> searches one conversation.</p>
+          <p><code>has:file</code> finds images and files.</p></div>`}
         ${messages?.length === 0 && !busy && html`<div class="empty"><h2>Nothing found</h2>
           <p>Try fewer words.</p></div>`}
         <ul class="cards">

@@ -217,9 +217,10 @@ const withBlocks = inline => text =>
   canParse(text) ? split(text, BLOCKS, ([lines]) => blocks(parse(lines), inline), inline) : inline(text);
 
 /**
- * Returns a message's text as elements. `notified` has the message's `notifies`, `notifiesAll` and `mentions`.
+ * Returns a message's text as elements. `notified` is an object with the message's fields `notifies`, `notifiesAll` and
+ * `mentions`.
  *
- * @param {(room: string) => string | null} [labelOf] how a room is shown; null if it is not known
+ * @param {(room: string) => string | null} [labelOf] returns a room's label, or null if the room is unknown
  */
 export const formatted = (text, me, notified = {}, labelOf = () => null) =>
   split(

@@ -37,14 +37,15 @@ export function ThreadPanel({ open, address, ignored }) {
   );
   const { replyTo, endReply, editing, editLast, actions } = useWriting(messages, REPLY_BOX);
   const target = useMemo(() => ({ seq: reply }), [reply]);
-  const { hasOlder = false, hasNewer = false, isLoading = true } = thread ?? {};
+  const { hasOlder = false, hasNewer = false, isLoading = true, firstUnread = null } = thread ?? {};
   const shown = {
     ...open,
     messages,
     hasOlder,
     isLoading,
     hasNewer,
-    firstUnread: null,
+    firstUnread,
+    unreadSince: null,
     status: isReady ? 'ready' : 'loading',
   };
 

@@ -8,6 +8,17 @@ const KEYBOARD_MIN = 120; // In px. A smaller loss of height is a browser toolba
  */
 export const hasMouse = () => matchMedia('(hover: hover)').matches;
 
+let isLastInputKey = false;
+
+/** Returns whether the user's last input was a key press, rather than a tap or a click. */
+export const usesKeyboard = () => isLastInputKey;
+
+/** Starts recording the kind of the last input, for `usesKeyboard`. */
+export function trackInput() {
+  addEventListener('keydown', () => (isLastInputKey = true), true);
+  addEventListener('pointerdown', () => (isLastInputKey = false), true);
+}
+
 /** The id of the message box in a thread's panel. */
 export const REPLY_BOX = 'reply-box';
 
