@@ -22,6 +22,7 @@ public final class LogLines implements AutoCloseable {
         }
       };
 
+  @SuppressWarnings("LockOnNonEnclosingClassLiteral") // SLF4J offers no other way to wait for it.
   public LogLines(Class<?> type) {
     // While another thread initializes SLF4J, under this lock, it would return a substitute logger.
     synchronized (LoggerFactory.class) {
