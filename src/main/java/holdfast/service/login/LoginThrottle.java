@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /// addresses from which the account has never logged in. The owner's usual addresses are exempt
 /// from the shared counter, so an attacker cannot lock the owner out. Thread-safe.
 ///
-/// Attempts in flight count as potential failures. If there are enough of them to reach the
-/// limit, a new attempt first waits for their results.
+/// Attempts in flight count as potential failures. If there are enough of them to reach the limit,
+/// a new attempt first waits for their results.
 final class LoginThrottle {
   /// Length of the window in which failures are counted.
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
