@@ -11,8 +11,8 @@ import { Replay } from '/replay.js';
 const POLL_INTERVAL_MS = 200;
 
 /**
- * Each poll requests writes starting this long before the newest one already received, because a write may be listed
- * slightly later than its timestamp.
+ * Consecutive polls overlap by this much: each one asks for the writes since slightly before the newest write already
+ * received. Without the overlap, a write that the server lists late would be missed.
  */
 const OVERLAP_MS = 200;
 
@@ -23,7 +23,7 @@ const key = location.hash.slice(1);
 const model = emptyModel();
 let state = null; // the last response
 let writes = []; // [acknowledgement time, response time], in ms
-let replay = 0; // counts replays, or 0 if none is shown
+let replay = 0; // 0 if no replay is shown; incremented to start or restart a replay
 let wasReplayed = false;
 let failure = '';
 

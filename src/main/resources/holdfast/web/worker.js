@@ -140,7 +140,7 @@ self.addEventListener('push', event => {
 });
 
 // Shows a push notification. A duplicate push, for example after a failover, is shown too, but silently. It cannot be
-// dropped, because browsers cancel a subscription whose pushes show no notification.
+// dropped, because browsers cancel the subscription if a push does not result in a notification.
 async function notify({ conversation, seq, sender, name, time, text, title: roomTitle }) {
   const isNew = await recordIfNew(conversation, seq, time).catch(() => true);
   const [shown] = isNew ? [] : await self.registration.getNotifications({ tag: conversation });
@@ -156,8 +156,9 @@ async function notify({ conversation, seq, sender, name, time, text, title: room
   navigator.setAppBadge?.((await self.registration.getNotifications()).length).catch(() => {});
 }
 
-// Records a message as the last one notified in its conversation. Returns false if it or a later message was already
-// recorded. Times are compared before `seq`, because `seq` restarts when a room name is reused.
+// Records that a notification was shown for this message. Returns false if this message or a later message in the
+// conversation was already recorded. Times are compared before `seq`, because `seq` restarts when a room name is
+// reused.
 async function recordIfNew(conversation, seq, time) {
   const cache = await caches.open(NOTIFIED);
   const key = `/${NOTIFIED}/${encodeURIComponent(conversation)}`;

@@ -58,8 +58,9 @@ export function rowOf(status, id) {
 }
 
 /**
- * Returns the most authoritative fresh STATUS response: from the primary with the highest term, otherwise from a server
- * that knows a primary, otherwise any. Falls back to stale responses if none is fresh.
+ * Returns the STATUS response that the page should trust most. That is the response of the primary with the highest
+ * term, or else of a server that knows a primary, or else of any server. Stale responses are considered only if there
+ * is no fresh response.
  */
 export function bestView(model, now) {
   const responses = Object.entries(model.responses);
@@ -78,7 +79,10 @@ function compare(left, right) {
   return place < 0 ? 0 : left[place] - right[place];
 }
 
-/** Returns a server's role as it reports it, or as the best view reports it if the server does not respond. */
+/**
+ * Returns the role that a server reports for itself. If the server does not respond, its role is taken from the
+ * response that `bestView` selects.
+ */
 export function roleOf(model, id, now) {
   const response = model.responses[id];
   if (isFresh(response, now)) {
@@ -147,8 +151,9 @@ export function writeRates(commits, gaps, from, to, count) {
 }
 
 /**
- * Returns `commits` with two extra points for each period without a primary that lies between two samples. The points
- * have the same index, so that the write rate during that period is zero.
+ * Returns the commit index samples with two points added for each period without a primary that lies between two
+ * samples. The points mark the start and the end of the period. Both have the same commit index, so that the chart
+ * shows no writes in between.
  */
 function withGaps(commits, gaps) {
   return commits.flatMap((point, i) => {

@@ -4,8 +4,9 @@ const TERM_BITS = 2 ** 29;
 const FOUNDER_BITS = 2 ** 12;
 
 /**
- * Formats a term. The high bits of a term identify its timeline (see Timeline.java). Terms of any timeline but the
- * first are prefixed with it: 1.3:7 is term 7 of timeline 1, which server 3 created.
+ * Formats a term. The high bits of a term identify its timeline (see Timeline.java). On every timeline except the
+ * first, the timeline is shown as a prefix: "1.3:7" means term 7 of timeline 1, and that server 3 created this
+ * timeline.
  */
 export function termText(term) {
   const timeline = Math.floor(term / TERM_BITS);
@@ -67,8 +68,8 @@ function oneTerm(term, reporters, nextReporters, silent) {
 const firstLoss = all => all.filter(({ end }) => end !== null).sort((left, right) => left.end - right.end)[0];
 
 /**
- * Returns the earliest report that the last term has ended, but only if most servers report its end. A single server
- * that has lost the primary may just be partitioned.
+ * Returns the earliest report that the latest term has ended, or undefined unless a majority of the reports say so. One
+ * report is not enough, because a server that has lost contact with the primary may just be partitioned.
  */
 function lossByMost(all) {
   return all.filter(({ end }) => end !== null).length * 2 > all.length ? firstLoss(all) : undefined;

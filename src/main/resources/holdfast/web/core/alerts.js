@@ -4,8 +4,8 @@
 import { fromServer, isFor } from './messages.js';
 import { isIgnored, isMuted, unreadOf, wantsAll } from './unread.js';
 
-// How long an incoming message stays pending while it is not yet known to be unread. Finding that out may require
-// loading the mentions list or a new conversation first.
+// How long an incoming message is kept while the client determines whether it is unread. The client may first have to
+// load the mentions list or a new conversation.
 const PENDING_MS = 30_000;
 const PENDING_MAX = 200; // Messages.
 

@@ -175,7 +175,7 @@ class Client {
     return this.#signIn({ username, password });
   }
 
-  // Confirms the password again, because administrative changes require a recent sign-in. No new session is created.
+  // Signs in again with the password, without creating a new session. Administrative changes require a recent sign-in.
   async reauthenticate(password) {
     const { token } = await this.#requests.add({
       type: 'LOGIN',
@@ -217,8 +217,9 @@ class Client {
       const isOtherAccount = username !== this.#session.username;
       if (isOtherAccount) this.#endAccount();
       this.#session.begin({ username, token, cursor: null });
-      // Revoke the old token directly, on this connection. Session.end would queue it for all tabs to revoke at once,
-      // and they would mistake the resulting rejections for the end of the new session.
+      // Revoke the old token directly, on this connection. Calling Session.end instead would make every tab try to
+      // revoke it at the same time. Those tabs would then get login errors, and wrongly conclude that the new session
+      // has ended.
       if (mustLogOut) await this.#connector.connection?.call('LOGOUT', { end: true }, {}, SIGN_OUT_TIMEOUT_MS);
       if (isOtherAccount) this.#beginAccount();
     } finally {
@@ -306,7 +307,8 @@ class Client {
     this.#connector.restart();
   }
 
-  // Handles a storage change by another tab. A null name means that the storage was cleared.
+  // Handles a storage change by another tab. `name` is null if the storage was cleared or the key belongs to another
+  // application.
   #onStored(name) {
     if (name?.startsWith('outbox.')) this.#outbox.claimOthers();
     else if (name?.startsWith('draft.')) this.#drafts.onStored(name);
@@ -428,8 +430,10 @@ class Client {
   }
 
   // Opens a conversation. Errors from loading the room's details are ignored, because the HISTORY request reports the
-  // same problem. With `forThread`, a "Mark as unread" mark is not cleared, because the thread panel may cover the
-  // timeline.
+  // same problem.
+  //
+  // Opening normally undoes "Mark as unread". With `forThread` it does not, because the thread panel may hide the
+  // messages that were marked.
   async open(name, seq = null, { forThread = false } = {}) {
     const isShown = this.#timeline.open(name, seq);
     this.#room.load().catch(() => {});

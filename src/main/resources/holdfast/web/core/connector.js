@@ -1,10 +1,12 @@
 import { Connection } from './socket.js';
 
-// The HELLO timeout is this base plus a number of round trips, which can be slow on mobile networks.
+// The HELLO timeout is HELLO_TIMEOUT_MS plus the time for HELLO_ROUND_TRIPS round trips, because round trips can be
+// slow on mobile networks.
 const HELLO_TIMEOUT_MS = 2_000;
 const HELLO_ROUND_TRIPS = 6;
 
-// A server may wait 2 s to catch up with the cursor and another 2 s for a primary.
+// Long enough for a server to wait 2 s until it has caught up with the client's cursor, and another 2 s until there is
+// a primary.
 const LOGIN_TIMEOUT_MS = 6_000;
 
 // A server that is shutting down keeps responding to requests in flight for up to 2 s.

@@ -1,6 +1,7 @@
 import { RequestError } from './requests.js';
 
-// The chunk size adapts to the bandwidth, so that a text message never waits long behind an upload.
+// Uploads are sent in chunks. The chunk size adapts to the bandwidth, so that a text message never waits long behind a
+// chunk.
 const CHUNK_BYTES_MIN = 4096;
 const CHUNK_DELAY_MAX_MS = 200;
 

@@ -10,8 +10,8 @@ const SCREENS_MAX = 20;
 
 const keyOf = (conversation, seq) => `${conversation}/${seq}`;
 
-// Maintains the list of messages, from all rooms, that notified this account. The servers compute the list, and this
-// class reloads it whenever it may have changed.
+// Maintains the mentions list: the messages in any room for which this account was notified. The servers compute the
+// list, and this class reloads it whenever it may have changed.
 export class Mentions {
   #store;
   #timers;
@@ -45,8 +45,8 @@ export class Mentions {
     this.#timers.once('mentions', REFRESH_DELAY_MS, () => this.#load());
   }
 
-  // Reloads the list if it has unread items, because they may have been seen on another device. The client can miss
-  // that: SEEN events are not replayed after a reconnect, and servers on release 1.1 do not send them.
+  // Reloads the list if it has unread items, because the user may have seen them on another device without this client
+  // being told. SEEN events are not replayed after a reconnect, and servers on release 1.1 do not send them at all.
   refreshIfUnread() {
     if (this.#items.some(item => item.isUnseen)) this.refresh();
   }

@@ -31,7 +31,7 @@ export function fromServer(message) {
     /** @type {string[]} */
     notifies: message.notifies ?? [],
     notifiesAll: message.all === true,
-    /** @type {string[]} Imported messages only: names to render as mentions, although they were not notified. */
+    /** @type {string[]} Imported messages only: users who are shown as mentioned but were not notified. */
     mentions: message.mentions ?? [],
     reactions: message.reactions ?? {},
     /** @type {FileInfo[]} */
@@ -80,8 +80,8 @@ export const isFor = ({ sender, deleted, notifies, notifiesAll }, me) =>
 export const isInTimeline = (name, { replyTo, isBroadcast }) =>
   !name.startsWith('#') || replyTo === null || isBroadcast;
 
-// Removes the messages of the `ignored` accounts. The root of a thread stays as a placeholder without content, if other
-// users have replied to it or if it is `openRoot`.
+// Removes the messages of the `ignored` accounts. A thread's root is replaced by an empty placeholder instead of being
+// removed if its thread is open (`openRoot`) or has replies from users who are not ignored.
 /** @param {Message[]} messages @param {string[]} ignored @returns {Message[]} */
 export function withoutIgnored(messages, ignored, openRoot = undefined) {
   return messages.flatMap(message => {

@@ -22,7 +22,7 @@ export const INITIAL = {
   // True if the account was just created in this tab. It may still lack a real name.
   isNew: false,
   // The state of the connection. `allowsGuests` is true if users may sign in without a password. `noPrimarySince` is
-  // the time since which the server has known no primary, or null if it knows one.
+  // when the connected server started reporting that there is no primary, or null if there is a primary.
   connection: {
     status: 'connecting',
     server: null,
@@ -137,7 +137,8 @@ export function fromConversation(item, draft) {
     readSeq: item.read_seq,
     /** @type {number[]} The newest messages of the timeline that may be unread, ascending. See unread.js. */
     recentSeqs: item.unread_seqs ?? seqsUpTo(item.last_seq, Math.min(item.unread, UNREAD_LISTED_MAX)),
-    // The server stopped looking for unread messages at this seq, so `recentSeqs` may omit any at or below it.
+    // The server searches backwards for unread messages, and gave up at this seq. Unread messages at or below it may be
+    // missing from `recentSeqs`.
     unsearchedSeq: item.unsearched_seq ?? 0,
     // True if the server is on release 1.1 and returned only an unread count. `recentSeqs` is then a guess, and may
     // include thread replies and messages from ignored accounts.

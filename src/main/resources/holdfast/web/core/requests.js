@@ -36,8 +36,8 @@ export class Requests {
   #retryTimer;
   #failures = 0;
 
-  // The latest log `index` that a server has reported. Writes send it as `since`, which lets a server detect a retry
-  // that is too old to deduplicate.
+  // The latest log `index` that a server has reported. Each write carries this index in its `since` field, so that a
+  // server can tell when a retry is too old to be deduplicated.
   #index = null;
 
   // The listener has onWritten(index); onLeave(), which should switch to another server; and onNotLoggedIn(error),

@@ -5,7 +5,8 @@ const STAGGER_MS = 250;
 const PROBE_TIMEOUT_MIN_MS = 2_000;
 const PROBE_TIMEOUT_MAX_MS = 8_000;
 
-// A server without a primary is accepted if no ready server responds within this time.
+// After a server without a primary has responded to a probe, the search waits this long for a ready server before it
+// settles for the server without a primary.
 const UNREADY_GRACE_MS = 150;
 
 // Back-off between probes of one server. It stays at the minimum for the first QUICK_ATTEMPTS probes, because an
@@ -15,16 +16,17 @@ const BACKOFF_MAX_MS = 2_000;
 const BACKOFF_HIDDEN_MS = 10_000;
 const QUICK_ATTEMPTS = 15;
 
-// Replaces QUICK_ATTEMPTS while the client is still connected to a server that can only serve reads. A few quick probes
-// cover an election. More would only add load if the quorum is lost, because all clients then keep probing.
+// Used instead of QUICK_ATTEMPTS while the client is still connected to a server that can only serve reads. A few quick
+// probes are enough to outlast an election. If the outage lasts longer, the quorum is probably lost, and quick probes
+// from every client would only add load.
 const QUICK_ATTEMPTS_CONNECTED = 5;
 
 const AVOID_MIN_MS = 500;
 const AVOID_MAX_MS = 8_000;
 
 // Rewrites the web addresses in a server list so that this browser can reach them. The list came from server
-// `serverId`, which the browser reached at `address`. Every server on the same host as `serverId` gets the host name
-// from `address`.
+// `serverId`, which the browser reached at `address`. The host name in `address` is known to work, so it replaces the
+// listed host name of every server on the same host as `serverId`.
 export function reachable(list, address, serverId) {
   const own = list.find(server => server.server_id === serverId)?.web;
   if (!own) return list;

@@ -45,8 +45,8 @@ export class Session {
     this.#storage.set('session', { username: this.username, token, guest: guest || undefined });
   }
 
-  // The `index` of the last acknowledged write from any tab. A new server must catch up with it before accepting the
-  // login.
+  // The log `index` of the last acknowledged write from any tab. After a reconnect, the server must have applied the
+  // log up to this index before it accepts the login.
   get index() {
     return this.#storage.get('index');
   }
@@ -66,8 +66,9 @@ export class Session {
     this.isGuest = false;
   }
 
-  // Revokes the tokens of ended sessions by logging in and out with each, so `connection` must not be in use yet. Each
-  // token stays in storage until a server confirms its revocation, because the user may have signed out while offline.
+  // Revokes the tokens of ended sessions. This method logs in and out with each token, so `connection` must not be
+  // logged in yet. Each token stays in storage until a server confirms its revocation, because the user may have signed
+  // out while offline.
   async revokeTokens(connection) {
     for (const token of this.#storage.get('ending') ?? []) {
       const login = await connection.call('LOGIN', { token }, {}, LOGOUT_TIMEOUT_MS);

@@ -141,8 +141,8 @@ export function onEvent(state, type, event, isWatched) {
   }
 }
 
-// Returns whether a message belongs to a new conversation that reuses a known name. The names of closed rooms and
-// former guests can be reused.
+// Returns whether a message belongs to a new conversation that has the same name as the `known` conversation. That can
+// happen because the names of closed rooms and former guests become available again.
 export const isNameReused = (known, { seq, time }) => known?.last && seq <= known.last.seq && time > known.last.time;
 
 /** @param {State} state @returns {State} */

@@ -74,13 +74,14 @@ export class Sync {
     if (after && moreConversations) await this.#readConversations({ after, limit: CONVERSATIONS_PAGE });
   }
 
-  // Reloads the conversation list. If the server returns fewer rows than requested, the other rows keep their old
-  // values until a further request has loaded them.
+  // Reloads the conversation list, in several requests if necessary. Conversations that a response does not include
+  // keep their old state until a later response updates them.
   async #refreshConversations() {
     const refresh = ++this.#refreshes;
     const known = this.#store.state.conversations.length;
     let range = { after: undefined, limit: Math.min(CONVERSATIONS_MAX, Math.max(CONVERSATIONS_PAGE, known)) };
-    // Stop if a newer refresh has started, because this one's results may be based on outdated preferences.
+    // Stop if a newer refresh has started, because the results of the older refresh may be based on outdated
+    // preferences.
     const isOutdated = () => refresh !== this.#refreshes && this.#store.state.conversations.length > 0;
     while (range.limit > 0 && !isOutdated()) {
       const { conversations, more } = await this.#readConversations(range, isOutdated);

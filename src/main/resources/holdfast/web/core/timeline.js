@@ -44,7 +44,8 @@ export class Timeline {
     if (!open) return;
     const sent = sentMessages(open.messages);
     const place = open.isReadingBack && !isReset ? (sent[Math.floor(sent.length / 2)]?.seq ?? null) : null;
-    // The quoted messages may have been edited or deleted in the meantime. Each quote then loads its message again.
+    // Drop the cached quoted messages, because they may have been edited or deleted in the meantime. The UI reloads
+    // those that it still shows.
     this.#change(open.visit, { quoted: [] });
     if (isReset)
       this.#change(open.visit, { messages: this.#unsentOf(open.name), firstUnread: null, unreadSince: null });
@@ -71,7 +72,8 @@ export class Timeline {
     });
   }
 
-  // Loads a message that a reply quotes, and drops the quoted messages that no loaded reply refers to any more.
+  // Loads the message that is quoted in a reply. Also drops cached quoted messages that are no longer needed by any
+  // loaded reply.
   async loadQuoted(seq) {
     if (!this.#open) return;
     const { name, visit } = this.#open;
@@ -162,9 +164,9 @@ export class Timeline {
     }
   }
 
-  // Reads a page of the timeline. If the page has no message to show, reads further pages until one does. That happens
-  // in a long run of thread replies: a server skips only a limited number of them per request, and a server on release
-  // 1.1 skips none.
+  // Reads a page of the timeline, and keeps reading until a page contains a message to show. A page can consist
+  // entirely of thread replies, which the timeline does not show. Servers skip only a limited number of those replies
+  // per request, and servers on release 1.1 do not skip them at all.
   async #history({ name, visit }, range, apply) {
     const shown = messages => messages.map(fromServer).filter(message => isInTimeline(name, message));
     const { messages, more, next } = await this.#read(

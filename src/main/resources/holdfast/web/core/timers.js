@@ -1,4 +1,4 @@
-// Named timers for deferred actions. An action that fails is ignored, because anything important is requested again
+// Named timers for deferred actions. Errors from an action are ignored, because anything important is requested again
 // later.
 export class Timers {
   #env;

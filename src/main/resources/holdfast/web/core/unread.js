@@ -54,7 +54,8 @@ export const unreadReplies = (state, name, root) =>
     .mentions.filter(({ message }) => message.root === root)
     .map(({ message }) => message.seq);
 
-// Caches the last result, because every badge recomputes on every state change.
+// The last result of `compute` and its inputs. It is cached because every unread badge asks for it on every state
+// change.
 /** @type {{ inputs: any[], result: Map<string, Unread> }} */
 let cached = { inputs: [], result: new Map() };
 
@@ -73,8 +74,8 @@ function compute({ conversations, mentions: { items }, preferences }) {
       return [one.name, one.recentSeqs.filter(seq => seq > position)];
     }),
   );
-  // A mention is unread until it has been seen. The exception is an @all in a large room (`isUntracked`): servers do
-  // not track who has seen it, so it is unread if it comes after the read position.
+  // A mention is unread until the user has seen it. The exception is an `@all` mention in a large room (`isUntracked`).
+  // Servers do not track who has seen those, so they count as unread if they come after the read position.
   const notified = items.filter(
     ({ conversation, message, isUnseen, isUntracked }) =>
       (isUnseen || (isUntracked && timelines.get(conversation)?.includes(message.seq))) &&

@@ -183,8 +183,9 @@ export class Writes {
 
   // Asks the server which recipients the message did not reach.
   async #checkReach(conversation, { seq, text, replyTo }) {
-    // In a room, only replies and mentions can miss a recipient. Direct messages all have the same recipient, so only
-    // the last one in the outbox is checked.
+    // Skip the request if it is unnecessary. In a room, only replies and messages with mentions have specific
+    // recipients. In a direct conversation, every message has the same recipient, so it is enough to check once the
+    // last queued message has been sent.
     const mayHaveUnreached = conversation.startsWith('#')
       ? replyTo !== null || text?.includes('@')
       : this.unsentOf(conversation).every(one => one.error);

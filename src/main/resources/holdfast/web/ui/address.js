@@ -74,7 +74,10 @@ export function go(address, { replace = false } = {}) {
   }
 }
 
-/** Stores in a new history entry the address of the entry before it, or null if that address is unknown. */
+/**
+ * Records in the current history entry which address the user came from, unless the entry already has a state.
+ * `previous` is null if that address is unknown.
+ */
 function recordOrigin(previous) {
   if (history.state === null) history.replaceState({ previous }, '');
 }

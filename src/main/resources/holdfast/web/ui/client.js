@@ -47,7 +47,7 @@ export const senderName = name => name.replace(/~.*/, '');
 
 /**
  * Returns a conversation's display name. For a direct conversation, that is the username. For a room, it is the title,
- * or the name ('#town') if there is no title. An ambiguous title is followed by the name.
+ * or the room name ('#town') if there is no title. If another room has the same title, the room name is appended.
  */
 export const title = name =>
   isRoom(name) ? roomLabel(client.state, name) : name.slice(1).replace(/~.*/, ' (has left)');

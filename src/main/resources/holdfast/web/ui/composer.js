@@ -80,8 +80,8 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
   const goesToThread = Boolean(replyTo) && !root && isRoom(name);
   useLayoutEffect(() => autoResize(box.current), [text]);
-  // Refresh the suggestions when members or real names arrive. They start loading at the first `@`, and the user may
-  // have stopped typing by then.
+  // Refresh the suggestions when the room's members or their real names have loaded. Loading starts when the user types
+  // `@`, and there may be no further keystroke after it finishes.
   const members = useChat(state => state.open?.members);
   const profiles = useChat(state => state.profiles);
   useEffect(() => {
@@ -205,8 +205,8 @@ function useDraft(name) {
   const keepNow = () => {
     clearTimeout(timer.current);
     if (waiting.current !== null) client.setDraft(name, waiting.current);
-    // Remember non-empty text, so that it is saved again when the user leaves. All tabs share the stored draft, and
-    // another tab deletes it when it sends a message.
+    // Keep a non-empty draft in memory, so that it is saved again when the user leaves. All tabs share the stored
+    // draft, so another tab may have deleted it by sending a message.
     waiting.current ||= null;
   };
   useEffect(() => {

@@ -27,7 +27,7 @@ export function Conversation({ name, address }) {
   useEffect(() => {
     if (isReady && !hasThread && hasMouse()) focusMessageBox();
   }, [isReady, hasThread]);
-  // Pinned messages are marked in the timeline.
+  // Load the pins even if their panel is closed, because the timeline labels pinned messages.
   useEffect(() => {
     if (isReady) client.loadPins().catch(() => {});
   }, [isReady, open?.visit]);
@@ -49,7 +49,8 @@ export function Conversation({ name, address }) {
 }
 
 /**
- * Links to unread mentions that the user will not reach by reading on: those in threads, and those that were skipped.
+ * Shows a link to the unread mentions that the user would not find by scrolling down: mentions in threads, and mentions
+ * above the read position.
  */
 function Missed({ name, openRoot }) {
   const { timeline, mentions } = useChat(state => unreadOf(state, name));

@@ -78,7 +78,7 @@ const rankOfName = (names, word) =>
 export const emojiNamed = word => ranked(({ names }) => rankOfName(names, word));
 
 /**
- * Returns the emoji typed in the query itself, if any, or else those with a matching name or keyword.
+ * Returns the emoji that match a query by name or keyword. If the query contains emoji, returns those instead.
  *
  * @returns {Emoji[]}
  */

@@ -27,8 +27,8 @@ export class Log extends Component {
     this.observer = new ResizeObserver(() => (this.atEnd ? this.scrollToEnd() : this.onScroll()));
     this.observer.observe(this.box);
     this.observer.observe(this.list);
-    // Also check when the conversations or mentions change. A message that this list does not render, such as a thread
-    // reply, may allow the read position to advance.
+    // Also schedule a check when the conversations or mentions change. The read position may then be able to advance
+    // past a new message that this list does not render, such as a thread reply.
     let { mentions, conversations } = client.state;
     const onChange = () => {
       if (mentions !== client.state.mentions || conversations !== client.state.conversations) this.scheduleCheck();
@@ -111,8 +111,9 @@ export class Log extends Component {
   };
 
   /**
-   * Updates `atEnd`, which makes the list follow new messages. Only scrolling up clears it. Being far from the end does
-   * not, because an incoming message also increases that distance.
+   * Updates `atEnd`. While that flag is set, the list scrolls to each new message. The flag is cleared only when the
+   * user scrolls up. The distance from the end is not enough to clear it, because an incoming message also increases
+   * that distance.
    */
   onScroll = () => {
     if (!this.box) return; // Browsers can fire a scroll event after the component has unmounted.
@@ -142,7 +143,7 @@ export class Log extends Component {
       root ? client.loadNewerReplies() : client.loadNewer();
   }
 
-  /** Reports the messages whose bottom edge is on screen. */
+  /** Tells the client which messages the user has seen. A message counts as seen if its bottom edge is on screen. */
   markRead() {
     const top = this.box.scrollTop;
     const end = top + this.box.clientHeight + 1;

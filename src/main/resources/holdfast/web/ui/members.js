@@ -14,7 +14,8 @@ import { folded } from './folding.js';
 import { shortTime, relativeTime } from './time.js';
 
 const FILTER_FROM = 12; // A filter field is shown from this many members on.
-// The member list is reloaded after this delay, by which time a user who joined by an invitation link is online.
+// The member list is reloaded once after this delay. A user who has just joined through an invitation link needs a
+// moment to sign in, and would otherwise be shown as offline.
 const SIGN_IN_MS = 2000;
 const REFRESH_MS = 15_000; // Polling interval. Servers do not push the presence of room members.
 const CODE_LENGTH = 16; // 32 letters to choose from: 80 bits.

@@ -77,7 +77,8 @@ function MessageRow({
     hasPopup && 'has-popup',
     isFolded && 'folded',
   ];
-  // A link's target receives the focus without a tap. On a touch screen, its toolbar appears only after a tap on it.
+  // A message that was opened through a link gets the focus automatically. On a touch screen, ignore that focus, so
+  // that the toolbar appears only when the user taps the message.
   const focus = () => (!isTarget || hasMouse() || usesKeyboard()) && setFocus(true);
   const tap = event => isTarget && event.currentTarget.contains(document.activeElement) && setFocus(true);
   const blur = event => !event.currentTarget.contains(event.relatedTarget) && setFocus(false);
@@ -312,7 +313,10 @@ function Failure({ message: { key, status, error }, conversation }) {
     </p>`;
 }
 
-/** Returns a quoted message. Loads it if the list that shows the quote does not have it as `original`. */
+/**
+ * Returns the quoted message `seq`. The caller passes it as `original` if it is already loaded; otherwise this hook
+ * loads it.
+ */
 function useOriginal(seq, original) {
   const visit = useChat(state => state.open?.visit);
   const quoted = useChat(state => state.open?.quoted.find(message => message.seq === seq));

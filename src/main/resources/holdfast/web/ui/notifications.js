@@ -23,9 +23,9 @@ export const notifies = () =>
   canNotify() && deviceStorage.get(WANTED) === 'on' && Notification.permission === 'granted';
 
 /**
- * Returns whether a page can show notifications without a service worker, which Chrome on Android cannot. The test
- * notification is never displayed, because its options are deliberately invalid (`renotify` without a `tag`). Only the
- * kind of error matters.
+ * Returns whether a page can show notifications without a service worker. Chrome on Android cannot. The check calls the
+ * constructor with deliberately invalid options (`renotify` without a `tag`), so that nothing is displayed. The error
+ * message then reveals whether the constructor itself is unsupported.
  */
 function hasConstructor() {
   try {
@@ -138,8 +138,8 @@ export function usePush() {
 }
 
 /**
- * Offers notifications after the first message that would trigger one. Browsers block pages that ask for permission
- * unprompted.
+ * Offers to turn on notifications once the user has received a message that would have triggered a notification. The
+ * page does not ask for permission by itself, because browsers block pages that do so.
  */
 export function Offer() {
   const isDue = useChat(

@@ -40,7 +40,8 @@ async function create(text, options) {
     try {
       await client.createRoom(room, options);
     } catch (error) {
-      // The name belongs to a room with another title. Try another name, unless the user asked for exactly this one.
+      // The derived name is taken by a room with a different title. Try another name, unless the user typed this exact
+      // room name.
       if (error.code === 'ROOM_EXISTS' && !literalName(text) && attempt < CREATE_ATTEMPTS) continue;
       throw error;
     }

@@ -15,8 +15,8 @@ import { setTheme, theme } from './theme.js';
 import { full, relativeTime } from './time.js';
 import { hasMouse } from './viewport.js';
 
-// Delay before reloading a session list that lacks the current session. A new session takes about a second to appear in
-// it.
+// If the session list does not include the current session yet, it is reloaded after this delay. A new session takes
+// about a second to appear in the list.
 const LISTED_MS = 2_000;
 
 const THEMES = { system: 'System', light: 'Light', dark: 'Dark' };
@@ -122,8 +122,9 @@ function Notifications() {
 }
 
 /**
- * Lists the other servers' addresses, so that users can bookmark them. Without a service worker, the web client does
- * not load while its own server is down, and cannot show these addresses then.
+ * Lists the other servers' addresses, so that users can bookmark them in advance. Without a service worker, the web
+ * client cannot load while the page's server is down, so users would have no way to look up the addresses during an
+ * outage.
  */
 function OtherAddresses() {
   const servers = useChat(state => state.servers);

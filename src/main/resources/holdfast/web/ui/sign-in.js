@@ -103,8 +103,8 @@ export function SignIn({ invitation, address }) {
   const notice = useRef();
   const signOutReason = useChat(state => state.notice?.text);
   const error = result.error ?? signOutReason ?? invited.error;
-  // Scroll the error into view, because a phone's keyboard may cover it. Depending on `result` makes the effect run
-  // again when the same error recurs.
+  // Scroll the error into view, because a phone's keyboard may cover it. `result` is listed as a dependency so that the
+  // effect runs again when the same error recurs.
   useEffect(() => notice.current?.scrollIntoView({ block: 'nearest' }), [result, error]);
   useEffect(() => form.current?.elements.newPassword?.focus(), [needs.newPassword]);
 

@@ -1,4 +1,4 @@
-// Settings: linking an account to single sign-on, and the password that such an account uses for IRC and the console.
+// Settings for single sign-on: linking an account to the provider, and generating a password for IRC and the console.
 
 import { html, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';

@@ -1,5 +1,5 @@
-// Single sign-on: the redirect to the provider and back. The pending sign-in is stored only in this tab, so any server
-// can finish it.
+// Single sign-on: the redirect to the provider and back. The state of a pending sign-in is stored in this tab and not
+// on a server, so any server can finish the sign-in.
 
 import { html, useState } from '/lib/preact.js';
 import { randomId } from '../core/environment.js';

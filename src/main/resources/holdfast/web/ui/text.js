@@ -105,8 +105,8 @@ function trimmed(word) {
 const ALL = /^@(all|here|channel|everyone)$/i; // Everybody in the room.
 
 /**
- * Renders a name as a mention only if the server lists it for the message. `bare` is the word without trailing
- * punctuation.
+ * Renders a username as a mention, but only if the server lists that user as notified or mentioned in the message.
+ * `bare` is the word without trailing punctuation.
  */
 const mentionsOf =
   ({ notifies = [], notifiesAll = false, mentions = [] }, me) =>
@@ -125,8 +125,8 @@ const mentionsOf =
   };
 
 /**
- * Renders a room's name as a link, labelled with the room's title if that is known. Trailing punctuation counts as part
- * of the name only if a known room is named that way.
+ * Renders a room's name as a link, labelled with the room's title if that is known. Trailing punctuation is left out of
+ * the link, unless it is part of a known room's name.
  */
 function roomLink(word, bare, labelOf) {
   const typed = [word, bare].find(each => labelOf(each.toLowerCase())) ?? bare;

@@ -29,7 +29,7 @@ export function ThreadPanel({ open, address, ignored }) {
     return () => client.closeThread(root);
   }, []);
 
-  // Unsent replies are among the conversation's messages.
+  // Append the user's unsent replies. They are stored with the conversation's messages, not with the thread's.
   const messages = useMemo(
     () =>
       isReady ? [...thread.messages, ...open.messages.filter(one => one.seq === null && belongsTo(thread, one))] : [],

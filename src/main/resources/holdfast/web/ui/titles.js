@@ -10,15 +10,18 @@ const NAME_MAX = 32;
 /** Normalizes a title for comparison. Keeps accents and other marks, as RoomTitles.java does. */
 const titleKey = title => title.normalize('NFKC').toLowerCase().trim().replace(/^#\s*/, '').replace(/\s+/g, ' ');
 
-/** Returns the room name if the text is written as one (`town` or `#Town`, but not `Town`), or null otherwise. */
+/**
+ * Returns the room name if the text has the form of a room name, or null otherwise. `town` and `#Town` have that form,
+ * but `Town` is treated as a title.
+ */
 export function literalName(text) {
   const typed = text.trim().startsWith('#') ? text.trim().toLowerCase() : text.trim();
   return NAME.test(typed) ? typed.replace(/^#?/, '#') : null;
 }
 
 /**
- * Returns the rooms (items of a ROOMS response) that a text refers to. `#name` matches only by name, other text also by
- * title.
+ * Returns the entries of `rooms` (from a ROOMS response) that match the typed text. Text of the form `#name` is
+ * compared only with room names. Any other text is also compared with titles.
  */
 export function roomsCalled(text, rooms) {
   const name = literalName(text);
@@ -42,8 +45,8 @@ export function nameForTitle(text, suffix, isTaken) {
 }
 
 /**
- * Returns whether a word of the title starts with the folded word. Non-ASCII words match anywhere, since some scripts
- * have no spaces.
+ * Returns whether any word in the title starts with `word`, which must already be case-folded. A non-ASCII `word` may
+ * match anywhere in the title, because some scripts do not separate words with spaces.
  */
 export const hasInTitle = (title, word) =>
   /^[\0-\x7f]*$/.test(word) ? ` ${folded(title)}`.includes(` ${word}`) : folded(title).includes(word);

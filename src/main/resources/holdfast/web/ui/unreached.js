@@ -1,4 +1,4 @@
-// A note below a message that lists the recipients it did not reach. Only the sender sees it.
+// A note, shown below a message, that lists the recipients who were not notified. Only the sender sees it.
 
 import { own } from '../core/messages.js';
 import { html, useState } from '/lib/preact.js';

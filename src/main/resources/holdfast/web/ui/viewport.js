@@ -3,8 +3,8 @@
 const KEYBOARD_MIN = 120; // In px. A smaller loss of height is a browser toolbar, not the keyboard.
 
 /**
- * Returns whether the device has a mouse. On touch screens, focusing a text field opens the keyboard, so callers avoid
- * it.
+ * Returns whether the device has a mouse. Callers avoid focusing text fields on devices without a mouse, because that
+ * opens the on-screen keyboard.
  */
 export const hasMouse = () => matchMedia('(hover: hover)').matches;
 
@@ -35,8 +35,8 @@ export function followKeyboard() {
 }
 
 /**
- * Stops key events that an input method (IME) is handling from reaching any listener. Safari identifies these events
- * only by key code 229.
+ * Hides key events from all listeners while an input method (IME) is composing text. In Safari, those events can be
+ * recognized only by their key code, 229.
  */
 export function ignoreImeKeys() {
   addEventListener('keydown', event => (event.isComposing || event.keyCode === 229) && event.stopPropagation(), true);

@@ -50,8 +50,8 @@ function Usage() {
 }
 
 /**
- * A button that deletes all files matching the filter. Deletion starts from the response whose totals the user
- * confirmed, and continues with older files only. Files uploaded since that response are therefore kept.
+ * A button that deletes all files matching the filter. It deletes the page of files that was loaded to show the total,
+ * and then pages back through older files. Files uploaded after the total was loaded are therefore kept.
  */
 function DeleteAll({ filter, onDone }) {
   const [first] = useRequest('STORED_FILES', filter);
