@@ -782,9 +782,9 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Lists the caller's conversations. If `timeline` is set, each entry also lists its unread
-  /// messages, and replies that appear only in their thread count neither as unread nor as a room's
-  /// newest message.
+  /// Lists the caller's conversations. Setting `timeline` has two effects. First, each entry lists
+  /// its unread messages. Second, replies that appear only in their thread are left out of that
+  /// list, and are never reported as a room's newest message.
   record Conversations(
       RequestHeader header,
       Optional<String> after,

@@ -211,8 +211,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       StringBuilder all = new StringBuilder();
       all.append(seq).append(' ').append(sender).append(' ').append(time).append(' ');
       all.append(replyTo.orElse(0L)).append(' ').append(edited).append(deleted).append(notice);
-      // Add a marker only for a broadcast. Release 1.1.0 has no broadcasts, so all other messages
-      // keep the checksum that they had in that release.
+      // Append a marker only if the message is a broadcast reply. Release 1.1.0 has no broadcast
+      // replies, so this keeps the checksum of every other message the same as in that release.
       all.append(broadcast ? " broadcast" : "");
       reactions.forEach(one -> all.append(' ').append(one.emoji()).append(' ').append(one.by()));
       files.forEach(file -> all.append('/').append(file.name()));

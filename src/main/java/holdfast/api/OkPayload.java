@@ -79,7 +79,8 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) int failuresAwaitingFiles,
       Optional<String> fault)
       implements OkPayload {
-    /// Returns a copy whose fault is `other`, unless this status already has a fault.
+    /// Returns a copy with `fault` set to the given text. If this status already has a fault, that
+    /// fault is kept.
     public Status withFaultIfAbsent(String other) {
       return new Status(
           servers,
@@ -336,9 +337,9 @@ public sealed interface OkPayload {
     }
   }
 
-  /// A page of messages. If the request set `timeline`, replies are omitted, but the server
-  /// examines only a limited number of them per page. A page can therefore be empty even though
-  /// `more` is true. `next` is then the seq at which to continue.
+  /// A page of messages. If the request set `timeline`, the server skips thread replies, and ends
+  /// the page early once it has skipped a fixed number of them. A page can therefore be empty even
+  /// though `more` is true. `next` is then the seq at which to continue.
   record History(List<HistoryMessage> messages, boolean more, Optional<Long> next)
       implements OkPayload {
     /// Creates a page without `next`. The client derives the start of the next page from the seqs
@@ -511,9 +512,9 @@ public sealed interface OkPayload {
       return files.isEmpty() ? List.of() : files.stream().map(FileInfo::of).toList();
     }
 
-    /// Returns the caption that the user typed for the files, or empty if there is none. If the
-    /// user types no caption, clients send the list of file names as the message's text, so such a
-    /// text is not treated as a caption.
+    /// Returns the caption that the user typed for the files, or empty if the user typed none. A
+    /// message without a caption still has a text, because clients fill in the list of file names.
+    /// A text that equals that list is therefore not a caption.
     public static Optional<String> caption(String text, List<FileInfo> files) {
       return Optional.of(text)
           .filter(

@@ -63,8 +63,8 @@ public final class PayloadDigest {
     return component.since() > 0 && component.isDefault(value);
   }
 
-  /// Formats a value as `toString` did in release 1.0.0, because stored digests depend on that
-  /// format.
+  /// Formats a value exactly as its `toString` method did in release 1.0.0, because stored digests
+  /// depend on that format.
   private static String text(Object value) {
     return switch (value) {
       case List<?> items ->

@@ -355,8 +355,8 @@ final class Rules {
     TextRules.checkSecret(field, password, PASSWORD_CHARACTERS_MIN, PASSWORD_CHARACTERS_MAX);
   }
 
-  /// Validates a password that will only be compared with a stored hash, so no minimum length
-  /// applies.
+  /// Validates an existing password. The minimum length for new passwords does not apply, because
+  /// this password is only compared with a stored hash.
   static void oldPassword(String field, String password) {
     TextRules.checkSecret(field, password, 1, PASSWORD_CHARACTERS_MAX);
   }

@@ -100,12 +100,13 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// `serverId` to be correct.
   record AcceptDatabase(RequestHeader header, ServerId serverId) implements ServerAdmin {}
 
-  /// Asks for the digest of a slice, which is a range of rows in `table`. The slice begins at the
-  /// key `from`.
+  /// Asks for the digest of a slice, which is a range of rows in `table`.
   ///
-  /// @param from a 64-bit decimal integer; absent for the table's first key
-  /// @param skip if present, the response also includes the slice's rows, after skipping this many
-  /// @param logIndex the server waits until it has applied its log up to this index
+  /// @param from the key at which the slice begins, as a 64-bit decimal integer; if absent, the
+  ///   slice begins at the start of the table
+  /// @param skip if present, the response also includes the slice's rows, except for the first
+  ///   `skip` rows
+  /// @param logIndex the log index that the server must have applied before it responds
   record ReadSlice(
       RequestHeader header,
       String table,

@@ -170,8 +170,8 @@ public sealed interface ServerEvent {
   record Profile(String username, Optional<String> name, Optional<String> faceId)
       implements ServerEvent {}
 
-  /// The receiver's account has sent MARK_SEEN for this conversation. This event has no cursor and
-  /// is not replayed.
+  /// The receiving client's account has marked messages in this conversation as seen (MARK_SEEN).
+  /// This event has no cursor and is not replayed.
   record Seen(String conversation) implements ServerEvent {}
 
   /// The receiver's account has changed a preference to `value`. This event has no cursor and is

@@ -43,8 +43,8 @@ public record ServerStatus(
   /// @param electionTimeoutMs the minimum election timeout, which adapts to the round-trip time
   public record Distance(long roundTripMs, long electionTimeoutMs) {}
 
-  /// The prefix of the `why` text for a server whose process is running but that does not count as
-  /// up.
+  /// The first word of the `why` text for a server that is not reported as `up` even though its
+  /// process is running.
   public static final String RUNS = "runs";
 
   /// The `why` text for a server whose process is not running.

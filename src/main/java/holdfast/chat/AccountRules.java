@@ -144,9 +144,10 @@ final class AccountRules {
     }
   }
 
-  /// Signs in with a one-time ticket. The ticket contains the id of the new session, so the ticket
-  /// counts as used as long as a row for that session exists. The row normally outlives the ticket:
-  /// it is evicted earlier only if the account uses `SESSIONS_MAX` other sessions in the meantime.
+  /// Signs in with a one-time ticket. Each ticket contains the id of the session that it will
+  /// start, so a ticket is treated as used if that session already has a row. The row normally
+  /// exists until after the ticket has expired. It is evicted earlier only if the account uses
+  /// `SESSIONS_MAX` other sessions in the meantime.
   Outcome useTicket(ChatChange change, long account, Command.UseTicket use) {
     boolean isValid =
         state.account(account).orElseThrow().generation() == use.generation()

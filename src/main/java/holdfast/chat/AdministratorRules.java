@@ -51,7 +51,8 @@ final class AdministratorRules {
     return change.done();
   }
 
-  /// Returns a rejection if the write is administrative and `actor` may not make it.
+  /// Returns a rejection if the write is reserved for operators and administrators, and the account
+  /// `actor` is not permitted to issue it.
   Optional<Outcome> checkPermission(ChatChange change, long actor, Command.Write write) {
     if (!isAdministrative(write)) {
       return Optional.empty();

@@ -174,8 +174,9 @@ public sealed interface ChatEvent {
     }
   }
 
-  /// Files were removed from a message. `files` and `message` are ids. The event is sent to both
-  /// accounts of a direct conversation, or to the room's members.
+  /// Files were removed from a message. `message` is the id of that message, and `files` holds the
+  /// ids of the removed files. The event is sent to both accounts of a direct conversation, or to
+  /// the room's members.
   record FilesRemoved(
       long id, int part, ConversationId conversation, long seq, long message, List<String> files)
       implements ChatEvent {}

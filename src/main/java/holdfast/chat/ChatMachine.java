@@ -104,10 +104,10 @@ public final class ChatMachine {
     return state.loginSession(account, session).isPresent();
   }
 
-  /// Checks whether a request might be a duplicate even though the deduplication table has no entry
-  /// for it. This is possible if the table has dropped any request that was applied after the
-  /// command `key.since()`, and the method then returns a rejection message. It returns empty if
-  /// nothing was dropped, or if the key has no `since`.
+  /// Returns a rejection message if the deduplication table can no longer tell whether this request
+  /// is a duplicate. That is the case if the table has dropped any request that was applied after
+  /// the command `key.since()`, because the dropped request may have been an earlier attempt.
+  /// Returns empty if no request from that period was dropped, or if the key has no `since`.
   public Optional<String> checkForgotten(RequestKey key) {
     return key.since()
         .filter(since -> !requests.hasAllAfter(comparableId(since), state.time()))
@@ -123,10 +123,12 @@ public final class ChatMachine {
     return timelines.isLost(id) || timelines.isAhead(id) ? 0 : id;
   }
 
-  /// Returns whether the deduplication table is nearly full while expiry is suspended for a cluster
-  /// member that lost its vote (see [DedupFreeze]). Once the table is full, it evicts entries
-  /// despite the suspension. If the member later resubmits writes from another timeline, any write
-  /// that could be a duplicate of an evicted entry is rejected.
+  /// Returns whether the deduplication table is nearly full because its entries are not allowed to
+  /// expire. Expiry is suspended while a cluster member that lost its vote may still resubmit
+  /// writes from another timeline (see [DedupFreeze]).
+  ///
+  /// A full table evicts its oldest entries despite the suspension. A resubmitted write is then
+  /// rejected if it could be a duplicate of an evicted request.
   public boolean isDedupTableFull() {
     return requests.isFullWhileFrozen();
   }

@@ -14,9 +14,9 @@ import java.util.Optional;
 /// request has already checked them once, but other commands may have changed the state since then.
 /// A rejected command changes nothing.
 ///
-/// If a command violates several rules, docs/PROTOCOL.md defines which error is returned. The
-/// exception is an account that is not a member of the room: it is only told that it is not a
-/// member, so that it learns nothing else about the room.
+/// If a command violates several rules, docs/PROTOCOL.md defines which error is returned. There is
+/// one exception: if the acting account is not a member of the room, the error says only that, so
+/// that the user learns nothing else about the room.
 final class ChatRules {
   /// The maximum number of messages that one account can save.
   static final int SAVED_MAX = 200;
@@ -288,9 +288,9 @@ final class ChatRules {
         .orElseGet(() -> mentions.muteThread(change, actor, mute));
   }
 
-  /// Adds a message to the account's saved messages, or removes it. If the list already has
-  /// `SAVED_MAX` messages, the messages that the account can no longer read are dropped to make
-  /// room, because the user has no way to remove them.
+  /// Adds a message to the account's list of saved messages, or removes it from that list. If the
+  /// list already has `SAVED_MAX` entries, space is freed by dropping the messages that the account
+  /// can no longer read. The user could not remove those entries by hand.
   private Outcome save(ChatChange change, long account, Command.Save save) {
     Optional<Outcome> rejection = checkAccess(change, account, save.conversation());
     if (rejection.isPresent()) {

@@ -122,9 +122,9 @@ public interface ChatState {
   /// Appends an action to the audit log.
   void addAdminAction(AdminAction action);
 
-  /// Trims the audit log after an action has been added: deletes the single action that is now no
-  /// longer among the `AdminAction.NEWEST_KEPT` most recent. Permanent actions are neither counted
-  /// nor deleted.
+  /// Trims the audit log after an action has been added. Deletes the one action, if any, that the
+  /// addition has pushed out of the newest `AdminAction.NEWEST_KEPT` actions. Permanent actions
+  /// (see `AdminAction.isPermanent`) are neither counted nor deleted.
   void evictAdminAction();
 
   /// Deletes up to `max` audit log actions that are older than `time`, oldest first. Permanent
@@ -132,8 +132,8 @@ public interface ChatState {
   /// actions.
   void expireAdminActions(long time, int max);
 
-  /// Returns the accounts whose one-time password has not been revoked, in ascending order. The
-  /// password may have expired.
+  /// Returns the ids of the accounts that have an unrevoked one-time password, in ascending order.
+  /// Accounts whose one-time password has expired are included.
   List<Long> accountsWithOneTimePassword();
 
   /// Returns the account id of the administrator who most recently set a one-time password for
@@ -169,9 +169,10 @@ public interface ChatState {
 
   void setSaved(long account, long message, boolean isSaved);
 
-  /// Sets the private flag of `account` on a message. If the account then has this flag on more
-  /// than `MessageFlag.messagesMax` messages, the flag is removed from the oldest flagged message
-  /// other than `message`. A flag remains when its message is deleted or becomes unreadable.
+  /// Sets the private flag of `account` on a message. An account can have the same flag on at most
+  /// `MessageFlag.messagesMax` messages. If that limit is exceeded, the flag is removed from the
+  /// oldest flagged message, but never from `message` itself. A flag remains when its message is
+  /// deleted or becomes unreadable.
   void addFlag(long account, MessageFlag flag, long message);
 
   /// Removes a flag, if it is set.
@@ -243,8 +244,9 @@ public interface ChatState {
 
   void removeBan(long room, long account);
 
-  /// Returns the invite code with this digest, even if it is no longer valid. A code no longer
-  /// exists once its room is closed or its creator's account is deleted.
+  /// Returns the invite code with this digest, even if it is no longer valid. Codes are deleted
+  /// when their room is closed or their creator's account is deleted, so the result is empty in
+  /// those cases.
   Optional<InviteCode> inviteCode(Digest code);
 
   /// Returns the invite code whose digest starts with the 64 bits `high`. Those bits are the code's

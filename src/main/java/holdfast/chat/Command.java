@@ -53,9 +53,9 @@ public sealed interface Command {
   ///
   /// @param outside whether some member may still have writes from another timeline to resubmit; if
   ///   so, deduplication entries and log entries must be kept for that member (see `DedupFreeze`)
-  /// @param commandVersion the newest command version supported by all members, and therefore the
-  ///   newest that may be logged from now on. It never decreases, and raising it migrates the
-  ///   schema
+  /// @param commandVersion the newest command version supported by all members. Commands that need
+  ///   a later command version must not be logged. The value never decreases, and raising it
+  ///   migrates the schema
   record Members(long time, boolean outside, int commandVersion) implements Command {}
 
   /// Updates the last-seen time of accounts whose last connection has closed. Servers generate this
@@ -179,9 +179,9 @@ public sealed interface Command {
       String client)
       implements Write {}
 
-  /// Changes the password, and revokes all tokens. `verified` is the digest of the password hash
-  /// that the old password was checked against. The command is rejected if the account's hash has
-  /// changed since.
+  /// Changes the password, and revokes all tokens. Before proposing this command, a server checks
+  /// the old password against the account's password hash. `verified` is the digest of that hash.
+  /// The command is rejected if the account's hash has changed since the check.
   record SetPassword(long time, RequestKey request, String passwordHash, Digest verified)
       implements Write {}
 
@@ -247,9 +247,9 @@ public sealed interface Command {
       long time, RequestKey request, String text, @JsonInclude(NON_DEFAULT) long seconds)
       implements OperatorWrite {}
 
-  /// Deletes the account. `verified` is as in [SetPassword]. When a guest leaves, the guest's
-  /// client or the primary issues this command too, and the guest's name then becomes available
-  /// again.
+  /// Deletes the account. `verified` is as in [SetPassword]. This command also deletes the account
+  /// of a guest who leaves, which makes the guest's name available again. In that case it is issued
+  /// either by the guest's client or by the primary.
   record DeleteAccount(long time, RequestKey request, Digest verified) implements Write {
     /// The request id of the commands created by [#ofGuestWhoLeft]. A guest leaves only once, so a
     /// fixed id is enough. Clients must not use this id: if a guest had already used it for another

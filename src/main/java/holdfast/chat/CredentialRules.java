@@ -26,9 +26,9 @@ final class CredentialRules {
     this.state = state;
   }
 
-  /// Catches up on revocations once the cluster reaches command version 3. Earlier command versions
-  /// left a credential in place when its issuer lost the right to issue it, so all such credentials
-  /// are revoked now.
+  /// Revokes all credentials whose issuers have already lost the right to issue them. This takes
+  /// effect when the cluster reaches command version 3, because earlier command versions left those
+  /// credentials in place.
   void onVersionRaised() {
     if (!isActive()) {
       return;

@@ -28,8 +28,9 @@ public record EventFilter(long account, Map<Long, Long> joined) {
       case ChatEvent.MessagesDeleted d ->
           (!d.hidden() || d.account() == account) && accepts(d.conversation(), d.id());
       case ChatEvent.Reacted r -> accepts(r.conversation(), r.id());
-      // Joining a room also moves the read position, but clients are told only of the join. To
-      // exclude that move, require that the account was a member before this command.
+      // Joining a room also moves the account's read position, but no `ReadMoved` event should be
+      // sent for that. The filter therefore requires that the account was already a member before
+      // this command.
       case ChatEvent.ReadMoved r ->
           r.conversation().isRoom()
               ? r.account() == account && isMember(r.conversation().roomId(), r.id() - 1)

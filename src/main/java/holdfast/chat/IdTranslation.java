@@ -192,9 +192,9 @@ public final class IdTranslation {
   }
 
   /// Translates an operator's write, or returns empty if it must not be replayed. A write is
-  /// replayed only if it restricts access, or if later writes by users may depend on it. Replaying
-  /// any other write could overwrite a password or a setting that has been changed since, so the
-  /// operator must issue that write again.
+  /// replayed only if it restricts access, or if later writes by users may depend on it. All other
+  /// writes are dropped, because replaying them could overwrite a password or a setting that has
+  /// been changed since. The operator has to issue them again.
   private Optional<Command.Write> operatorWrite(Command.OperatorWrite command, RequestKey key) {
     return switch (command) {
       case Command.DisableAccount c when c.disabled() ->

@@ -45,9 +45,9 @@ final class ImportRules {
                 RejectionCode.FORBIDDEN, "this conversation is being imported; try again later"));
   }
 
-  /// Returns the conversation that the write would change, if this kind of write could disturb an
-  /// import. Other writes to a room need no check: only members can make them, and a room gets its
-  /// members only after all its messages have been imported.
+  /// Returns the conversation that the write would change, or empty if this kind of write cannot
+  /// disturb an import. The room writes that are not listed here are harmless because they require
+  /// membership, and a room gets its members only after all its messages have been imported.
   private static Optional<ConversationId> target(Command.Write write) {
     return switch (write) {
       case Command.Send c -> Optional.of(c.conversation());

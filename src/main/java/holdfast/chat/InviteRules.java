@@ -77,8 +77,8 @@ final class InviteRules {
     return change.done();
   }
 
-  /// Revokes an invite code. Owners may revoke any code of their room, administrators any code
-  /// without a room, and operators any code at all.
+  /// Revokes an invite code. A room's owners may revoke the codes for that room. Administrators may
+  /// revoke the codes that have no room, and operators may revoke any code.
   private Outcome revoke(ChatChange change, long actor, Command.SetInviteCode set) {
     // If the request gave only the code's id, the second half of the digest is 0.
     boolean isId = set.code().low() == 0;
@@ -198,11 +198,13 @@ final class InviteRules {
 
   /// Returns whether the code's creator still has the right to issue it.
   ///
-  /// From command version 3 on, an administrator's code needs no check, because `CredentialRules`
-  /// deletes the code when the administrator loses that right. However, a cluster that is restored
-  /// from a backup starts at command version 1 again, and may still hold such codes. They are
-  /// rejected until the command version is raised, because a server of release 1.1 would reject
-  /// them, and all servers must agree.
+  /// From command version 3 on, a code created by an administrator is always accepted, because
+  /// `CredentialRules` deletes the code when its creator stops being an administrator.
+  ///
+  /// Before command version 3, a code that is attributed to an administrator is rejected, because a
+  /// server of release 1.1 would reject it, and all servers must agree. This case arises after a
+  /// restore from a backup: the cluster keeps its invite codes, but starts at command version 1
+  /// again.
   private boolean isCreatorAuthorized(InviteCode code) {
     return code.by() == CLUSTER
         || isOwner(code.room(), code.by())

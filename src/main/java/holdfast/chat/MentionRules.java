@@ -31,7 +31,8 @@ final class MentionRules {
   }
 
   /// Returns the kind of a new message. A mention of all members is ignored if the message is a
-  /// notice or its sender is a guest.
+  /// notice, if its sender is a guest, or if the room has had another such mention within
+  /// `MENTION_ALL_INTERVAL_MS`.
   Message.Kind kindOf(ChatChange change, Command.Send send, long sender) {
     if (send.notice()) {
       return Message.Kind.NOTICE;

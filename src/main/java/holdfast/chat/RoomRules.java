@@ -54,8 +54,8 @@ final class RoomRules {
   }
 
   /// Creates a group, which is a private room whose members are added without an invitation. The
-  /// command is rejected if any of those members has blocked the creator, or is already in half of
-  /// the maximum number of rooms.
+  /// command is rejected if any of those members has blocked the creator, or has already used up
+  /// half of their room limit.
   Outcome createGroup(ChatChange change, long creator, Command.CreateGroup group) {
     long room = change.id();
     List<Long> others = group.accounts().stream().filter(id -> id != creator).distinct().toList();
@@ -124,9 +124,9 @@ final class RoomRules {
             && !state.roomOptions(id).isArchived()
             && state.memberCount(id) < limits.roomMembersMax();
     if (mayEnter) {
-      // Joining a room normally marks it as read, but a command can add only one read mark. If this
-      // sign-up has already joined the room of an invite code, the mark may be used up, so
-      // `#general` is left unread.
+      // Joining a room normally marks it as read, but one command can store only one read mark. If
+      // the same sign-up has already joined another room through an invite code, it may have stored
+      // a read mark for that room. In that case `#general` is left unread.
       boolean isMarked =
           state.roomsOf(account).stream()
               .flatMap(other -> state.member(other, account).stream())
@@ -322,8 +322,8 @@ final class RoomRules {
     return member.role() == RoomRole.OWNER && state.ownerCount(member.room()) == 1;
   }
 
-  /// Invites an account to a room. Anyone can join a public room, so there the invitation only
-  /// serves as a notification.
+  /// Invites an account to a room. An invitation to a public room only serves as a notification,
+  /// because anyone can join that room anyway.
   Outcome invite(ChatChange change, long actor, Command.Invite invite) {
     long room = invite.room();
     long account = invite.account();
@@ -359,8 +359,8 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Removes the invitations of `account` to every room in which the account `moderator` is a
-  /// moderator or an owner.
+  /// Cancels the pending invitations that `account` has received, but only for rooms in which the
+  /// account `moderator` is a moderator or an owner.
   void removeInvitations(long account, long moderator) {
     for (long room : state.invitationsOf(account)) {
       if (hasRole(moderator, room, RoomRole.MODERATOR)) {

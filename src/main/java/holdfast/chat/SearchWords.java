@@ -205,8 +205,8 @@ public final class SearchWords {
     int letter = plain.codePointBefore(plain.length());
     switch (Character.UnicodeScript.of(letter)) {
       case LATIN, GREEK, HEBREW, ARABIC, SYRIAC, COMMON, INHERITED, UNKNOWN -> {}
-      // Keep the mark only if it turns the letter into a different one, as it turns и into й and か
-      // into が.
+      // Keep the mark only if it combines with the letter to form a different letter. For example,
+      // и becomes й, and か becomes が.
       case CYRILLIC, HIRAGANA, KATAKANA -> {
         String both =
             Normalizer.normalize(Character.toString(letter) + Character.toString(mark), Form.NFC);

@@ -51,9 +51,9 @@ record EarlierImports(List<String> conversations, Map<String, String> usernames)
   }
 
   /// Returns the usernames created by an abandoned import of the export `source`, by person key.
-  /// Returns an empty map unless that import left only accounts behind, and all of those accounts
-  /// belong to people in `workspace`. A partial match would not prove that both exports come from
-  /// the same workspace.
+  /// The result is empty unless two conditions hold: that import left behind accounts but no
+  /// conversations, and every one of those accounts belongs to a person in `workspace`. If only
+  /// some accounts matched, the two exports might come from different workspaces.
   private static Map<String, String> abandonedAccounts(
       Workspace workspace, long source, Map<Long, ImportItem> items) {
     Map<String, String> usernames = new HashMap<>();

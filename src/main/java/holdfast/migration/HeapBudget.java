@@ -11,8 +11,9 @@ final class HeapBudget {
   /// the parser copies it several times.
   private static final int HEAP_BYTES_PER_RECORD_BYTE = 14;
 
-  /// The heap to allow for each token of a JSON record. A token takes up to 100 bytes in the parsed
-  /// tree. The value is higher than that because only part of the heap is available for the record.
+  /// The heap size required per token of a JSON record, in bytes. A token takes only up to 100
+  /// bytes in the parsed tree, but this value is compared with the whole heap, of which the record
+  /// may use only a part.
   private static final int HEAP_BYTES_PER_RECORD_TOKEN = 450;
 
   private final long heapBytes;

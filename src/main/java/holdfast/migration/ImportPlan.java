@@ -389,8 +389,8 @@ final class ImportPlan {
         });
   }
 
-  /// Returns true if everyone who could read the channel with the mention (`in`) also had access to
-  /// the mentioned channel. If so, showing the mentioned channel's name reveals nothing new.
+  /// Returns true if everyone who could read the channel `in`, which contains the mention, also had
+  /// access to the channel `mentioned`. If so, showing the name of `mentioned` reveals nothing new.
   private static boolean isKnownToReaders(Channel mentioned, Channel in) {
     if (mentioned.access == Access.EVERYBODY) {
       return true;

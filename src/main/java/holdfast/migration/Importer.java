@@ -148,7 +148,7 @@ public final class Importer implements Closeable {
     return earlier.conversations();
   }
 
-  /// Returns the cluster's registration mode if it lets anyone sign up.
+  /// Returns the cluster's registration mode if that mode lets anyone sign up, and empty otherwise.
   public Optional<String> openRegistration() throws IOException, InterruptedException {
     // Read the mode again, because downloading files may have taken hours since `compare` read it.
     Optional<String> current = cluster.status(0).registration();
@@ -205,7 +205,7 @@ public final class Importer implements Closeable {
     table.saveProposal();
   }
 
-  /// The messages of a conversation that an earlier run has imported.
+  /// Counts the part of a conversation that was already imported by an earlier run.
   private static final class StoredPart {
     long messages;
 

@@ -205,8 +205,8 @@ final class MattermostReader {
       workspace.putPerson(username, handle, name, status, avatar(user));
     }
     countProfileDetails(user);
-    // Older Mattermost releases export bots as users with an `@localhost` address, so those users
-    // are ignored here.
+    // Note whether this is an active user who belongs to no team. Users with an `@localhost`
+    // address are ignored, because older Mattermost releases export bots in that form.
     hasUserWithoutTeam |=
         status == Status.ACTIVE
             && !teams.isEmpty()
@@ -427,8 +427,9 @@ final class MattermostReader {
         return Texts.reference('@', name, sigil + label) + word.substring(end);
       }
       if (sigil == (isOwn ? '#' : '~') && workspace.channels.containsKey(team + "/" + name)) {
-        // The fallback for a private channel is its name as it was typed. This reveals nothing new,
-        // because the readers of the post have already seen that name.
+        // If the channel turns out to be private, the reference is replaced by the name as the
+        // author typed it. This reveals nothing new, because the readers of the post have already
+        // seen that name.
         return Texts.reference('#', name, sigil + label) + word.substring(end);
       }
       if (Character.isLetterOrDigit(word.charAt(end - 1))) {

@@ -95,7 +95,8 @@ public final class MattermostWriter {
 
   private final Findings changed = new Findings();
 
-  /// The sender used for messages whose account is missing from a salvaged database.
+  /// The username to export as a message's sender if the sender's account is missing. This can
+  /// happen if the backup was salvaged from a corrupt database.
   private String unknownUser = "unknown";
 
   private long messages;

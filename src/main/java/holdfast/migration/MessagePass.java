@@ -137,9 +137,9 @@ final class MessagePass {
     }
   }
 
-  /// Sorts out the files in `group`: adds each importable file to `available`, and adds a
-  /// placeholder to `lines` for every file that cannot be imported. Returns the number of files
-  /// that were left out because they were not downloaded.
+  /// Adds each importable file in `group` to `available`, and adds a placeholder to `lines` for
+  /// each of the other files. Returns the number of files that cannot be imported because they were
+  /// not downloaded.
   private int attach(List<FileRef> group, List<FileRef> available, List<String> lines)
       throws IOException {
     int notDownloaded = 0;
@@ -173,8 +173,8 @@ final class MessagePass {
   }
 
   /// Returns the attachment for a file that will be uploaded. The file gets a new random ID in
-  /// every run. A file ID can be attached only once, so a deterministic ID might already have been
-  /// used by an abandoned import.
+  /// every run. A deterministic ID would not work: the cluster accepts each file ID only once, and
+  /// an abandoned import might already have used it.
   private static ClientRequest.SentFile sent(FileRef file) {
     return new ClientRequest.SentFile(
         UUID.randomUUID().toString().replace("-", ""), name(file), Optional.empty(), 0, 0);

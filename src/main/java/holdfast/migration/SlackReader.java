@@ -75,8 +75,8 @@ final class SlackReader {
   private static final Pattern STORED_FILE =
       Pattern.compile("(?:__uploads/(F\\w+)/|(?:[^/]+/)?attachments/(F[A-Z0-9]+)-)[^/]+");
 
-  /// Matches the subtypes of messages that are not imported: those that report an event, and those
-  /// that hold the text from before an edit or deletion.
+  /// Matches the Slack message subtypes that are not imported. Messages of these subtypes either
+  /// report an event, such as a user joining, or hold the old text of an edited or deleted message.
   private static final Pattern EVENT =
       Pattern.compile(
           "(channel|group|sh_room|joiner|app_conversation|tabbed_canvas)_.*|(un)?pinned_item|bot_(add|remove|enable|disable)|reminder_(add|delete)|message_(changed|deleted)");
@@ -349,8 +349,8 @@ final class SlackReader {
   private String content(JsonNode message, String subtype, List<JsonNode> files) {
     String text = text(message, "text");
     if (subtype.startsWith("file_") && message.path("file").isObject()) {
-      // Until 2018, the text of such a message was only a generated announcement with a link to the
-      // file, so keep just the user's comment.
+      // Until 2018, Slack generated the text of a file upload message, which only announced the
+      // file and linked to it. Discard that text, and keep just the user's comment.
       int comment = text.indexOf(COMMENT_PREFIX);
       text =
           first(
@@ -482,10 +482,13 @@ final class SlackReader {
     };
   }
 
-  /// Converts a Slack link to plain text. Normally the result is `label (target)`. If the label
-  /// only repeats or abbreviates the URL, the result is just the full URL, because Holdfast
-  /// recognizes a link only by its scheme. Inside code, a label that repeats the URL is kept as it
-  /// was typed, because Slack turns text such as `example.org` into a link even in code.
+  /// Converts a Slack link to plain text, normally `label (target)`.
+  ///
+  /// If the label only repeats or abbreviates a web URL, the result is the full URL alone. The
+  /// label would not do, because Holdfast recognizes a link only if it includes the scheme.
+  ///
+  /// Inside code, a label that repeats the URL is returned unchanged. Slack turns text such as
+  /// `example.org` into a link even in code, and the label is what the user originally typed.
   private static String link(String target, String label, boolean isCode) {
     String address = SCHEME.matcher(target).replaceFirst("");
     if (label.equals(address) || label.equals(target) || (label + "/").equals(address)) {

@@ -52,8 +52,9 @@ final class Workspace implements Closeable {
   /// identifiers have at most 80 characters.
   private static final int KEY_CHARACTERS_MAX = 128;
 
-  /// The length above which the key of a group conversation is replaced by its digest. The key
-  /// lists the members, and Mattermost allows at most 8, with names of up to 64 characters.
+  /// The length above which the key of a group conversation is replaced by its digest. The key is
+  /// the list of the members' usernames. A genuine key is shorter than this limit, because
+  /// Mattermost allows at most 8 members, each with a name of up to 64 characters.
   private static final int MEMBERS_KEY_CHARACTERS_MAX = 1_024;
 
   /// The length to which names, titles and topics are truncated when the export is read. They are
@@ -435,7 +436,8 @@ final class Workspace implements Closeable {
         .update();
   }
 
-  /// Returns the seq of a post's root, if the current pass has already visited the root.
+  /// Returns the seq of the root of the post's thread. Returns empty if the post is not a reply, or
+  /// if the current pass over the posts has not assigned a seq to the root.
   Optional<Long> parentSeq(Post post) {
     return post.parent().isEmpty()
         ? Optional.empty()

@@ -48,8 +48,8 @@ final class ZipDirectory {
     }
   }
 
-  /// Returns the size in the Zip64 end record, or 0 if there is no Zip64 locator at the offset
-  /// `at`.
+  /// Returns the size of the central directory as recorded in the Zip64 end record. Returns 0 if
+  /// `tail` has no valid Zip64 locator at the offset `at`.
   private static long size64(RandomAccessFile file, ByteBuffer tail, int at) throws IOException {
     long position = tail.getLong(at + LOCATOR_POSITION_OFFSET);
     return tail.getInt(at) == LOCATOR_SIGNATURE

@@ -24,8 +24,9 @@ public interface ChatSession {
   /// all events caused by the client's earlier requests. The parameters are as in [#submit].
   void submitAfterEvents(int bytes, Function<Response, byte[]> encoder);
 
-  /// Submits a POST_WEBHOOK whose text has not been received yet. `text` is called on a thread that
-  /// may block, and only after the secret and the rate limit have been checked.
+  /// Submits a POST_WEBHOOK request before its text has been received. The session first checks the
+  /// secret and the rate limit, and only then calls `text.read()`. That call runs on a thread that
+  /// is allowed to block.
   void submitPost(
       RequestHeader header, String secret, PostText text, Function<Response, byte[]> encoder);
 

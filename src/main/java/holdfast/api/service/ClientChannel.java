@@ -18,9 +18,9 @@ public interface ClientChannel {
   /// the queue would exceed its limit or the connection is closing.
   boolean send(byte[] frame);
 
-  /// Queues a non-essential frame, which the caller can drop or send later if this method returns
-  /// false. It fails in the same cases as [#send], and also if memory is low and the connection has
-  /// used up its quota.
+  /// Queues a non-essential frame, and returns whether it was queued. The frame is not queued in
+  /// the cases described in [#send], or if memory is low and the connection has used up its quota.
+  /// The caller can then drop the frame or offer it again later.
   default boolean offer(byte[] frame) {
     return send(frame);
   }

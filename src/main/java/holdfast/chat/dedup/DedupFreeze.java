@@ -48,8 +48,8 @@ public record DedupFreeze(long id, long since, long until) {
   }
 
   /// Returns the new state after a command has reported that a member may have writes from another
-  /// timeline to resubmit. This starts the freeze. If some member is already in that situation, the
-  /// state is unchanged.
+  /// timeline to resubmit. This starts the freeze. If an earlier report of this kind is still in
+  /// effect, the state is unchanged.
   ///
   /// @param command the id of the reporting command
   /// @param now the time of that command

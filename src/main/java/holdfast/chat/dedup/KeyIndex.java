@@ -16,9 +16,9 @@ final class KeyIndex {
 
   private static final int TAG_MASK = Integer.MAX_VALUE & ~RequestRing.SLOT_MAX;
 
-  /// The right shift that aligns bit 32 of a key with the lowest bit of the tag. The tag uses the
-  /// key's bits from 32 upwards because they determine neither the segment nor the position within
-  /// the segment, so they still differ between colliding keys.
+  /// The right shift that moves bit 32 of a key to the lowest bit of the tag. The tag is taken from
+  /// bit 32 upwards because those bits are not used to choose the segment or the position within
+  /// it. Keys that collide on a position are therefore still likely to have different tags.
   private static final int TAG_SHIFT = Integer.SIZE - Integer.numberOfTrailingZeros(TAG_MASK);
 
   private final RequestRing ring;

@@ -17,9 +17,9 @@ public final class RequestTable {
   /// may expire at once, and a command must not wait until all of them are evicted.
   private static final int EVICTIONS_PER_ADD_MAX = 64;
 
-  /// The fraction of the table that new requests may fill while expiry is suspended (see
-  /// [DedupFreeze]). The rest is reserved for the requests that were made shortly before the
-  /// suspension started.
+  /// The fraction of the table's capacity at which [#isFullWhileFrozen] reports the table as full.
+  /// Only requests added since expiry was suspended are counted (see [DedupFreeze]). The remaining
+  /// capacity is meant for the requests that were made shortly before the suspension started.
   private static final double FROZEN_FRACTION_MAX = 0.75;
 
   /// A successful lookup: the id of the earlier command with the same key, and whether that command
@@ -32,9 +32,9 @@ public final class RequestTable {
   private final KeyIndex index = new KeyIndex(ring);
   private DedupFreeze freeze = DedupFreeze.NONE;
 
-  /// The id of the newest request that has been evicted from the ring, or 0 if there is none. Newer
-  /// requests may be unavailable too, because lookups ignore expired requests that are still in the
-  /// ring.
+  /// The id of the newest request that has been evicted from the ring, or 0 if nothing has been
+  /// evicted. A request with a higher id is still in the ring, but lookups ignore it if it has
+  /// expired.
   private long newestEvictedId;
 
   public RequestTable(ChatLimits limits) {

@@ -136,9 +136,9 @@ public record Account(
     return UNCLAIMED + Long.toHexString(digest.high()) + "-" + Long.toHexString(digest.low());
   }
 
-  /// Returns the new name for a guest's account that is being deleted, such as `anna~3f`. Renaming
-  /// the account makes `anna` available again, without attributing the guest's messages to the next
-  /// user with that name.
+  /// Returns the name to give this guest account when it is deleted: the username plus a unique
+  /// suffix. Renaming the account lets another user take the original name, without the guest's old
+  /// messages being attributed to that user.
   public String nameAfterLeaving() {
     return username + FORMER_GUEST_SEPARATOR + Long.toString(id, Character.MAX_RADIX);
   }

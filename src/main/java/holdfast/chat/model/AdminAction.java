@@ -9,9 +9,10 @@ package holdfast.chat.model;
 /// @param detail depends on the kind, and never contains a secret
 public record AdminAction(
     long id, long time, long by, Kind kind, long account, long room, String detail) {
-  /// The number of most recent actions that are kept regardless of their age. Permanent actions do
-  /// not count toward this number. Before command version 3, all older non-permanent actions are
-  /// deleted, and `RETENTION_MS` does not apply.
+  /// The number of most recent actions that are kept regardless of their age. Permanent actions
+  /// (see [#isPermanent]) do not count toward this number. From command version 3 on, older actions
+  /// are also kept until `RETENTION_MS` has passed. Before that, they are deleted immediately,
+  /// unless they are permanent.
   public static final int NEWEST_KEPT = 10_000;
 
   /// Every action is kept at least this long.

@@ -2,9 +2,9 @@ package holdfast.chat.model;
 
 import java.util.Optional;
 
-/// Records that a user or channel from another chat system's export was imported, and which account
-/// or conversation it became. Items are kept after the import, so that a repeated import skips
-/// them.
+/// The record of an imported user or channel. It maps a user or channel in another chat system's
+/// export to the account or conversation that was created for it. Items are kept after the import,
+/// so that a repeated import can skip what is already there.
 ///
 /// @param id identifies the user or channel within one export; the same user or channel has a
 ///   different id in another export

@@ -36,9 +36,9 @@ public record LoginSession(
     return time - lastSeen > LAST_SEEN_INTERVAL_MS;
   }
 
-  /// Returns a copy with `lastSeen` updated to `time`, unless the current value is still recent
-  /// enough. Several servers may report the same session, and the first non-empty client name wins:
-  /// `client` is used only if the session has no client name yet.
+  /// Returns a copy that records a use of the session at `time`. `lastSeen` is updated only if its
+  /// current value is stale. The argument `client` is stored only if the session has no client name
+  /// yet, so if several servers report the same session, the first non-empty name is kept.
   public LoginSession seenAt(long time, String client) {
     return new LoginSession(
         account,

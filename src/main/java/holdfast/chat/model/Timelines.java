@@ -55,9 +55,10 @@ public record Timelines(List<Long> firstIds) {
   }
 
   /// Returns the log index that a server must have applied before it can serve a client that has
-  /// seen the command `id`. Normally that is the command's own index. For a lost command, it is the
-  /// index at which this history branched off from the command's timeline. For a command of a later
-  /// timeline, it is `Long.MAX_VALUE`.
+  /// seen the command `id`. Normally that is the command's own index. If the command is on a lost
+  /// branch (see [#isLost]), the result is the index at which this history diverged from that
+  /// branch. If the command belongs to a timeline that this history has not reached yet, the result
+  /// is `Long.MAX_VALUE`.
   public long indexOf(long id) {
     if (isAhead(id)) {
       return Long.MAX_VALUE;

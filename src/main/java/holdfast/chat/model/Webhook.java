@@ -4,11 +4,13 @@ import holdfast.chat.model.Room.RoomMember;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/// A secret that lets a program post to one room. Only its digest is stored.
+/// A webhook, which lets a program post to one room by presenting a secret. Only the digest of the
+/// secret is stored.
 ///
-/// @param account the sender of its messages; webhooks with the same name share this account
-/// @param by the room owner who created it
-/// @param used the time of its last message, or 0 if there is none
+/// @param account the bot account that appears as the sender of the webhook's messages; webhooks
+///   with the same name share this account
+/// @param by the room owner who created the webhook
+/// @param used the time of the webhook's last message, or 0 if it has never posted
 public record Webhook(Digest secret, long room, long account, long by, long used) {
   /// The suffix of a webhook account's name. It is not valid in a username, so users cannot
   /// register a webhook's account, sign in to it or send it messages.
