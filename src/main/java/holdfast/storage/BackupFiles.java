@@ -29,8 +29,8 @@ public final class BackupFiles {
         backup.resolveSibling(backup.getFileName() + "." + FileDirectory.NAME));
   }
 
-  /// Returns the directories that may hold the uploaded files of `backup`: the directory of that
-  /// backup alone, and the directory shared by all daily backups.
+  /// Returns the two directories that may hold the uploaded files of `backup`: the backup's own
+  /// directory (see `beside`), and the directory shared by all daily backups.
   public static List<FileDirectory> directoriesOf(Path backup) {
     return List.of(beside(backup), FileDirectory.in(backup.toAbsolutePath().getParent()));
   }
@@ -87,8 +87,9 @@ public final class BackupFiles {
     }
   }
 
-  /// Copies to `target` each of the files that it does not have yet, using the first source with an
-  /// intact copy. Returns the files that were not found intact in any source.
+  /// Copies each of `files` to `target`, unless `target` already has it. Each file is taken from
+  /// the first source that has an intact copy. Returns the files that are still missing from
+  /// `target`.
   ///
   /// @throws IOException if copying fails, or would leave less than `reserveBytes` free
   public static List<StoredFile> collect(

@@ -146,7 +146,8 @@ final class Checkpointer implements AutoCloseable {
       throw failure.get();
     }
     if (tooLong) {
-      // Try only once per round, because a reader may block the checkpoint for a while.
+      // Clear the flag so that the writer does not retry after every commit: a reader may block the
+      // checkpoint for a while. The checkpoint thread sets the flag again if necessary.
       tooLong = false;
       try {
         writer.checkpoint(Sqlite.CheckpointMode.PASSIVE);

@@ -139,7 +139,7 @@ public final class Reads {
     }
   }
 
-  /// Runs `work` outside a transaction, so each of its statements sees its own snapshot.
+  /// Runs `work` outside a transaction, so its statements may see different states of the database.
   private <T> T read(Function<Sqlite, T> work) {
     awaitAnnounced();
     return onReader(reader -> work.apply(reader.main));
@@ -162,7 +162,8 @@ public final class Reads {
     }
   }
 
-  /// Runs `work` in one snapshot of the messages and their index.
+  /// Runs `work` in one read transaction, which gives it a consistent view of the messages and
+  /// their index.
   private <T> T indexed(BiFunction<Sqlite, IndexRows, T> work) {
     return read(main -> index.read(main, rows -> work.apply(main, rows)));
   }
@@ -309,7 +310,7 @@ public final class Reads {
         new FileRows(main).message(id).filter(new VerifiedMessages(main, rows)::isConfirmed));
   }
 
-  /// Runs the reads of an import in one snapshot.
+  /// Runs queries for an import, all in one read transaction.
   public <T> T imports(Function<ImportReads, T> work) {
     return indexed((main, rows) -> work.apply(new ImportReads(main, rows)));
   }
@@ -359,8 +360,8 @@ public final class Reads {
   }
 
   /// Returns room closures and account deletions in chronological order. The list starts after the
-  /// item `after`, and ends before the time `before`. Each item names the conversations that it
-  /// left without any account that could read them.
+  /// item `after`, and ends before the time `before`. Each item lists the conversations that nobody
+  /// can read any more as a result of that closure or deletion.
   public List<ConversationReads.Ended> ended(
       ConversationReads.Ended after, long before, int limit) {
     return indexed((main, rows) -> new ConversationReads(main, rows).ended(after, before, limit));
@@ -393,8 +394,9 @@ public final class Reads {
         new ConversationReads(main, rows).history(account, conversation, before, after, limit));
   }
 
-  /// Returns messages like `history`, but omits a room's thread replies unless they are broadcasts.
-  /// It scans a limited number of messages, so a page may be short or empty and still have `more`.
+  /// Returns a page of messages like `history`. In a room, thread replies are omitted unless they
+  /// were also broadcast to the room. A call scans a limited number of messages, so a page may be
+  /// short or empty and still have `more`.
   public ConversationReads.TimelinePage timeline(
       long account,
       ConversationId conversation,

@@ -86,8 +86,8 @@ public final class SqliteStore implements Store, AutoCloseable {
   /// transaction is due immediately, because only a commit shows whether there is space again.
   private boolean commitFailed;
 
-  /// The key of the cache `bytesBeforeFreeze`. That field holds the size of the log up to the index
-  /// at which this `DedupFreeze` began.
+  /// The `DedupFreeze` for which `bytesBeforeFreeze` was computed. `bytesBeforeFreeze` caches the
+  /// size of the log up to the index at which that freeze began.
   private DedupFreeze measuredFreeze = DedupFreeze.NONE;
 
   private long bytesBeforeFreeze;
@@ -197,8 +197,8 @@ public final class SqliteStore implements Store, AutoCloseable {
     trust = new DatabaseTrust(data);
   }
 
-  /// Returns what is known about the database's integrity: whether it is confirmed, or marked as
-  /// corrupt.
+  /// Returns what is known about the database's integrity: whether other servers have confirmed its
+  /// rows, and whether it is marked as corrupt.
   public DatabaseTrust trust() {
     return trust;
   }
@@ -459,7 +459,8 @@ public final class SqliteStore implements Store, AutoCloseable {
   }
 
   /// Returns the time until the open transaction should be committed. A transaction that adds a
-  /// timeline is due immediately, because readers must know all timelines.
+  /// timeline is due immediately, because reader threads do not see the new timeline until the
+  /// commit.
   @Override
   public OptionalLong commitDueNanos() {
     if (openSinceNanos.isEmpty()) {
@@ -524,7 +525,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     }
     try {
       rollback();
-      // Append an empty step to save the commit index.
+      // Save the commit index by appending a log record without entries.
       logFiles.append(logFiles.hardState(), List.of(), state.committedIndex());
       index.mergeAll();
     } catch (DiskFullException | DiskFailedException e) {

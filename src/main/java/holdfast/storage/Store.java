@@ -77,9 +77,11 @@ public interface Store extends LogReader {
   /// Records that the log is applied up to `index`, whose command has the given `id`.
   void setApplied(long index, long id, byte[] runningDigest);
 
-  /// Allows clients to be told the outcomes of the applied commands before the SQL transaction is
-  /// committed. Later reads wait until that transaction ends. If it is rolled back, the commands
-  /// are applied again. This is safe only for commands that the cluster has committed.
+  /// Allows clients to be told the outcomes of the applied commands while the SQL transaction is
+  /// still open. Reads that start after this call wait until the transaction ends.
+  ///
+  /// Call this only if the cluster has committed the commands' log entries. A rollback of the SQL
+  /// transaction is then harmless, because the commands are applied again.
   void announceApplied();
 
   /// Commits the open transaction, if any, and makes its changes visible to readers. The entries

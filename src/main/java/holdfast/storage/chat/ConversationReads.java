@@ -16,12 +16,12 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /// The queries for a conversation's messages, and for an account's list of conversations. Ids and
-/// read positions come from the conversation index, in the same snapshot as the messages. A read
-/// takes time proportional to its result or, for the list, to the account's number of
-/// conversations.
+/// read positions come from the conversation index, which is read in the same transaction as the
+/// messages. A query takes time proportional to the size of its result. Listing conversations takes
+/// time proportional to the number of conversations that the account has.
 public final class ConversationReads {
-  /// The cost limit for one page of conversations; see `TimelineReads`. The page ends early once
-  /// its searches have exceeded the limit.
+  /// The limit on the work of finding the last and unread messages for one page of conversations,
+  /// in the cost units of `TimelineReads`. The page ends early once the limit is exceeded.
   private static final int PAGE_COST_MAX = 10 * TimelineReads.COST_MAX;
 
   private final Sqlite main;
@@ -97,8 +97,9 @@ public final class ConversationReads {
         .isPresent();
   }
 
-  /// The closing of a room or the deletion of an account. `conversations` lists the conversations
-  /// that it left without any account that could read them.
+  /// The closing of a room or the deletion of an account.
+  ///
+  /// @param conversations the conversations that nobody can read any more as a result
   public record Ended(long time, long id, List<ConversationId> conversations) {
     public static final Ended NONE = new Ended(0, 0, List.of());
   }

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The queries used by an import. They all read the same snapshot.
+/// The queries used by an import. They all run in the same read transaction.
 public final class ImportReads {
   /// The size limit of a page of [#messages], where each character and each reaction counts as 1.
   /// The page ends once it exceeds the limit.
@@ -34,7 +34,8 @@ public final class ImportReads {
     this.items = new ImportRows(main);
   }
 
-  /// Returns the queries for accounts and rooms, which read the same snapshot.
+  /// Returns the queries for accounts and rooms. They run in the same read transaction as this
+  /// object's queries.
   public ChatRows rows() {
     return rows;
   }
@@ -71,7 +72,8 @@ public final class ImportReads {
     return items.item(item).flatMap(ImportItem::conversation);
   }
 
-  /// Returns the conversation of an item if it is still being imported.
+  /// Returns the conversation into which an item is being imported, or empty if that import is not
+  /// in progress.
   public Optional<ConversationId> lockedConversation(long item) {
     return items.item(item).filter(ImportItem::locked).flatMap(ImportItem::conversation);
   }

@@ -37,7 +37,7 @@ public final class MentionReads {
   public record MentionPage(
       List<ShownMessage> messages, Set<Long> unseen, Set<Long> untracked, OptionalLong next) {}
 
-  /// Creates a reader. `main` and `index` must read the same snapshot.
+  /// Creates a reader. `main` and `index` must use the same read transaction.
   public MentionReads(Sqlite main, IndexRows index, long account) {
     this.main = main;
     this.account = account;

@@ -5,8 +5,8 @@ import java.util.List;
 
 /// The events that an account missed while it was offline.
 public sealed interface MissedEvents {
-  /// A part number that is higher than any real one. A position with this part comes after all
-  /// events of its command.
+  /// The part number for a position that comes after all events of a command. A command's events
+  /// are numbered by part, and no event has a number this high.
   int WHOLE_COMMAND = Integer.MAX_VALUE;
 
   /// A page of events in log order. One call scans a limited range of the log, so a page may have

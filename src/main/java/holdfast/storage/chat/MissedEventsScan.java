@@ -137,7 +137,8 @@ public final class MissedEventsScan {
             .set(5, rooms(filter))
             .list(MessageRows::readChange);
     if (found.size() == rowsMax) {
-      // The rows of the last command may be incomplete.
+      // The row limit may have cut off some rows of the last command, so end the range before that
+      // command.
       range.limitTo(found.getLast().id() - 1);
     }
     int from = 0;
@@ -257,8 +258,9 @@ public final class MissedEventsScan {
             .set(6, range.fromPart)
             .list(MissedEventsScan::readRoomEvent);
     if (found.size() == rowsMax) {
-      // The events of the last command may be incomplete: a deleted account leaves many rooms at
-      // once.
+      // The row limit may have cut off some events of the last command, so read all of that
+      // command's events again. One command can have many: deleting an account removes it from all
+      // its rooms.
       long last = found.getLast().id();
       found.removeIf(event -> event.id() == last);
       found.addAll(

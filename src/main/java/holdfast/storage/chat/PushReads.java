@@ -5,9 +5,9 @@ import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 
-/// Finds the accounts that should get a push notification for new messages. An account must have a
-/// push subscription. It is notified of direct messages, of mentions, and, if it has asked for
-/// that, of every message in a room's main view.
+/// Finds the accounts that should get a push notification for new messages. Only accounts with a
+/// push subscription are notified. They are notified of direct messages and mentions. An account
+/// can also opt in to notifications for every message in a room's main view (see `TimelineReads`).
 public final class PushReads {
   /// The maximum number of messages scanned per call.
   private static final int SLICE_MESSAGES_MAX = 1_000;
@@ -28,7 +28,8 @@ public final class PushReads {
     this.main = main;
   }
 
-  /// Returns the receivers of the next messages after the id `after`, up to at most `upTo`.
+  /// Returns the accounts to notify of the next batch of messages. The ids of those messages are
+  /// greater than `after` and at most `upTo`.
   public Slice after(long after, long upTo) {
     if (main.query("SELECT EXISTS (SELECT 1 FROM login_session WHERE push_endpoint <> '')").number()
         == 0) {

@@ -218,8 +218,8 @@ public final class SearchReads {
       reached = high == 0 ? 0 : high + 1;
     }
 
-    /// Returns the id of the newest message up to `id`, or 0 if there is none. This skips the gap
-    /// between the ids of two timelines.
+    /// Returns the id of the newest message up to `id`, or 0 if there is none. Ids jump when a new
+    /// timeline begins, so the search uses this method to skip the unused range.
     private long newestUpTo(long id) {
       return main.query("SELECT coalesce(max(id), 0) FROM message WHERE id <= ?").with(id).number();
     }

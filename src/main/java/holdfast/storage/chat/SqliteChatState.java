@@ -992,7 +992,8 @@ public final class SqliteChatState implements ChatState {
     main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
   }
 
-  /// Deletes the row. The caller must append a change of the kind DELETED.
+  /// Deletes the message's row. The caller must also append a `message_change` row of the kind
+  /// DELETED.
   @Override
   public void purgeMessage(long message) {
     message(message)

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// Reads message threads through the [ReplyIndex], in one snapshot. The duration of a read does not
-/// depend on the messages outside its thread. To guard against corruption, a reply listed in the
-/// index is returned only if its `message` row confirms that it belongs to the thread.
+/// Reads message threads through the [ReplyIndex], in one read transaction. The duration of a read
+/// does not depend on the messages outside its thread. To guard against corruption, a reply listed
+/// in the index is returned only if its `message` row confirms that it belongs to the thread.
 public final class ThreadReads {
   /// The limit up to which a thread's replies are counted.
   static final int REPLIES_COUNTED_MAX = 1_000;
@@ -53,7 +53,7 @@ public final class ThreadReads {
       boolean muted,
       boolean canBroadcast) {}
 
-  /// Creates a reader. `main` and `index` must read the same snapshot.
+  /// Creates a reader. `main` and `index` must use the same read transaction.
   public ThreadReads(Sqlite main, IndexRows index) {
     this.main = main;
     this.index = index;
@@ -98,7 +98,8 @@ public final class ThreadReads {
                 count, latest.stream().map(Message::sender).toList(), latest.getFirst().seq()));
   }
 
-  /// Returns the last reply of each of the latest repliers, newest first.
+  /// Finds the accounts that replied to the thread most recently, and returns the last reply from
+  /// each, newest first.
   private List<Message> latestReplies(Message root) {
     return replies
         .lastOfEachSender(root.conversation(), root.seq(), REPLIER_WINDOW, REPLIERS_MAX)

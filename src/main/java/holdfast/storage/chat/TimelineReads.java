@@ -13,8 +13,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/// Finds the seqs of the messages in an account's timelines, in one snapshot. Here a timeline is
-/// the main view of a conversation: in a room, it omits thread replies unless they are broadcasts.
+/// Finds the seqs of the messages in a conversation's *main view*, as one account sees it. In a
+/// room, the main view omits thread replies unless they were also broadcast to the room. The code
+/// calls this view a timeline; it is unrelated to the timelines of replication. All queries run in
+/// one read transaction.
 ///
 /// A search may have to skip any number of consecutive replies, so each search has a cost limit.
 /// Looking up one seq in the indexes costs 1.
@@ -48,7 +50,7 @@ public final class TimelineReads {
   /// @param marks for each conversation that the account has marked as unread, the first unread seq
   public record Filter(Set<Long> ignored, Map<ConversationId, Long> marks) {}
 
-  /// The newest messages of a timeline, excluding those from ignored accounts.
+  /// The newest messages in a conversation's main view, excluding messages from ignored accounts.
   ///
   /// @param last the seq of the newest message
   /// @param unread the seqs of the newest unread messages that are not deleted, in ascending order
@@ -56,9 +58,9 @@ public final class TimelineReads {
   ///   up to this seq
   record Tail(OptionalLong last, List<Long> unread, Optional<Long> unsearched) {}
 
-  /// A part of a timeline.
+  /// A range of messages in a conversation's main view.
   ///
-  /// @param seqs in the direction of the search
+  /// @param seqs their seqs, ordered in the direction of the search
   /// @param end the last seq that the search examined
   record Slice(Page<Long> seqs, long end) {}
 
@@ -99,7 +101,8 @@ public final class TimelineReads {
     return new Slice(seqs, forward ? next - 1 : next + 1);
   }
 
-  /// Returns the end of a timeline for an account that has read up to `readSeq`.
+  /// Returns the newest message and the unread messages in a conversation's main view, for an
+  /// account that has read up to `readSeq`.
   Tail tail(ConversationId conversation, long lastSeq, long readSeq, Filter filter) {
     long firstUnread =
         Math.min(readSeq + 1, filter.marks.getOrDefault(conversation, Long.MAX_VALUE));
@@ -131,7 +134,8 @@ public final class TimelineReads {
     return new Tail(last, unread.reversed(), isComplete ? Optional.empty() : Optional.of(next));
   }
 
-  /// Returns the timeline's seqs from `first` to `last`, ascending.
+  /// Returns the seqs from `first` to `last` that appear in the conversation's main view, in
+  /// ascending order.
   private List<Long> between(ConversationId conversation, long first, long last) {
     cost += last - first + 1;
     Set<Long> skipped = new HashSet<>(messageRows.hidden(account, conversation, first, last));

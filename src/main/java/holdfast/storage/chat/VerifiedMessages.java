@@ -15,7 +15,7 @@ public final class VerifiedMessages {
   private final ChatRows rows;
   private final IndexRows index;
 
-  /// Creates a reader. `main` and `index` must read the same snapshot.
+  /// Creates a reader. `main` and `index` must use the same read transaction.
   public VerifiedMessages(Sqlite main, IndexRows index) {
     this.rows = new ChatRows(main);
     this.index = index;

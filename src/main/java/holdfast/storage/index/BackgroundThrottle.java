@@ -29,7 +29,8 @@ final class BackgroundThrottle {
   /// The number of new rows per second at which the load counts as heavy.
   static final int HEAVY_ROWS_PER_SECOND = 4_000;
 
-  /// The length of one time slice, if the work can be interrupted that often.
+  /// The target length of one time slice. A slice lasts longer if `pauseIfDue` is not called often
+  /// enough.
   static final long SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   /// The upper limit on a slice's duration for the purpose of computing the pause. A slice takes

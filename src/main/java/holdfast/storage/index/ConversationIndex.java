@@ -38,7 +38,8 @@ public final class ConversationIndex {
   /// fills. With a value of 2, merging is complete when the next memtable is half full.
   private static final int MERGE_PACE = 2;
 
-  /// The combined weight limit of both memtables while `build` runs.
+  /// The limit on the combined size of both memtables while `build` runs, as measured by
+  /// `Memtable.weight`.
   private static final int BUILD_WEIGHT_MAX = 524_288;
 
   /// The number of messages and read marks that are indexed per transaction at startup.

@@ -99,8 +99,10 @@ public final class DedupTableLoader {
         .orElse(0L);
   }
 
-  /// Returns the highest request id between `fromId` and `toId`, after skipping as many of the
-  /// highest ids as `skipped` specifies. Returns 0 if no id remains.
+  /// Returns the highest request id between `fromId` and `toId`, or 0 if there is none.
+  ///
+  /// @param skipped the number of ids to ignore at the top of the range; 1 selects the
+  ///   second-highest id
   private static long newest(Sqlite main, long fromId, long toId, int skipped) {
     return main.query(
             """

@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Compares all indexes of a database with its rows: SQLite's own indexes, and the tables of
-/// `ConversationIndex`. Reads the messages once, and keeps only a few numbers per conversation and
-/// reader.
+/// Compares all indexes of a database with its rows. This covers SQLite's own indexes and the
+/// tables of `ConversationIndex`. The check reads the messages once, and keeps only a few numbers
+/// in memory for each conversation and each of its participants.
 public final class IndexCheck {
   private static final int FAULTS_MAX = 10;
 

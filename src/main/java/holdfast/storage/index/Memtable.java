@@ -25,8 +25,9 @@ final class Memtable {
   private final Map<ConversationId, Run> runs = new ConcurrentHashMap<>();
   private final Map<Row, Position> positions = new ConcurrentHashMap<>();
 
-  /// The rows that remain to be merged, in key order, so that consecutive writes go to the same
-  /// page. After a rollback, some may be empty.
+  /// The keys of the index rows that remain to be merged. They are sorted, so that consecutive
+  /// writes go to the same database page. After a rollback, a key may remain here although its row
+  /// no longer has any data.
   final NavigableSet<Row> unmerged = new TreeSet<>();
 
   private long weight;

@@ -19,9 +19,9 @@ import java.util.Optional;
 ///
 /// Words consist only of letters and digits, so user input cannot contain query syntax.
 public final class SearchTerms {
-  /// The length of the indexed prefixes. A search for a longer prefix looks up its first
-  /// characters, and then verifies each hit against the text. A search for a shorter prefix cannot
-  /// look it up in the index.
+  /// The length of the word prefixes that are indexed. To search for a longer prefix, only this
+  /// many characters are looked up, and each hit is then verified against the message text. A
+  /// shorter prefix cannot be looked up in the index at all.
   static final int PREFIX_LENGTH = 3;
 
   /// The maximum number of rooms named in an index query. If an account is in more rooms than this,

@@ -156,8 +156,8 @@ final class LogFile {
     return lastRecordOffset > PAGE_BYTES;
   }
 
-  /// Returns whether appending `step` would make the file longer than `fileBytes`, allowing for the
-  /// empty step that may have to follow it.
+  /// Returns whether appending `step` would make the file longer than `fileBytes`. Also counts the
+  /// space for an empty step, which must follow every change of term, vote or membership.
   boolean overflows(Step step, long fileBytes) {
     return end + padded(step.bytes()) + padded(STEP_BYTES) > fileBytes;
   }

@@ -401,8 +401,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return summary.positionAt(startIndex(0));
   }
 
-  /// Returns the index that would precede the log's first entry if the oldest `dropped` files were
-  /// deleted.
+  /// Returns the index that would precede the log's first entry if its oldest files were deleted.
+  ///
+  /// @param dropped the number of files that would be deleted
   private long startIndex(int dropped) {
     return files.stream().skip(dropped).mapToLong(LogFile::firstIndex).min().orElseThrow() - 1;
   }

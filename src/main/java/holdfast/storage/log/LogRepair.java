@@ -40,8 +40,9 @@ public final class LogRepair {
       if (database.position().index() > 0
           && List.of("", database.cluster().id()).contains(entries.cluster().id())) {
         applied = database.position();
-        // Copy the cluster id and key salt from the database only if they are equal, as they are
-        // after bootstrap. If they differ, one of the two values is corrupt.
+        // Copy the database's cluster id and key salt to the log, but only if the id equals the
+        // salt. Bootstrap sets both to the same value, so a difference means that one of them is
+        // corrupt.
         if (entries.cluster().equals(Cluster.UNKNOWN)
             && database.cluster().keySalt().equals(database.cluster().id())) {
           entries.setCluster(database.cluster());

@@ -72,10 +72,11 @@ public final class LogSummary {
     return Optional.ofNullable(memberships.lastEntry()).map(last -> last.getValue().position());
   }
 
-  /// Returns a copy of this summary that ends at the later `position`, although the entries in
-  /// between were lost. The lost entries must not have changed the membership. If `position` has a
-  /// newer term, the index at which that term began is unknown, so the copy forgets all earlier
-  /// terms.
+  /// Returns a copy of this summary that is extended to end at `position`. Used when the entries
+  /// leading up to `position` were lost; they must not have changed the membership.
+  ///
+  /// If `position` has a newer term, the index at which that term began is unknown, so the copy
+  /// forgets all earlier terms.
   LogSummary continuedTo(LogPosition position) {
     LogSummary copy = upTo(position.index() - 1);
     if (copy.last().term() != position.term()) {
@@ -145,8 +146,8 @@ public final class LogSummary {
     return copy;
   }
 
-  /// Called after the entries up to `index` were compacted away. Forgets the oldest of their terms
-  /// and memberships, beyond `TERMS_KEPT` and `MEMBERSHIPS_KEPT`.
+  /// Called after the entries up to `index` were compacted away. Of the terms and memberships of
+  /// compacted entries, only the newest `TERMS_KEPT` and `MEMBERSHIPS_KEPT` are retained.
   void onDeleted(long index) {
     for (int over = terms.headMap(index, true).size() - TERMS_KEPT; over > 0; over--) {
       terms.pollFirstEntry();

@@ -14,11 +14,12 @@ import org.slf4j.LoggerFactory;
 /// restarts:
 ///
 /// - *Unconfirmed:* the rows came from a snapshot, and have not yet been compared with those of
-///   other servers. They would share any corruption in the sender's rows, so this server is
+///   other servers. Any corruption in the sender's rows would have been copied, so this server is
 ///   excluded from checksum voting. The mark is removed once a majority, or all voters, have
 ///   confirmed the rows. The previous database is kept at least until then.
 /// - *Corrupt:* the rows are unreadable, or a majority has different rows. The server is excluded
-///   from checksum voting, transfers the primary role, sends no snapshots, and receives one.
+///   from checksum voting, transfers the primary role, and sends no snapshots. Its database is
+///   replaced with a snapshot from another server.
 ///
 /// If the servers' rows differ and no majority agrees, no database is marked or replaced until an
 /// operator chooses the correct one. Servers that lag behind still get snapshots in the meantime.
@@ -36,8 +37,9 @@ public final class DatabaseTrust {
 
   private static final String UNCONFIRMED = "snapshot.unverified";
 
-  /// The name of the file that marks the database as corrupt and contains the reason. It begins
-  /// with the database's name, so that an operator who moves `holdfast.db*` moves the marker, too.
+  /// The name of the marker file for a corrupt database. The file contains the reason. Its name
+  /// begins with the database's name, so that an operator who moves `holdfast.db*` moves the
+  /// marker, too.
   private static final String CORRUPT = DataDirectory.MAIN + "-untrusted";
 
   private static final Logger log = LoggerFactory.getLogger(DatabaseTrust.class);

@@ -30,7 +30,8 @@ final class MessageSalvage {
   /// The last seq of each conversation, according to the old index.
   private final Map<ConversationId, Long> heads = new HashMap<>();
 
-  /// The messages `from` to `to` are missing; their ids were between `afterId` and `beforeId`.
+  /// A range of missing messages in one conversation. Their seqs were `from` to `to`, and their ids
+  /// were between `afterId` and `beforeId`.
   private record Gap(
       ConversationId conversation, long from, long to, long afterId, long beforeId) {}
 
@@ -57,7 +58,8 @@ final class MessageSalvage {
     dropInvalidFiles();
     compareWithOldIndex();
     List<Gap> gaps = gaps();
-    // Fill the gaps in the order in which they end, so that each gets the earliest free ids.
+    // Gaps compete for the same unused ids. The gap that ends earliest is filled first, because it
+    // cannot use any later ids.
     gaps.sort(Comparator.comparingLong(Gap::beforeId));
     gaps.forEach(this::fill);
     renumber();
@@ -131,7 +133,8 @@ final class MessageSalvage {
     }
   }
 
-  /// Returns the location of each message in one row of the index, by id.
+  /// Decodes one row of `message_index`. Returns a map from each message id in that row to the
+  /// message's conversation and seq.
   private static Map<Long, Location> locationsIn(ResultSet entry) throws SQLException {
     Map<Long, Location> locations = new HashMap<>();
     ByteBuffer ids =

@@ -51,7 +51,8 @@ final class RowBatch {
   private static final byte TEXT = 1;
   private static final byte BLOB = 2;
 
-  /// A larger batch is always compressed, so that it fits into a frame.
+  /// The maximum size of an uncompressed batch. A larger batch is always compressed, so that it
+  /// fits into a network frame.
   private static final int UNCOMPRESSED_BYTES_MAX = 256 << 10;
 
   /// The number of bytes that are passed to or read from zlib in one call.

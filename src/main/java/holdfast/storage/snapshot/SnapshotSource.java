@@ -87,11 +87,12 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   private volatile Optional<Tail> tail = Optional.empty();
 
-  /// The tail of the snapshot, which is sent in chunks.
+  /// The tail of the snapshot: its last rows, which are read in one transaction and sent in chunks.
   ///
   /// @param from the receiver's cursor before the tail
   /// @param begins whether the tail is also the first part of the snapshot
-  /// @param base the cursor between two chunks, apart from the chunk number
+  /// @param base the template for the cursors between chunks, which differ only in their chunk
+  ///   number
   /// @param end the cursor after the last chunk
   private record Tail(
       String from,
@@ -270,7 +271,9 @@ final class SnapshotSource implements SnapshotStore.Source {
     return cut[0] ? last[0] : upTo;
   }
 
-  /// Adds a row as part of the command `id`. Verifies it first if it is a message.
+  /// Adds `row` to the batch. A row of the table `message` is verified against the index first.
+  ///
+  /// @param id the id of the command that created or changed the row
   private void add(RowBatch rows, IndexRows indexed, String table, long id, ResultSet row)
       throws SQLException {
     if (table.equals("message")) {

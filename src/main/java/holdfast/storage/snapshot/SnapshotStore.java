@@ -15,7 +15,8 @@ public interface SnapshotStore {
   /// Reads this server's applied state in parts. Not thread-safe.
   interface Source extends AutoCloseable {
     /// Returns the next part for a receiver whose cursor is `reached`, or empty if the receiver is
-    /// ahead of this server's applied state. Pauses while clients are writing.
+    /// ahead of this server's applied state. If clients are writing, the call may sleep briefly to
+    /// leave them disk and CPU time.
     ///
     /// @param continues whether the receiver's rows match this server's history; if not, the
     ///   snapshot starts over

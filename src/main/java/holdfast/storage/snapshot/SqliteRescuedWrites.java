@@ -129,8 +129,9 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
       rows.inTransaction(() -> {
         if (rows.prepare("INSERT OR IGNORE INTO move VALUES (?)").with(move).update() > 0) {
           rows.run("UPDATE rescued SET done = 0 WHERE done = " + APPLIED);
-          // Lower `since` for the writes that were rescued earlier, because the new timeline may
-          // have diverged at an earlier command than the previous one did.
+          // The new timeline may have diverged at an earlier command than the previous timeline
+          // did. In that case, move `since` back to that command for the writes that were already
+          // rescued.
           rows.prepare("UPDATE rescued SET since = ?1 WHERE since > ?1").with(since).update();
           source.accept((oldId, command, unreplayable) -> {
             insert.with(++position[0], oldId, before + 1, since).set(5, command).update();

@@ -22,7 +22,7 @@ public record StateFile(
     Path file, String clusterId, LogPosition position, long time, long accounts, long messages) {
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// Returns this description with the new path `moved`.
+  /// Returns a copy of this record whose `file` is the given path.
   StateFile at(Path moved) {
     return new StateFile(moved, clusterId, position, time, accounts, messages);
   }

@@ -109,7 +109,8 @@ public final class Schema {
     return migrations.get(version - baseVersion() - 1);
   }
 
-  /// Runs the pending migrations up to `commandVersion`, in the open transaction.
+  /// Runs each pending migration whose command version is at most `commandVersion`, in the open
+  /// transaction.
   public void migrate(Sqlite sqlite, int commandVersion) {
     for (int next = versionOf(sqlite) + 1;
         next <= version() && migrationTo(next).commandVersion() <= commandVersion;

@@ -19,8 +19,8 @@ public final class SyncedFile implements AutoCloseable {
     file = new RandomAccessFile(path.toFile(), "rw");
   }
 
-  /// Waits until all writes are on disk (`fsync`). Only one thread may call this, because the
-  /// kernel reports a failed write only once per open file.
+  /// Waits until all writes are on disk (`fsync`). Only one thread may call this method. The kernel
+  /// reports a failed write only once per open file, so a second thread could miss the failure.
   public void sync() {
     try {
       file.getFD().sync();
