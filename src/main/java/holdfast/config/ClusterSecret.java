@@ -51,7 +51,7 @@ public final class ClusterSecret {
     OPERATORS("operators", 32),
     /// Signs login tokens, together with a key in the replicated state.
     TOKENS("tokens", 32),
-    /// Hashes the addresses that users sign in from.
+    /// Hashes the IP addresses from which users sign in.
     ADDRESSES("addresses", 32),
     /// Encrypts the private key of the public certificate.
     CERTIFICATES("certificates", 32),

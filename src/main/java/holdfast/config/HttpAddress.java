@@ -35,10 +35,10 @@ public record HttpAddress(String host, OptionalInt port, int portOffset) {
     return portFor(clientPort, false);
   }
 
-  /// Returns the HTTP port of the server with this client port.
+  /// Returns the HTTP port of the server whose client port is `clientPort`.
   ///
-  /// @param isShared whether several servers share the configured port. The result is then the
-  ///   server's individual port, which is derived from `clientPort`, and not the shared port.
+  /// @param isShared whether several servers share the configured HTTP port. Each of them then also
+  ///   has a port of its own, derived from `clientPort`, and this method returns that port.
   public int portFor(int clientPort, boolean isShared) {
     int higher = clientPort + portOffset;
     int own = higher <= ConfigParsers.PORT_MAX ? higher : clientPort - portOffset;

@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The operator's declaration of which server runs on this machine. Normally a machine finds its
-/// server by looking for its own address in the `server.N` settings. Behind NAT that fails, because
-/// `server.N` has the public address, so the declaration is required.
+/// server by looking for its own address in the `server.N` settings. Behind NAT, the declaration is
+/// required, because `server.N` contains the public address, which is not one of the machine's own
+/// addresses.
 ///
 /// @param host the listen address, or empty to use the host of `server.N`
 /// @param ports the listen ports, or empty to use those of `server.N`
@@ -57,7 +58,7 @@ public record LocalServer(ServerId id, Optional<String> host, Optional<Ports> po
         id, Optional.of(full.host()), Optional.of(new Ports(full.clientPort(), full.peerPort())));
   }
 
-  /// Returns `server` with the address at which it listens.
+  /// Returns a copy of `server` whose address is replaced by its listen address.
   Member listening(Member server) {
     return server.movedTo(
         host.orElse(server.host()),

@@ -133,8 +133,8 @@ public record ServerConfig(
         .orElseGet(() -> LocalHost.matches(server.host()));
   }
 
-  /// Returns `server` with the address at which it listens. Behind NAT, this differs from the
-  /// address that other servers use.
+  /// Returns a copy of `server` whose address is replaced by its listen address. Behind NAT, the
+  /// listen address differs from the address that other servers use.
   public Member listening(Member server) {
     return local
         .filter(own -> own.id().equals(server.id()))
@@ -142,8 +142,9 @@ public record ServerConfig(
         .orElse(server);
   }
 
-  /// Returns `server` with the address at which commands on this machine can reach it. The public
-  /// address may not work, because many routers do not support NAT loopback.
+  /// Returns a copy of `server` with the address that commands on this machine should connect to.
+  /// The public address may not work from this machine, because many routers do not support NAT
+  /// loopback.
   public Member dialed(Member server) {
     Member bound = listening(server);
     return MemberReader.isWildcard(bound.host())
@@ -151,7 +152,8 @@ public record ServerConfig(
         : bound;
   }
 
-  /// Returns advice on running a server whose address this machine does not have.
+  /// Returns advice for the operator on how to run a server behind NAT, where the server's
+  /// configured address is not an address of this machine.
   ///
   /// @param number the server's number, or a placeholder
   public String natAdvice(String number) {
@@ -175,7 +177,8 @@ public record ServerConfig(
   }
 
   /// Returns the URL of the web client on `server`. The result is the same on all machines. It is
-  /// empty if there is no usable URL, or if only the server itself knows the port.
+  /// empty if there is no usable URL, or if the port is chosen at startup (port 0) and is therefore
+  /// known only to that server.
   public Optional<String> webUrl(Member server) {
     if (web.address().isEmpty()) {
       return Optional.empty();
@@ -531,8 +534,9 @@ public record ServerConfig(
     }
 
     /// Resolves a path relative to the config file's directory. Rejects shell syntax such as a
-    /// leading `~` or `$`, because it is not expanded. Data would be written to an unintended
-    /// directory, and would seem lost once the operator corrected the setting.
+    /// leading `~` or `$`, because Holdfast does not expand it. If such a path were accepted, data
+    /// would be written to an unintended directory, and would seem lost once the operator corrected
+    /// the setting.
     private Path path(ConfigValue entry) throws ConfigException {
       String value = entry.value();
       if (value.isEmpty()) {

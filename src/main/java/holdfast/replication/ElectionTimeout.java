@@ -21,9 +21,9 @@ final class ElectionTimeout {
   /// detect a failed primary.
   static final int FACTOR_MAX = 5;
 
-  /// The number of round trips in the timeout, which is `ROUND_TRIPS` round trips plus `HEARTBEATS`
-  /// heartbeat intervals. This leaves time for TCP to retransmit a lost packet. The first
-  /// retransmission takes a round trip plus 200 ms, and the second takes twice as long.
+  /// The timeout is the sum of `ROUND_TRIPS` round-trip times and `HEARTBEATS` heartbeat intervals.
+  /// This leaves time for TCP to retransmit a lost packet. The first retransmission takes a round
+  /// trip plus 200 ms, and the second takes twice as long.
   private static final int ROUND_TRIPS = 3;
 
   private static final int HEARTBEATS = 2;
@@ -58,8 +58,8 @@ final class ElectionTimeout {
     this.rank = rank;
   }
 
-  /// Returns the minimum timeout. It is also the check-quorum interval, and the time for which a
-  /// primary is considered alive after a heartbeat.
+  /// Returns the minimum election timeout. The same value serves as the check-quorum interval, and
+  /// as the time for which a backup considers its primary alive after a heartbeat.
   int min() {
     return timeoutTicks;
   }
@@ -150,8 +150,8 @@ final class ElectionTimeout {
     return new ElectionTiming(timeoutTicks, roundTripTicks, backupRank);
   }
 
-  /// Adopts the timing that the primary announced. The timeout never drops below the configured
-  /// one.
+  /// Adopts the election timing announced by the primary. An announced timeout that is shorter than
+  /// this server's configured timeout is raised to the configured value.
   void adopt(ElectionTiming timing) {
     int wanted = Math.min(timing.timeoutTicks(), maxTicks());
     timeoutTicks = Math.max(settings.electionTicksMin(), wanted);

@@ -25,14 +25,15 @@ import java.util.function.Predicate;
 /// Holds this server's hard state and role, and handles every event that changes them (thesis §3.4,
 /// §4.2.3, §6.2, §9.6).
 final class Elections {
-  /// How long a server that has lost its database delays its own election after denying its vote to
-  /// a candidate with an outdated log. The value is a multiple of the maximum election timeout.
+  /// How long a server without a database waits before starting its own election, once it has
+  /// denied its vote to a candidate with an outdated log. The value is a multiple of the maximum
+  /// election timeout.
   private static final int TIMEOUTS_AFTER_REJECTION = 2;
 
-  /// How long a server that has lost its database delays its own election if it gets no vote
-  /// request. The value is a multiple of the maximum election timeout. The server cannot wait
-  /// forever: if only a learner still had a database, all voters would be waiting, and no primary
-  /// would be elected.
+  /// How long a server without a database waits before starting its own election, if it receives no
+  /// vote request. It waits so that a server that still has its database can win. It cannot wait
+  /// forever, because all voters may have lost their databases, and no primary would then be
+  /// elected. The value is a multiple of the maximum election timeout.
   private static final int TIMEOUTS_WITHOUT_CANDIDATE = 20;
 
   private final ServerId self;
@@ -63,15 +64,19 @@ final class Elections {
 
   private PrimaryPreference preference = PrimaryPreference.NONE;
 
-  /// The earliest tick at which this server may start an election if it has lost its database.
+  /// The earliest tick at which this server may start an election. This limit applies only if the
+  /// server has lost its database.
   private long lastResortTick;
 
   /// Whether the last tick had `mayCampaign` set to false.
   private boolean campaignBlocked;
 
-  /// Starts as a backup without a known primary, regardless of the server's previous role. It
-  /// grants no vote for `electionTicksMin`, because it may have acknowledged a heartbeat just
-  /// before it stopped. A server that has never saved a term has acknowledged nothing, and may vote
+  /// Creates the election state of a backup without a known primary, regardless of the server's
+  /// previous role.
+  ///
+  /// The server grants no vote during its first `electionTicksMin` ticks. It may have acknowledged
+  /// a heartbeat just before it stopped, and the primary relies on it not to vote for that long
+  /// after a heartbeat. A server that has never saved a term has acknowledged nothing, and may vote
   /// immediately.
   Elections(
       ServerId self,
@@ -208,9 +213,10 @@ final class Elections {
     return !log.mayHaveLostEntries() && Quorum.reached(membership(), self::equals);
   }
 
-  /// Starts a pre-vote. A server that does not count as a voter keeps waiting, since it could not
-  /// win. A removed server still starts elections until it knows that its removal is committed,
-  /// because it may be the only server that has the new membership in its log (thesis §4.2.2).
+  /// Starts a pre-vote if this server is eligible to become primary, and otherwise restarts the
+  /// election timer. A removed server remains eligible until it knows that its removal is
+  /// committed, because it may be the only server that has the new membership in its log (thesis
+  /// §4.2.2).
   private void onElectionTimeout() {
     boolean counts = membership().counts(self) || log.memberships().joint().before().counts(self);
     if (counts && !log.mayHaveLostEntries() && (log.hasState() || isLastResort())) {
@@ -221,8 +227,9 @@ final class Elections {
     }
   }
 
-  /// Returns whether this server may start an election even without a database, because the servers
-  /// that do have a database have had enough time to win.
+  /// Returns whether this server may start an election even though it has lost its database. That
+  /// is allowed once the servers that still have a database have had enough time to win an
+  /// election.
   private boolean isLastResort() {
     return timer.now() >= lastResortTick;
   }
@@ -411,10 +418,10 @@ final class Elections {
     }
   }
 
-  /// Ends a lost pre-vote. This server resumes following the previous primary only if a voter
-  /// reported that the primary is alive. Otherwise it forgets the primary. This matters if the
-  /// pre-vote failed because too many voters are dead: the primary has then lost its quorum too,
-  /// and clients must be told that there is no primary.
+  /// Ends a pre-vote that this server has lost. If a voter reported that the previous primary is
+  /// alive, this server follows that primary again. Otherwise it forgets the primary. The pre-vote
+  /// may have failed because too many voters are dead. In that case, the previous primary has no
+  /// quorum either, and clients must be told that there is no primary.
   private void endPreVote(Votes votes, Backup before) {
     boolean primaryAlive = votes.deniedFor(VoteDenial.PRIMARY_ALIVE);
     boolean soon = (!primaryAlive || isDead(before.primary())) && !votes.deniedForLog();
@@ -428,9 +435,9 @@ final class Elections {
     }
   }
 
-  /// Schedules an early new election if the votes are split and only the previous primary, which
-  /// has probably failed, could still break the tie. If that server's vote does arrive before the
-  /// new election starts, the vote is counted as usual.
+  /// Schedules an early new election if the vote is split. The vote counts as split if this server
+  /// can no longer win without the vote of the previous primary, which has probably failed. If the
+  /// previous primary's vote does arrive before the new election starts, it is counted as usual.
   private void retrySoonIfSplit(Votes votes) {
     if (votes.deniedFor(VoteDenial.ALREADY_VOTED)
         && !votes.deniedForLog()
@@ -450,9 +457,9 @@ final class Elections {
     return primary.isPresent() && dead.contains(primary.get());
   }
 
-  /// Adopts a higher term seen in a response, and schedules an election in which the sender can
-  /// take part. If this server is primary, it steps down. Does nothing if this server is a backup
-  /// that follows a live primary.
+  /// Adopts a higher term seen in a response, stepping down if this server is primary. Also
+  /// schedules an early election, because the server that sent the response rejects all messages
+  /// from lower terms. Does nothing if this server is a backup that follows a live primary.
   void learnTerm(long term) {
     if (voteRules().livePrimary().filter(id -> !id.equals(self)).isEmpty()) {
       campaignSoon(term);
@@ -668,9 +675,9 @@ final class Elections {
       long appliedIndex,
       Predicate<ServerId> silent) {
     /// Returns the membership for a new timeline, or empty if creating a timeline could lose
-    /// committed entries. Nothing is lost if there are exactly two voters: every commit then needs
-    /// both, so this server has every committed entry. The two-voter membership must also be
-    /// committed, and must be the latest one in the log.
+    /// committed entries. Creating a timeline is safe if this server is one of exactly two voters.
+    /// Every commit then needs both voters, so this server has every committed entry. The two-voter
+    /// membership must be the latest membership in the log, and must be committed.
     Optional<Membership> safeMembership() {
       boolean isSafe =
           latest.voters().size() == 2
@@ -730,7 +737,7 @@ final class Elections {
       }
     }
 
-    /// Votes for `candidate` in `term`, which is the current or a later one.
+    /// Records a vote for `candidate` in `term`, which must not be lower than the current term.
     void vote(long term, ServerId candidate) {
       current = new HardState(term, Optional.of(candidate));
     }

@@ -12,10 +12,10 @@ public sealed interface Event {
   /// its election timer only by `listened`, so that it does not start an election just because its
   /// own process was paused.
   ///
-  /// @param listened the number of elapsed ticks in which this server was waiting for input, at
-  ///   least 1. It was paused or busy during the remaining ticks.
-  /// @param mayCampaign whether this server may start an election now. It votes as usual in either
-  ///   case.
+  /// @param listened how many of the elapsed ticks this server spent waiting for input, at least 1.
+  ///   During the other ticks, it was paused or busy.
+  /// @param mayCampaign whether this server may start an election now. This does not affect how it
+  ///   votes.
   record Tick(int elapsed, int listened, boolean mayCampaign) implements Event {}
 
   /// A message received from another server. The caller has checked that the link is authenticated,
@@ -43,8 +43,8 @@ public sealed interface Event {
   /// create a timeline.
   record TimelineProposed(byte[] command, boolean forced) implements Event {}
 
-  /// Reports that an operator allows this server to take part in elections normally again, even
-  /// though log corruption may have destroyed some of its entries (see
+  /// Reports that an operator has accepted the possible loss of entries from this server's corrupt
+  /// log. The server then takes part in elections normally again (see
   /// `Replica.mayHaveLostEntries`).
   record LossAccepted() implements Event {}
 

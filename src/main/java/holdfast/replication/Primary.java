@@ -85,9 +85,9 @@ final class Primary implements RoleState {
     return log.termAt(log.commitIndex()).equals(Optional.of(term));
   }
 
-  /// Returns whether proposals are rejected because of a hand-over. A primary that has lost its
-  /// database is always handing over, because it cannot serve clients. Its only task is to
-  /// replicate its log to a successor.
+  /// Returns whether this primary is handing over its role, and therefore rejects proposals. A
+  /// primary that has lost its database is always handing over, because it cannot serve clients.
+  /// Its only task is to replicate its log to a successor.
   boolean handingOver() {
     return handOver.isPresent() || !log.hasState();
   }
@@ -183,8 +183,8 @@ final class Primary implements RoleState {
         settings.survivorTicks() > 0);
   }
 
-  /// Returns whether a committed membership no longer has this server as a voter, so that it must
-  /// step down (thesis §4.2.2).
+  /// Returns whether this server must step down because a committed membership change has removed
+  /// it from the voters (thesis §4.2.2).
   boolean isRemoved() {
     return membership().isBootstrapped()
         && !log.memberships().joint().pending()
@@ -235,8 +235,8 @@ final class Primary implements RoleState {
     }
   }
 
-  /// Returns the number of ticks until the next heartbeat, or 1 if another timer may expire
-  /// earlier.
+  /// Returns the number of ticks until the next heartbeat is due. Returns 1 if the hand-over
+  /// timeout or the check-quorum timeout may expire before then.
   int ticksToTimer(long tick) {
     long toHeartbeat = heartbeatTick + settings.heartbeatTicks() - tick;
     return toHeartbeat > 1 && handOver.isEmpty() && members.isQuorumActive(tick + toHeartbeat)

@@ -37,9 +37,9 @@ final class Progress {
   /// In REPLICATE state, the unacknowledged batches, identified by their last index.
   private final SendWindow inFlight;
 
-  /// The highest commit index that the member has been told and could use. A member cannot commit
-  /// entries that it lacks, so an announced commit index is recorded here only up to the member's
-  /// last known entry, including any entries sent in the same message.
+  /// The highest commit index announced to the member so far. A member cannot commit entries that
+  /// it lacks. Each announced index is therefore capped at the member's last known entry before it
+  /// is recorded here. Entries sent in the same message as the announcement count as known.
   private long sentCommit;
 
   /// The highest heartbeat round acknowledged in this term, and the tick when it was sent.
@@ -57,15 +57,17 @@ final class Progress {
   /// heartbeat.
   private long inSyncTick = NONE;
 
-  /// The first heartbeat round sent after a REPLICATE that is still unacknowledged. It is used to
-  /// detect lost messages. Links preserve order, so if this round is acknowledged before the
-  /// entries up to `markIndex`, those entries were lost.
+  /// The first heartbeat round that was sent after a still unacknowledged REPLICATE. `markIndex` is
+  /// the last log index sent before that round. The two fields detect lost messages: links preserve
+  /// order, so if the round is acknowledged before the entries up to `markIndex`, those entries or
+  /// their acknowledgement were lost.
   private long markRound = NONE;
 
   private long markIndex;
 
-  /// In SNAPSHOT state, the last log index in the member's first heartbeat acknowledgement. If a
-  /// later acknowledgement reports a different index, the member has probably installed a snapshot.
+  /// The last index of the member's log, as reported in its first heartbeat acknowledgement after
+  /// it entered SNAPSHOT state. If a later acknowledgement reports a different index, the member
+  /// has probably installed a snapshot.
   private long reportedIndex = NONE;
 
   /// In SNAPSHOT state, whether the member is on a lower timeline.

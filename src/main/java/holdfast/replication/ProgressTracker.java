@@ -104,14 +104,15 @@ final class ProgressTracker {
     return voter.equals(self) || progress(voter).map(p -> p.ackedRound() >= round).orElse(false);
   }
 
-  /// Check quorum (thesis §6.2): returns whether a quorum has acknowledged a heartbeat round that
-  /// was *sent* within the last election timeout. A voter does not vote for another server for one
-  /// election timeout after a heartbeat, so this primary steps down before a new primary can be
-  /// elected.
+  /// Implements check quorum (thesis §6.2). Returns whether a quorum has acknowledged a heartbeat
+  /// round that was *sent* within the last election timeout. After receiving a heartbeat, a voter
+  /// denies its vote to other servers for one election timeout. Measuring from the time of sending
+  /// therefore ensures that this primary steps down before a new primary can be elected.
   ///
-  /// A voter also counts if it has acknowledged new entries within that time, however long ago they
-  /// were sent. This is needed on a congested link, where heartbeats are queued behind entries.
-  /// Each REPLICATE restarts the voter's election timer, just as a heartbeat does.
+  /// A voter also counts if it has acknowledged new entries within the last election timeout,
+  /// however long ago they were sent. This is needed on a congested link, where heartbeats are
+  /// queued behind entries. Each REPLICATE restarts the voter's election timer, just as a heartbeat
+  /// does.
   boolean isQuorumActive(long tick) {
     long since = tick - timeout.min() + 1;
     return Quorum.reached(
@@ -220,9 +221,9 @@ final class ProgressTracker {
   }
 
   /// Returns whether this server has applied the first entry of its timeline, so that a snapshot
-  /// would contain that entry. A snapshot taken earlier would give the receiver the current term
-  /// but an outdated membership. That membership could allow the receiver to make itself the only
-  /// voter, although it lacks entries that this timeline has committed (survivor rule 7b).
+  /// would contain that entry. An earlier snapshot would give its receiver the current term but an
+  /// outdated membership. With that membership, the receiver might make itself the only voter, even
+  /// though it lacks entries that were committed in this timeline (survivor rule 7b).
   private boolean hasAppliedTimelineStart() {
     long membershipTerm = log.memberships().applied().term();
     return log.termAt(log.commitIndex()).equals(Optional.of(term))

@@ -38,11 +38,13 @@ public final class Replica {
   private final TimelineFilter filter;
   private long lastCommitIndex;
 
-  /// Creates a backup without a known primary, regardless of the server's previous role. It grants
-  /// no vote for `electionTicksMin`, because it may have acknowledged a heartbeat just before it
-  /// stopped.
+  /// Creates a backup without a known primary, regardless of the server's previous role.
   ///
-  /// @param noop the command of the first entry of a term
+  /// The server grants no vote during its first `electionTicksMin` ticks. It may have acknowledged
+  /// a heartbeat just before it stopped, and the primary relies on it not to vote for that long
+  /// after a heartbeat.
+  ///
+  /// @param noop the no-op command that a new primary appends as the first entry of its term
   public Replica(
       ServerId self,
       ReplicaSettings settings,
@@ -345,9 +347,9 @@ public final class Replica {
   }
 
   /// Returns whether this server may have lost acknowledged entries because its log was corrupt. If
-  /// so, it starts no election, and votes only for candidates whose log ends in a later term than
-  /// the term in which the loss occurred. These restrictions end when this server receives an entry
-  /// of such a later term, or with `Event.LossAccepted`.
+  /// so, it starts no election, and votes only for candidates whose last entry is from a term after
+  /// the loss. These restrictions end when this server receives an entry from a term after the
+  /// loss, or when an operator accepts the loss (`Event.LossAccepted`).
   public boolean mayHaveLostEntries() {
     return log.mayHaveLostEntries();
   }
@@ -367,10 +369,13 @@ public final class Replica {
     return log.memberships().committed();
   }
 
-  /// Returns the latest applied membership. Unlike `committedMembership`, it is still known to be
-  /// committed after a restart, because the commit index is saved before entries are applied. A
-  /// removed server may therefore be told to leave only once its removal is applied. Until then,
-  /// its acknowledgement may be needed to commit the removal again.
+  /// Returns the latest applied membership.
+  ///
+  /// After a restart, this server still knows that the applied membership is committed, because the
+  /// commit index is saved before entries are applied. That is not true of `committedMembership`. A
+  /// removed server may therefore be told to leave only once its removal is applied. Before that, a
+  /// restart could make it necessary to commit the removal again, which may require the removed
+  /// server's acknowledgement.
   public Membership appliedMembership() {
     return log.memberships().applied();
   }
@@ -401,8 +406,8 @@ public final class Replica {
         : Optional.empty();
   }
 
-  /// Returns the reason why this server would not append the membership `wanted` now, or empty if
-  /// it would.
+  /// Returns the reason why this server would reject `wanted` as the next membership now, or empty
+  /// if it would append that membership to the log.
   public Optional<ChangeDenial> denialOf(Membership wanted) {
     return elections.state() instanceof Primary primary
         ? primary.denialOf(wanted)
@@ -431,8 +436,8 @@ public final class Replica {
     return elections.soloMembership(false);
   }
 
-  /// Returns whether `soloMembership` will be present once the other voter has been silent for long
-  /// enough.
+  /// Returns whether this server could create a timeline if the other voter stayed silent for long
+  /// enough. This is the check of `soloMembership`, without the condition that the voter is silent.
   public boolean canGoSoloOnceSilent() {
     return elections.canGoSoloOnceSilent();
   }
@@ -453,10 +458,10 @@ public final class Replica {
         && membership().voters().size() == 1;
   }
 
-  /// Returns how many more voter failures the cluster tolerates. If `ReplicaSettings.survivorTicks`
-  /// is set, the count assumes that voters fail one at a time. Returns 0 if this server is not
-  /// primary, or if an in-sync voter has not yet applied the latest membership (docs/DESIGN.md, The
-  /// last survivor).
+  /// Returns how many more voter failures the cluster tolerates. If survivor mode is on
+  /// (`ReplicaSettings.survivorTicks`), the count assumes that voters fail one at a time. Returns 0
+  /// if this server is not primary, or if an in-sync voter has not yet applied the latest
+  /// membership (docs/DESIGN.md, The last survivor).
   public int failuresTolerated() {
     return elections.state() instanceof Primary primary ? primary.members().failuresTolerated() : 0;
   }
@@ -491,8 +496,8 @@ public final class Replica {
     return elections.state() instanceof Primary primary ? primary.members().matchIndex(peer) : 0;
   }
 
-  /// Returns the bandwidth of the link to `peer` in command bytes per tick if replication saturates
-  /// that link, and 0 otherwise.
+  /// Returns the bandwidth of the link to `peer`, in command bytes per tick. Returns 0 unless
+  /// replication currently saturates that link.
   public double saturatedBandwidth(ServerId peer) {
     return elections.state() instanceof Primary primary
         ? primary.members().progress(peer).map(Progress::saturatedBandwidth).orElse(0.0)
@@ -511,9 +516,9 @@ public final class Replica {
     return timeout.min();
   }
 
-  /// Returns whether `peer` has acknowledged a heartbeat that was sent within the last maximum
-  /// election timeout. Returns true for the primary itself, and always false if this server is not
-  /// primary.
+  /// Returns whether `peer` has acknowledged a recent heartbeat, which is a heartbeat sent no
+  /// longer ago than the maximum election timeout. A primary always considers itself up. Returns
+  /// false if this server is not primary.
   public boolean isUp(ServerId peer) {
     return elections.state() instanceof Primary primary && primary.members().isUp(peer);
   }

@@ -23,7 +23,8 @@ public sealed interface ReplicaResponse {
     NOT_PRIMARY,
     /// A hand-over is in progress.
     HANDING_OVER,
-    /// There are more uncommitted bytes than `ReplicaSettings.uncommittedBytesMax`.
+    /// The uncommitted commands would exceed `ReplicaSettings.uncommittedBytesMax`, or the cluster
+    /// is not bootstrapped yet.
     BUSY
   }
 }

@@ -22,14 +22,16 @@ sealed interface RoleState
   /// The state of a pre-candidate, which asks the voters whether it could win an election in the
   /// next term, without entering that term (thesis §9.6).
   ///
-  /// @param before the previous state, which is restored if the pre-vote fails
+  /// @param before the server's previous state as a backup, which is restored if its primary turns
+  ///   out to be alive
   record PreCandidate(Votes votes, Backup before) implements RoleState {}
 
   /// The state of a candidate, which has voted for itself and requests votes in its term.
   record Candidate(Votes votes) implements RoleState {}
 
-  /// The responses to one round of vote or pre-vote requests. A grant replaces an earlier denial
-  /// from the same voter, which may have been a late response to the previous round.
+  /// The responses to one round of vote or pre-vote requests. If a voter first denies its vote and
+  /// then grants it, the grant counts, because the denial may have been a late response to the
+  /// previous round.
   final class Votes {
     enum Outcome {
       WON,

@@ -18,12 +18,13 @@ public final class SendWindow {
   /// window is smaller.
   private static final long INITIAL_BYTES = 32 << 10;
 
-  /// The minimum window size. A larger window is sent in several parts, and this is also the
-  /// minimum size of a part.
+  /// The minimum window size. A larger window is filled by several messages, called parts. The size
+  /// limit of each part is also at least this value, as long as the window has that much free
+  /// space.
   private static final long PART_BYTES = 16 << 10;
 
-  /// The number of parts in which a full window is sent, so that the link stays busy while one part
-  /// is being acknowledged.
+  /// The number of messages (parts) that a full window is split into, so that the link stays busy
+  /// while the sender waits for the acknowledgement of one part.
   private static final int PARTS = 4;
 
   /// The maximum factor by which the window grows in one round.
@@ -36,10 +37,10 @@ public final class SendWindow {
   /// default).
   private static final int ROUND_TRIP_QUEUE_TIMES = 100;
 
-  /// How long the minimum round-trip time stays valid while the estimated window is small, as a
-  /// multiple of `queueTime` (1 s by default). It is shorter than `ROUND_TRIP_QUEUE_TIMES`, because
-  /// a small estimate may come from an outdated round-trip time, for example after a disk has
-  /// slowed down or a route has changed.
+  /// Replaces `ROUND_TRIP_QUEUE_TIMES` while the estimated window is small: the minimum round-trip
+  /// time then expires after this multiple of `queueTime` (1 s by default). It expires sooner
+  /// because an outdated round-trip time may be the reason for the small estimate, for example
+  /// after a disk has slowed down or a route has changed.
   private static final int SMALL_WINDOW_QUEUE_TIMES = 10;
 
   private static final long NONE = Long.MAX_VALUE;
@@ -70,8 +71,8 @@ public final class SendWindow {
   /// again.
   private boolean draining;
 
-  /// The highest rate since `rateTime`, and the highest rate of the previous period, in bytes per
-  /// time unit.
+  /// The highest rate sample since `rateTime`, in bytes per time unit. `previousRate` is the
+  /// highest sample of the period before `rateTime`.
   private double rate;
 
   private double previousRate;

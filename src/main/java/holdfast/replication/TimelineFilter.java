@@ -61,8 +61,8 @@ final class TimelineFilter {
     return highestNumber;
   }
 
-  /// Returns the live primary of a higher timeline that this server is waiting to join. While there
-  /// is one, this server starts no election in its own timeline.
+  /// Returns the live primary of a higher timeline, if this server is waiting to join that
+  /// timeline. While it is waiting, this server starts no election in its own timeline.
   Optional<ServerId> higherPrimary() {
     return higherPrimary.map(HigherPrimary::primary);
   }

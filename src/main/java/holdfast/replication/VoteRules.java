@@ -20,9 +20,9 @@ record VoteRules(
     if (request.term() < hardState.term()) {
       return Optional.of(VoteDenial.STALE_TERM);
     }
-    // A live primary is a reason to deny the vote, with two exceptions. If the candidate is that
-    // primary, it has evidently stepped down. In a take-over, the primary itself requested the
-    // election (thesis §3.10, §4.2.3).
+    // Deny the vote while a primary is alive, with two exceptions. The first is that the candidate
+    // is that primary, which has then evidently stepped down. The second is a take-over, in which
+    // the primary itself requested the election (thesis §3.10, §4.2.3).
     boolean otherAlive = livePrimary.isPresent() && !livePrimary.get().equals(candidate);
     if ((otherAlive || aliveUnknown) && !request.takeOver()) {
       return Optional.of(VoteDenial.PRIMARY_ALIVE);

@@ -32,8 +32,9 @@ final class ClientPorts implements AutoCloseable {
   /// Maximum bytes that a client may leave unread before it is disconnected with SLOW_CONSUMER.
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
-  /// The memory budget of all connections together, in eighths of the heap.
-  /// `EIGHTHS_UNAUTHENTICATED` is the budget of the unauthenticated connections.
+  /// The total memory budget of all client connections, in eighths of the heap.
+  /// `EIGHTHS_UNAUTHENTICATED` is the total budget of the unauthenticated connections, in the same
+  /// unit.
   private static final int EIGHTHS_OF_HEAP = 3;
 
   private static final int EIGHTHS_UNAUTHENTICATED = 2;

@@ -40,10 +40,10 @@ final class FileDescriptorLimit {
     return most;
   }
 
-  /// Returns the number of descriptors available to clients: `limit` minus `RESERVED`, but at least
-  /// half of `limit`. If `limit` is below about 600, few descriptors are left for the server
-  /// itself. Excess connections can then briefly exhaust them, because each holds a descriptor
-  /// until it has been rejected.
+  /// Returns the number of file descriptors available to clients: `limit` minus `RESERVED`, but at
+  /// least half of `limit`. If `limit` is below about 600, few descriptors are left for the server
+  /// itself. Connections beyond the connection limit can then briefly use up the remaining
+  /// descriptors, because each connection holds a descriptor until it has been rejected.
   static int availableToClients(int limit) {
     return Math.max(limit / 2, limit - RESERVED);
   }

@@ -16,10 +16,11 @@ import org.slf4j.LoggerFactory;
 final class IrcPort {
   private static final Logger log = LoggerFactory.getLogger(IrcPort.class);
 
-  /// How many higher ports to try if the preferred port is taken and several servers share the
-  /// machine. The preferred port depends on the server's position in the config file. After a
-  /// server is replaced, positions shift, but the running servers keep their old ports until they
-  /// restart.
+  /// How many higher port numbers to try if the preferred port is taken and several servers share
+  /// the machine. A server's preferred port depends on its position among this machine's servers,
+  /// ordered by ID. When a server is replaced, the positions shift, but the running servers keep
+  /// their old ports until they restart. The new server's preferred port may therefore still be in
+  /// use.
   private static final int EXTRA_PORTS_MAX = 16;
 
   private static final int PORT_MAX = 65_535;

@@ -35,7 +35,7 @@ public final class JoinClient {
   private final int seedPort;
 
   /// The members returned by the first successful join. They are cached because this server may
-  /// restart to install a snapshot, and the seed may be down by then.
+  /// restart within the same process to install a snapshot, and the seed may be down by then.
   private Optional<List<Member>> members = Optional.empty();
 
   private JoinClient(Member own, String seedHost, int seedPort) {

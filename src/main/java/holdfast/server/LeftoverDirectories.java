@@ -49,9 +49,9 @@ public final class LeftoverDirectories {
     }
   }
 
-  /// Fails if this server would start an empty cluster although the data directory holds the data
-  /// of a server that is not listed in the config file. That happens when a package installation
-  /// has overwritten the operator's config file.
+  /// Fails if this server would start an empty cluster and ignore existing data. Data is ignored if
+  /// it belongs to a server that is not listed in the config file. That happens when a package
+  /// installation has overwritten the operator's config file.
   ///
   /// @throws StartException with exit status 4
   static void checkNoDataIsIgnored(ServerConfig config, ServerId self) throws StartException {
@@ -68,9 +68,9 @@ public final class LeftoverDirectories {
     } catch (IOException e) {
       throw new StartException(StartException.FAILED, FileOwner.describe(e));
     }
-    // Starting empty is allowed if the config file lists servers on other machines. This server
-    // then cannot bootstrap a new cluster on its own, and it may be a legitimate replacement for
-    // the unlisted server.
+    // Allow this server to start without data if the config file lists servers on other machines.
+    // This server then cannot bootstrap a new cluster on its own, and it may be a legitimate
+    // replacement for the unlisted server.
     if (!ignored.isEmpty()
         && named.stream().noneMatch(LeftoverDirectories::isUsed)
         && config.servers().stream().allMatch(config::isLocal)) {

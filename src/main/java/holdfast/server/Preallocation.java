@@ -6,8 +6,8 @@ package holdfast.server;
 /// @param logFileBytesMax the maximum size of a log file; files are smaller if `log.keep` is small
 /// @param walBytes the initial size of the database's write-ahead log
 public record Preallocation(int logFileBytesMax, long walBytes) {
-  /// The production sizes. One log file holds about a second of writes at full speed. SQLite's
-  /// write-ahead log is preallocated slightly beyond the size at which it is reset, so it normally
-  /// never grows.
+  /// The sizes used in production. One file of the replicated log holds about a second of writes at
+  /// full speed. SQLite's write-ahead log is preallocated slightly beyond the size at which it is
+  /// reset, so it normally never grows.
   public static final Preallocation DEFAULT = new Preallocation(8 << 20, 40L << 20);
 }

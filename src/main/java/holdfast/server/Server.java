@@ -65,14 +65,14 @@ public final class Server implements AutoCloseable {
   private static final String VERSION =
       Optional.ofNullable(Server.class.getPackage().getImplementationVersion()).orElse("dev");
 
-  /// How long to wait for each thread that reads the store to stop, when the process is about to
+  /// How long to wait for each of the store's reader threads to stop when the process is about to
   /// exit.
   private static final Duration READER_STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  /// How long to wait for each thread that reads the store to stop, when this process is going to
-  /// reopen the directory. The wait is effectively unlimited, because POSIX locks belong to the
-  /// process: a reader that closed its file late would release the locks of the reopened database.
-  /// Readers stop soon after an interrupt, so the timeout is never reached.
+  /// How long to wait for the store's reader threads to stop before this process reopens the data
+  /// directory. The wait is effectively unlimited. POSIX locks belong to the whole process, so a
+  /// reader that closed its file too late would release the locks of the reopened database. In
+  /// practice, readers stop soon after an interrupt, and the timeout is never reached.
   private static final Duration READER_STOP_TIMEOUT_ON_RESTART = Duration.ofDays(1);
 
   private static final Logger log = LoggerFactory.getLogger(Server.class);

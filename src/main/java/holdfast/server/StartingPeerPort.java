@@ -36,13 +36,14 @@ final class StartingPeerPort implements AutoCloseable {
   }
 
   /// Opens the peer port, or returns empty if this server has no accounts or the port is
-  /// unavailable. Failing to open it is harmless: the other servers still wait for this server, but
-  /// cannot report that it is starting.
+  /// unavailable. Failing to open the port is harmless. The other servers wait for this server
+  /// anyway; they just cannot tell the operator that it is starting.
   static Optional<StartingPeerPort> open(
       ServerConfig config, ServerId self, ClusterSecret secret, InstantSource clock) {
     try {
-      // Skip a directory without accounts. It opens quickly, and its cluster must not be announced,
-      // because the server may still discard that cluster as unused.
+      // Do not open the port if the data directory has no accounts. Such a directory opens quickly.
+      // Its cluster must also not be announced, because this server may still discard that cluster
+      // as unused.
       Optional<DirectorySummary> summary =
           DirectorySummary.inspect(config.directory(self)).filter(stored -> stored.accounts() > 0);
       if (summary.isEmpty()) {

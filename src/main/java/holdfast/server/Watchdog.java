@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends clients to other servers while this one cannot serve them. That happens if it cannot apply
-/// its log, its disk is full, or its replica thread is blocked, usually by an unresponsive disk.
-/// Also monitors the virtual thread scheduler. Runs on a dedicated thread that never accesses the
-/// disk.
+/// Sends clients to other servers while this server cannot serve them. That is the case if the
+/// server cannot apply its log, its disk is full, or its replica thread is blocked, usually by an
+/// unresponsive disk. The watchdog also monitors the virtual thread scheduler. It runs on a
+/// dedicated thread that never accesses the disk.
 final class Watchdog implements AutoCloseable {
   /// Interval between two checks.
   private static final Duration INTERVAL = Duration.ofMillis(200);

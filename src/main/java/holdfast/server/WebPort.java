@@ -29,23 +29,25 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The port for browsers. It is closed while this server sends its clients elsewhere, because
-/// browsers try a host name's next address only if the connection is refused. If the port cannot be
-/// opened or fails, the server reports a `fault`, keeps serving its other clients, and retries
-/// every second.
+/// The port for browsers. Thread-safe.
+///
+/// The port is closed while this server sends its clients to other servers, because a browser tries
+/// the next address of a host name only if its connection is refused. If the port cannot be opened
+/// or fails, the server reports a `fault`, keeps serving its other clients, and retries every
+/// second.
 ///
 /// Servers on the same machine can share a second port, in addition to their individual ports. The
 /// shared port works as long as any of those servers is running, and browsers have to accept only
-/// one certificate for it. Thread-safe.
+/// one certificate for it.
 final class WebPort implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WebPort.class);
 
   /// Time without input or output after which an HTTP connection is closed.
   private static final Duration HTTP_IDLE_MAX = Duration.ofSeconds(60);
 
-  /// The delay after which Jetty is started, unless a connection has already started it. The delay
-  /// keeps Jetty from competing with the first election for CPU. Jetty is started even without a
-  /// connection, so that it is ready when a failover sends browsers here.
+  /// How long after startup Jetty is started, unless an incoming connection has started it earlier.
+  /// The delay keeps Jetty from competing with the first election for CPU. Jetty is started even if
+  /// no browser connects, so that it is ready when a failover sends browsers to this server.
   private static final Duration START_DELAY = Duration.ofSeconds(15);
 
   /// Interval between checks of the port, and between attempts to open it.
@@ -219,8 +221,8 @@ final class WebPort implements AutoCloseable {
     }
   }
 
-  /// Closes the port if it has failed or clients are being sent elsewhere, and otherwise reopens
-  /// it.
+  /// Opens or closes the port as needed. The port is closed while clients are being sent to other
+  /// servers, and open at all other times. A port that has failed is closed and then reopened.
   private synchronized void update() {
     if (isClosed) {
       return;

@@ -104,8 +104,9 @@ public final class FileOwner {
     return Optional.of(Files.getOwner(directory).getName()).filter(owner -> !owner.equals(ROOT));
   }
 
-  /// Gives `target` and its content the owner and group of `reference`. Symbolic links in `target`
-  /// are not followed, so that root cannot be tricked into giving away other files.
+  /// Changes the owner and group of `target`, and of everything in it, to those of `reference`.
+  /// Symbolic links in `target` are not followed, so that root cannot be tricked into changing the
+  /// owner of other files.
   public static void copyOwner(Path reference, Path target) throws IOException {
     PosixFileAttributes wanted = Files.readAttributes(reference, PosixFileAttributes.class);
     try (Stream<Path> files = Files.walk(target)) {

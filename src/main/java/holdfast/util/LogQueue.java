@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A bounded queue in front of the thread that writes the log, so that a blocked terminal or pipe
-/// never blocks the caller. If the queue is full, lines are dropped. Their number is logged as soon
-/// as there is space again.
+/// never blocks the caller. If the queue is full, lines are dropped. The number of dropped lines is
+/// logged as soon as there is space again.
 public final class LogQueue extends AsyncAppender {
   /// The maximum number of queued lines.
   static final int LINES_MAX = 1_024;

@@ -11,8 +11,8 @@ import java.util.Optional;
 /// not hide the lines of other sources. Only a bounded number of keys is tracked; all further keys
 /// share a single limit.
 public final class LogThrottle {
-  /// The maximum interval for the rate limit shared by all untracked keys. It is short so that,
-  /// during a flood from many keys, the lines of a new key are suppressed only briefly.
+  /// The maximum length of the rate-limit interval that all untracked keys share. The interval is
+  /// kept short so that a flood from many keys suppresses the lines of a new key only briefly.
   private static final long OVERFLOW_INTERVAL_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
   private final long intervalNanos;

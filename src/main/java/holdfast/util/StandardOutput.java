@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 
-/// Standard output that detects write failures, such as a full disk or a closed pipe. `System.out`
-/// hides them, so a command would exit with status 0.
+/// A standard output stream that detects write failures, such as a full disk or a closed pipe.
+/// `System.out` hides these failures, so a command would exit with status 0 although its output is
+/// incomplete.
 ///
 /// By default, a command finishes its work and then reports the failure. A command that only
 /// produces output can exit immediately instead; see [#exitOnFailure].
@@ -107,9 +108,9 @@ public final class StandardOutput extends OutputStream {
     }
   }
 
-  /// Returns whether the reader has closed standard output, using poll(2). Never true for a file.
+  /// Returns whether standard output is a pipe whose reading end has been closed, using poll(2).
   ///
-  /// @param waitMs how long to wait for that, or -1 to wait indefinitely
+  /// @param waitMs how long to wait for the pipe to be closed, or -1 to wait indefinitely
   @SuppressWarnings("restricted")
   private static boolean isPipeClosed(int waitMs) {
     try (Arena arena = Arena.ofConfined()) {

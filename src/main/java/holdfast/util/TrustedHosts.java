@@ -3,9 +3,10 @@ package holdfast.util;
 import java.net.URI;
 import java.util.regex.Pattern;
 
-/// An allowlist of hosts for URLs from untrusted input, which protects against server-side request
-/// forgery. It lists host names instead of excluding private addresses, because the owner of a host
-/// name can make it resolve to any address. Callers must also check the target of each redirect.
+/// An allowlist of the hosts that URLs from untrusted input may point to. It protects against
+/// server-side request forgery. Blocking private addresses would not be enough, because the owner
+/// of a host name can make that name resolve to any address. Callers must also check the target of
+/// each redirect.
 ///
 /// @param names a pattern that must match the entire host name
 public record TrustedHosts(Pattern names) {

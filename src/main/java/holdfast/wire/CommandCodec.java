@@ -71,8 +71,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return body;
   }
 
-  /// Returns the command version that a server needs to read `command`. That is the highest `Since`
-  /// value among the command's type and its non-default fields.
+  /// Returns the lowest command version that a server must support to read `command`. That is the
+  /// highest `Since` value among the command's type and its non-default fields.
   static int versionNeeded(Object command) {
     int version = Math.max(1, since(command.getClass()));
     for (RecordShape.Component component : RecordShape.of(command.getClass()).components()) {
@@ -261,11 +261,13 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
     return stamp(body(versionToRaiseTo(version), "MEMBERS", fields), time);
   }
 
-  /// Returns the command version with which to encode an entry that raises the cluster's command
-  /// version to `version`. Raising the cluster to command version 3 or higher migrates the schema
-  /// and changes the chat rules. Such an entry is encoded with the new command version, so that a
-  /// server that was downgraded to an older release cannot apply it. All other such entries are
-  /// encoded with command version 1.
+  /// Returns the command version in which a FOUND or MEMBERS entry is encoded, given that the entry
+  /// sets the cluster's command version to `version`.
+  ///
+  /// Normally the entry is encoded in command version 1. However, raising the cluster to command
+  /// version 3 or higher migrates the schema and changes the chat rules. In that case, the entry
+  /// itself is encoded in the new command version, so that a server that was downgraded to an older
+  /// release cannot apply it.
   private static int versionToRaiseTo(int version) {
     return version >= Command.VERSION_1_2 ? version : 1;
   }

@@ -15,8 +15,8 @@ import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Builds the user-facing message for a failed request. The templates are in `errors.json`, which
-/// the web client also loads. Its `errors.js` documents the placeholders and fills them in by the
-/// same rules.
+/// the web client also loads. The web client's `errors.js` documents the placeholders, and fills
+/// them in by the same rules as this class.
 public final class ErrorMessages {
   private static final String FILE = "/holdfast/web/core/errors.json";
   private static final Pattern FIELD = Pattern.compile("`([a-z][a-z_]*)`");

@@ -15,8 +15,8 @@ final class FieldLimitParser extends JsonParserDelegate {
   }
 
   /// Advances to the next token, and checks the field limit when moving from a field name to its
-  /// value. No other method needs this check: Jackson has many methods that advance to a field
-  /// name, but only `nextToken` advances to a value.
+  /// value. Checking here is sufficient: Jackson has many methods that advance to a field name, but
+  /// only `nextToken` advances to a value.
   @Override
   public JsonToken nextToken() {
     if (delegate.hasToken(JsonToken.PROPERTY_NAME)

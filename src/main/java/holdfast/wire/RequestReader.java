@@ -19,8 +19,8 @@ import tools.jackson.core.JsonParser;
 final class RequestReader {
   private static final int BARE_WORD_BYTES_MAX = 64;
 
-  /// The payload, if it was read in the same pass as the envelope. That is possible only if `type`
-  /// precedes it.
+  /// The payload, if it was read in the same pass as the envelope. That is possible only if the
+  /// `type` field comes before the `payload` field.
   private Optional<RequestPayloads.Payload> payload = Optional.empty();
 
   private RequestReader() {}

@@ -127,8 +127,8 @@ final class WireModule extends SimpleModule {
     }
   }
 
-  /// Replaces Jackson's string deserializer, which accepts `[["a"]]` as a list of strings even with
-  /// coercion disabled.
+  /// A strict string deserializer. Jackson's own string deserializer is not used, because it
+  /// accepts the nested array `[["a"]]` as a list of strings even with coercion disabled.
   private static final class StringReader extends Reader<String> {
     StringReader() {
       super(JsonValues::string);

@@ -36,7 +36,8 @@ public record Membership(long index, long term, List<Member> members, List<Serve
     }
   }
 
-  /// Creates a membership of the first timeline, or one that is not in a log yet.
+  /// Creates a membership with term 0. Use this for a membership that belongs to the first
+  /// timeline, or that has not been appended to a log yet.
   public Membership(long index, List<Member> members, List<ServerId> retired) {
     this(index, 0, members, retired);
   }
@@ -109,7 +110,8 @@ public record Membership(long index, long term, List<Member> members, List<Serve
     return new Membership(index, term, others, left);
   }
 
-  /// Returns whether both have the same members and retired ids, regardless of their log positions.
+  /// Returns whether this membership and `other` have the same members and retired ids, regardless
+  /// of their log positions.
   public boolean hasSameMembers(Membership other) {
     return members.equals(other.members) && retired.equals(other.retired);
   }

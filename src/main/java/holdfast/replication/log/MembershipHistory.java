@@ -50,8 +50,8 @@ public final class MembershipHistory {
     return memberships.isEmpty() ? configured : memberships.getLast();
   }
 
-  /// Returns the memberships whose majorities are currently needed for a commit. Returns the same
-  /// object until they change.
+  /// Returns the memberships whose majorities are currently needed for a commit. The result is
+  /// cached, and is recomputed only when it may have changed.
   public JointMembership joint() {
     return joint;
   }
@@ -67,7 +67,7 @@ public final class MembershipHistory {
     Membership before =
         memberships.size() > 1 ? memberships.get(memberships.size() - 2) : configured;
     // A membership that starts a timeline needs no majority of the previous voters, because the
-    // server that creates the timeline already has all entries of the previous one.
+    // server that creates the timeline already has all committed entries of the previous timeline.
     boolean one = before.voters().equals(latest.voters()) || latest.startsTimelineAfter(before);
     return one ? JointMembership.of(latest) : new JointMembership(before, latest);
   }

@@ -36,10 +36,13 @@ public final class ReplicatedLog {
   private long appliedIndex;
   private long commitIndex;
 
-  /// The term in which this server lost the end of its log to corruption, or 0 (see
-  /// `StoredLog.lostTailTerm`). Invariant: it is 0, or at least the term of the last entry. It is
-  /// reset to 0 when an entry of a later term is appended. The log then matches that of a later
-  /// primary, which has every committed entry, so no committed entry is missing any more.
+  /// The term in which corruption destroyed the end of this server's log, or 0 if no entries were
+  /// lost (see `StoredLog.lostTailTerm`). Invariant: the value is 0, or at least the term of the
+  /// last entry.
+  ///
+  /// The value is reset to 0 when an entry of a later term is appended. That entry comes from a
+  /// later primary, which has every committed entry. This log then matches that primary's log, so
+  /// it no longer lacks any entry that was committed before the loss.
   private long lostTailTerm;
 
   /// See `Event.ApplyStopped`.
@@ -105,10 +108,10 @@ public final class ReplicatedLog {
     return lostTailTerm > 0;
   }
 
-  /// Returns the position with which a candidate's log is compared. Normally this is the last
-  /// position. If entries may have been lost, it is the highest position at which the log could
-  /// have ended before the loss. This server then grants only votes that it would also have granted
-  /// with its complete log.
+  /// Returns the position that this server compares with a candidate's last log position when it
+  /// decides on a vote. Normally this is the position of its own last entry. If entries may have
+  /// been lost, it is the highest position at which the log could have ended before the loss. This
+  /// server then grants only votes that it would also have granted with its complete log.
   public LogPosition lastPossible() {
     return mayHaveLostEntries() ? new LogPosition(lostTailTerm, Long.MAX_VALUE) : last;
   }
@@ -213,9 +216,10 @@ public final class ReplicatedLog {
     memberships.append(entry);
   }
 
-  /// Merges the primary's entries that follow a matching position. Entries that are already present
-  /// are kept, so that a late duplicate never shortens the log. The first conflicting entry is
-  /// removed, along with all later ones (thesis §3.5).
+  /// Merges entries from the primary into this log. The caller must have checked that this log
+  /// matches the primary's just before the first of them. Entries that are already present are
+  /// kept, so that a late duplicate never shortens the log. If an existing entry conflicts with a
+  /// new entry, the log is truncated at that index (thesis §3.5).
   public void merge(List<LogEntry> entries) {
     for (LogEntry entry : entries) {
       if (entry.index() <= last.index() && !matches(entry.position())) {
@@ -421,8 +425,9 @@ public final class ReplicatedLog {
         last);
   }
 
-  /// Thrown if this server's log or the primary's lacks acknowledged entries, because a disk has
-  /// lost data or was restored from an older copy. A vote may have been lost, too (thesis §3.8).
+  /// Thrown if acknowledged entries are missing from this server's log or from the primary's log,
+  /// because a disk has lost data or was restored from an older copy. That disk may also have lost
+  /// the record of a vote (thesis §3.8).
   public static final class EntriesLostException extends IllegalStateException implements DataLoss {
     private static final long serialVersionUID = 1L;
 

@@ -3,8 +3,8 @@ package holdfast.replication.log;
 import java.util.Arrays;
 import java.util.Objects;
 
-/// One part of a snapshot. The receiver requests the next part by sending `to` back. Any server
-/// with the same history can respond, so a transfer can continue after an election.
+/// One part of a snapshot. The receiver requests the next part by sending the position `to` back.
+/// Any server with the same history can respond, so a transfer can continue after an election.
 ///
 /// @param from the opaque position at which this part starts, or an empty string for the first part
 /// @param to the opaque position at which this part ends

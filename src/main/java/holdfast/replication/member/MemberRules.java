@@ -87,10 +87,11 @@ public record MemberRules(
         : Optional.empty();
   }
 
-  /// Returns whether enough voters of `wanted` are in sync to commit it and later entries. A
-  /// learner that is being promoted does not count, so that the existing voters can continue even
-  /// if it fails right after its promotion. The exception is a cluster with one voter, which could
-  /// not grow otherwise.
+  /// Returns whether the new membership `wanted` has enough in-sync voters to commit the change and
+  /// the entries that follow it. A learner that is being promoted is not counted, so that the
+  /// existing voters can continue even if the learner fails right after its promotion. In a cluster
+  /// with only one voter, the learner is counted, because that cluster could otherwise never get a
+  /// second voter.
   private boolean hasEnoughInSync(Membership wanted) {
     if (survivor) {
       return wanted.voters().stream().allMatch(inSync);

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/// Computes majorities. The size of a quorum is more than half of *all* voters of a membership.
-/// However, a voter helps to reach that size only if `Membership.counts` is true for it.
+/// Computes majorities. A quorum is more than half of *all* voters of a membership. However, a
+/// voter's votes and acknowledgements are ignored until its member key is recorded in the log (see
+/// `Membership.counts`).
 public final class Quorum {
   private Quorum() {}
 
@@ -34,7 +35,7 @@ public final class Quorum {
   }
 
   /// Returns the highest index that is stored on a quorum of `membership`, given each voter's match
-  /// index. Returns 0 if too few voters count to form a quorum.
+  /// index. Returns 0 if the voters accepted by `Membership.counts` are too few for a quorum.
   static long index(Membership membership, ToLongFunction<ServerId> match) {
     List<Long> held = new ArrayList<>();
     for (ServerId voter : membership.voters()) {

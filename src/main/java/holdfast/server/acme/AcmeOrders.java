@@ -74,8 +74,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   /// Timeout for each step at the CA.
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
 
-  /// How long to wait for servers to apply a state change. If a server is up but takes longer, the
-  /// challenge may fail.
+  /// How long to wait for the servers to apply a change of the replicated ACME state. If a running
+  /// server takes longer, it cannot respond to the CA's challenge in time, and the order may fail.
   private static final Duration APPLY_TIMEOUT = Duration.ofSeconds(10);
 
   /// Maximum number of attempts to propose a state change. A proposal is lost if the primary fails.
@@ -100,7 +100,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   private final BlockingQueue<CompletableFuture<String>> requests = new ArrayBlockingQueue<>(1);
 
   /// The `System.nanoTime` at which the first certificate order began to wait for servers that are
-  /// down, or empty if it is not waiting for them.
+  /// down. Empty if no order is waiting for a server that is down.
   private Optional<Long> awaitedNanos = Optional.empty();
 
   public AcmeOrders(

@@ -61,8 +61,8 @@ public record AcmeState(
 
   private static final int PORT = 443;
 
-  /// Matches a URL with a DNS name and the default port. CAs validate only such names, and only on
-  /// port 443.
+  /// Matches an HTTPS URL that has a DNS name and no explicit port. A public CA validates only DNS
+  /// names, and connects only to port 443.
   static final Pattern URL = Pattern.compile("https://([a-z0-9-]+\\.)+[a-z][a-z0-9-]*");
 
   private static final byte[] NOTHING = {};
@@ -75,8 +75,8 @@ public record AcmeState(
 
   static final Duration BACKOFF_MAX = Duration.ofDays(1);
 
-  /// The longest back-off that a CA is expected to request. A stored retry time that is further
-  /// away must have been computed with a wrong clock, and is ignored.
+  /// The longest back-off that a CA is expected to request. If the stored retry time is further in
+  /// the future than this, it must have been computed with a wrong clock, and is ignored.
   static final Duration RETRY_AFTER_MAX = Duration.ofDays(8);
 
   private static final int DOUBLINGS_MAX = 10;
@@ -97,7 +97,7 @@ public record AcmeState(
 
   /// Returns true if this server needs a certificate from a public CA. That is the case if it
   /// serves the web client on port 443 under a DNS name, and `tls.certificate` is not set. A server
-  /// behind a reverse proxy does not listen on port 443, and so needs none.
+  /// behind a reverse proxy does not listen on port 443, and so needs no public certificate.
   public static boolean isNeeded(ServerConfig config) {
     Optional<HttpAddress> page = config.web().address();
     return config.encryption().certificate().isEmpty()
@@ -245,12 +245,14 @@ public record AcmeState(
     }
   }
 
-  /// Returns the certificate, or empty if there is none or none of the secrets decrypts its key.
+  /// Returns the certificate. Returns empty if no certificate is stored, or if its private key
+  /// cannot be decrypted with any of `secrets`.
   Optional<X509Certificate> certificate(List<byte[]> secrets) {
     return key(secrets).map(_ -> certificates().getFirst());
   }
 
-  /// Returns the private key, or empty if there is none or none of the secrets decrypts it.
+  /// Returns the private key. Returns empty if no key is stored, or if it cannot be decrypted with
+  /// any of `secrets`.
   Optional<PrivateKey> key(List<byte[]> secrets) {
     return keys.stream()
         .flatMap(key -> secrets.stream().flatMap(secret -> decrypted(key, secret).stream()))

@@ -18,12 +18,13 @@ import java.util.function.Supplier;
 ///
 /// The cluster's salt is part of the replicated state. Until this server has that state, it uses
 /// its own random salt and sends it to every peer that connects, so two servers need not agree on a
-/// salt in advance. The salt of the server that bootstraps the cluster becomes the cluster's salt.
-/// The other servers have connected to that server by then, so they have already derived the keys
-/// for its salt.
+/// salt in advance. The server that bootstraps the cluster makes its own salt the cluster's salt.
+/// By then, the other servers have connected to that server, so they have already derived the keys
+/// for that salt.
 public final class ServerKeys implements ServiceKeys {
-  /// Maximum bytes queued for one peer before its link is closed. This exceeds the core's
-  /// replication window, so that the window throttles a slow backup first.
+  /// Maximum bytes queued for one peer before its link is closed. This limit is larger than the
+  /// replication core's send window, so that a slow backup is throttled by the window before its
+  /// link would be closed.
   private static final long PEER_QUEUE_BYTES_MAX = 48L << 20;
 
   /// Maximum length of a frame between servers, excluding the newline.

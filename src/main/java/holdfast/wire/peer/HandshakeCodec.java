@@ -14,9 +14,9 @@ import java.util.Optional;
 /// Encodes and decodes handshake frames. Input lines have no trailing newline; output lines end
 /// with one.
 public final class HandshakeCodec {
-  /// The peer protocol versions that this server supports. Builds before release 1.0 used protocol
-  /// versions 1 and 2. They numbered command versions and frame versions differently, so they must
-  /// never be able to connect.
+  /// The peer protocol versions that this server supports. Protocol versions 1 and 2 were used by
+  /// builds before release 1.0. Those builds must never be able to connect, because they numbered
+  /// command versions and frame versions differently.
   public static final HandshakeFrame.Versions PROTOCOL = new HandshakeFrame.Versions(3, 3);
 
   /// The payload of JOIN_REPLY. It has `clusterId` and `members` if `accepted` is true, and `code`

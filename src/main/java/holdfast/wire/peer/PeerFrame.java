@@ -52,8 +52,8 @@ public sealed interface PeerFrame {
     }
   }
 
-  /// Push notifications have been sent for all messages up to the id `upTo`, except for those in
-  /// `backlogs`.
+  /// The progress of push notifications. They have been sent for all messages up to the message id
+  /// `upTo`, except to the accounts listed in `backlogs`.
   record PushProgress(long upTo, List<PushBacklog> backlogs) {}
 
   /// A backlog of push notifications: `account` has not yet been notified of the messages whose id
@@ -99,8 +99,9 @@ public sealed interface PeerFrame {
   ///
   /// @param damaged whether the database is known to be corrupt, so that the backup needs a
   ///   snapshot
-  /// @param request asks the primary for a scrub, which compares the database rows of all servers.
-  ///   Each new value asks for one scrub, and 0 asks for none
+  /// @param request a number that identifies the backup's request for a scrub, or 0 if there is no
+  ///   request. A scrub compares the database rows of all servers. The backup requests another
+  ///   scrub by sending a different number
   record Corruption(
       @JsonInclude(NON_DEFAULT) boolean damaged, @JsonInclude(NON_DEFAULT) long request) {
     public static final Corruption NONE = new Corruption(false, 0);
@@ -115,7 +116,8 @@ public sealed interface PeerFrame {
     public static final Rescue NONE = new Rescue(0, 0);
   }
 
-  /// A frame that carries a write or a read index request to the primary, or the response back.
+  /// A frame that carries a write or a read index request to the primary, or that carries the
+  /// primary's response.
   sealed interface RequestFrame extends PeerFrame {}
 
   /// A client write that is forwarded to the primary.
@@ -146,14 +148,15 @@ public sealed interface PeerFrame {
   /// The response to READ_INDEX. `index` is -1 if the request was rejected.
   record ReadIndexReply(long term, long readId, long index) implements RequestFrame {}
 
-  /// The primary's offer of a snapshot.
+  /// The primary's offer to send a snapshot to a member.
   ///
-  /// @param logIndex the index of a log entry whose term is `logTerm`. A member that already has
-  ///   this entry needs no snapshot. If the member is on an earlier timeline, this is the last
-  ///   entry before the current timeline begins
-  /// @param replaces whether the member's log is complete, and the snapshot only replaces its lost
-  ///   or corrupt database. In that case, `logIndex` is 0, except that release 1.0.0 sends the log
-  ///   index at which the primary decided to replace the database
+  /// @param logIndex together with `logTerm`, identifies a log entry. A member that already has
+  ///   this entry needs no snapshot. For a member on an earlier timeline, the entry is the last one
+  ///   before the start of the current timeline
+  /// @param replaces whether the snapshot is only meant to replace the member's lost or corrupt
+  ///   database, while the member's log is complete. In that case, `logIndex` is 0. A primary
+  ///   running release 1.0.0 instead sends the log index at which it decided to replace the
+  ///   database
   record SnapshotOffer(
       @JacksonInject("term") long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}
@@ -240,8 +243,8 @@ public sealed interface PeerFrame {
   }
 
   /// Requests the digest of a slice of rows from `table`. The slice begins at the key `from`, and
-  /// is read as of the applied index `index`. A server responds only if it runs the release named
-  /// in `version`.
+  /// is read as of the applied index `index`. The field `version` names a Holdfast release, and
+  /// only servers that run that release respond.
   record ScrubAsk(long term, long number, String version, long index, String table, String from)
       implements ScrubFrame {
     public ScrubAsk {
@@ -306,7 +309,7 @@ public sealed interface PeerFrame {
   /// Requests a FILE_REPORT.
   record FileQuery() implements FileFrame {}
 
-  /// Reports how many attached files the sender is missing. The count covers the files of all
-  /// commands up to the command id `asOf`.
+  /// Reports how many attached files the sender is missing. `asOf` is the id of the last command
+  /// whose attachments are included in the count.
   record FileReport(long asOf, int lacking) implements FileFrame {}
 }

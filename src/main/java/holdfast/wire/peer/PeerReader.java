@@ -19,7 +19,8 @@ import java.util.Map;
 import java.util.Set;
 import tools.jackson.core.JsonParser;
 
-/// Reads the frames of an authenticated peer in one pass. The payload follows the other fields.
+/// Parses a frame from an authenticated peer in one pass. This requires `payload` to come after
+/// `type` and `term`.
 final class PeerReader {
   /// The frames that are not bound directly to their records, because they need a separate payload
   /// codec or have no `type` of their own.

@@ -7,9 +7,9 @@ import holdfast.wire.FrameException;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 
-/// Encodes SNAPSHOT_ROWS with binary rows, because base64 would be a third larger. The line
-/// consists of a zero byte, the JSON frame with empty `rows`, another zero byte, and the rows. Line
-/// terminators within the rows are escaped.
+/// Encodes SNAPSHOT_ROWS with the rows as raw bytes, because base64 would make them a third larger.
+/// The encoded line consists of a zero byte, the JSON frame with an empty `rows` field, another
+/// zero byte, and the raw rows. Line terminators within the rows are escaped.
 final class RawRows {
   private static final byte[] NO_ROWS = {};
 
