@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 /// Sends the core's messages to the other servers, and attaches status reports to heartbeats and
 /// heartbeat acks. Owned by the replica thread.
 final class CoreMessageSender {
-  /// The primary attaches its STATUS table to a heartbeat once in this many heartbeat rounds.
+  /// The primary attaches its STATUS table to every Nth round of heartbeats, where N is this value.
   private static final long STATUS_INTERVAL_ROUNDS = 5;
 
   private final Peers peers;

@@ -79,7 +79,7 @@ public final class Node {
 
   // ---- for requests
 
-  /// Returns the published cluster state.
+  /// Returns the object that publishes the cluster state to other threads.
   public ClusterViews views() {
     return driver.views();
   }

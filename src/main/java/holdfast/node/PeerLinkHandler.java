@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /// Handles the events of peer links, and decides which servers may connect. Runs on the links'
 /// threads. It decodes frames there, and then passes them to the replica thread.
 public final class PeerLinkHandler implements PeerLinks.Handler {
-  /// A code for rejecting another server. Like the codes below, it is sent to the rejected server.
+  /// This constant and the following constants are rejection codes. This server sends the code to
+  /// the server that it rejects.
   static final String OTHER_CLUSTER = "OTHER_CLUSTER";
 
   public static final String LOST_DISK = "LOST_DISK";
@@ -103,8 +104,9 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
         && view.clusterId().isPresent()
         && !clusterId.equals(view.clusterId())) {
       onForeignServer(id, other);
-      // Leave the amount of data in each cluster out of the text. That amount changes with every
-      // chat message, so the rejection would be logged again and again.
+      // The message deliberately does not say how much data each cluster has. That amount changes
+      // with every chat message, so the text would keep changing and the rejection would be logged
+      // again each time.
       return rejection(
           OTHER_CLUSTER,
           "server %d belongs to %s, but server %s belongs to %s; `status` shows how much data each has"

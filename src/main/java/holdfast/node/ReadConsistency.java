@@ -72,8 +72,9 @@ public final class ReadConsistency {
     ReplicaExecutor.await(done, timeout);
   }
 
-  /// Ensures that no acknowledged write is missing locally. Call this before rejecting a request
-  /// because something does not exist. Fails with BEHIND if no primary confirms the read index.
+  /// Catches up with the primary, so that the local database contains every acknowledged write.
+  /// Call this before rejecting a request with a "not found" error, which could otherwise be caused
+  /// by replication lag. Fails with BEHIND if this server cannot catch up in time.
   public void confirmAbsence() throws RequestRejectedException, InterruptedException {
     try {
       confirm(CATCH_UP_TIMEOUT);
@@ -105,8 +106,9 @@ public final class ReadConsistency {
   public void awaitApplied(long id, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     try {
-      // This lookup never misses an applied timeline, because the SQL transaction is committed as
-      // soon as a timeline begins.
+      // `reads` sees only committed SQL transactions, but it still knows every timeline that has
+      // been applied. That is because the transaction is committed as soon as a new timeline
+      // begins.
       awaitIndex(() -> reads.timelines().indexOf(id), timeout);
     } catch (RequestRejectedException e) {
       if (e.code() != ErrorCode.BEHIND || !reads.timelines().isAhead(id)) {

@@ -100,9 +100,12 @@ public final class ReplicaDriver {
   private boolean applyStopped;
 
   /// The log index that must be applied before the next rescued write (a write from a lost
-  /// timeline) is replayed. This is the commit index at the time the previous rescued write was
-  /// marked as done. The next write may depend on the previous write, whose effects can be
-  /// temporarily missing from the database after a restart or a rollback.
+  /// timeline) is replayed. The value is the commit index at the time when the previous rescued
+  /// write was marked as done.
+  ///
+  /// The wait is needed because a rescued write may depend on the previous rescued write. After a
+  /// restart or a rollback, the effects of that previous write can be missing from the database
+  /// until the log has been applied again.
   private long rescuedIndex;
 
   /// Ticks until the periodic work is due.
@@ -202,7 +205,8 @@ public final class ReplicaDriver {
 
   // ---- for tasks queued by other threads
 
-  /// Returns the replication core, for queries only. All of its events must come from this class.
+  /// Returns the replication core. Callers may only query the core: this class alone may pass
+  /// events to it.
   public Replica core() {
     return replica;
   }
@@ -231,7 +235,8 @@ public final class ReplicaDriver {
     return applier.appliedIndex();
   }
 
-  /// Returns the running digest at `index`, if it is still cached.
+  /// Returns the running digest (a checksum of all applied entries) as of log index `index`, if
+  /// that digest is still cached.
   public Optional<byte[]> digestAt(long index) {
     return applier.digestAt(index);
   }
@@ -248,9 +253,9 @@ public final class ReplicaDriver {
     return scrubber.map(one -> one.yieldTo(chosen)).orElse(true);
   }
 
-  /// Transfers the primary role, if this server has it.
+  /// Transfers the primary role to another server. Does nothing unless this server is primary.
   ///
-  /// @param target the successor, or empty to choose the best one
+  /// @param target the successor, or empty to let the core choose the successor
   public void transferPrimary(Optional<ServerId> target) {
     events.add(new Event.TakeOverRequested(target));
   }

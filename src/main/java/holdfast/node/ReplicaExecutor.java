@@ -70,9 +70,9 @@ public final class ReplicaExecutor {
     return tasks.call(() -> task.apply(driver, sessions), RESPONSE_GRACE);
   }
 
-  /// Queues a task that must not be lost, so it is accepted even if the queue is full. The caller
-  /// must limit how many tasks it queues this way, for example to one per connection. Returns false
-  /// if the server is stopping.
+  /// Queues a task that must not be lost. The task is accepted even if the queue is full, so the
+  /// caller must limit how many tasks it posts, for example to one per connection. Returns false if
+  /// the server is stopping.
   public boolean post(BiConsumer<ReplicaDriver, SessionRegistry> task) {
     return tasks.add(() -> task.accept(driver, sessions), 0);
   }
@@ -129,8 +129,8 @@ public final class ReplicaExecutor {
     }
   }
 
-  /// Proposes a command on behalf of this server, with no guarantee of delivery. Does nothing if a
-  /// member is too old to read the command.
+  /// Proposes a command on behalf of this server, with no guarantee of delivery. Does nothing if
+  /// any member runs a release that is too old to read the command.
   public void propose(Command command) {
     byte[] body = CommandCodec.body(command);
     tasks.tryOffer(() -> driver.requests().proposeIfReadable(body), body.length);
@@ -218,7 +218,8 @@ public final class ReplicaExecutor {
       }
       loop.pass();
     }
-    // Reads that arrived after the last pass may be waiting for this commit.
+    // Commit the SQL transaction one last time, because reads that arrived after the last pass may
+    // be waiting for it.
     loop.commitStore();
   }
 

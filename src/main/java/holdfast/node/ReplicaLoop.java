@@ -90,8 +90,9 @@ public final class ReplicaLoop {
   private long diskTriedNanos;
   private long diskRetryNanos = DISK_FULL_RETRY_NANOS;
 
-  /// True if the previous step postponed applying committed entries. The current step then applies
-  /// them, unless it first has to save the commit index.
+  /// True if the previous step postponed applying the committed entries. The current step must then
+  /// apply them, so that applying is not postponed indefinitely. The only exception is a step that
+  /// has to save the commit index.
   private boolean applyPending;
 
   /// The index of the last entry whose outcome and events were sent to clients.
@@ -279,8 +280,11 @@ public final class ReplicaLoop {
     boolean savesCommit =
         hasRows || replica.committedMembership().index() > store.savedCommitIndex();
     boolean saves = savesCommit || !unsaved.isEmpty();
-    // If no local client is waiting for an outcome, defer applying to the next step: acknowledging
-    // the entries to the other servers is more urgent.
+    // Decide whether to apply committed entries in this step. If the step has something to save,
+    // applying is normally postponed to the next step, because saving and acknowledging new entries
+    // is more urgent. Applying is not postponed if a local client is waiting for an outcome, or if
+    // the previous step already postponed it. A step that saves the commit index never applies
+    // entries.
     boolean applies = !savesCommit && (!saves || applyPending || !requests.writes().isEmpty());
     try {
       if (applies && applier.hasWork(replica)) {
@@ -295,7 +299,7 @@ public final class ReplicaLoop {
         driver.writeRows();
       }
       if (!replica.mayHaveLostEntries()) {
-        store.clearLostTail(); // the entry that rules out a loss is now on disk
+        store.clearLostTail(); // any loss of entries has been ruled out or accepted
       }
     } catch (DiskFullException e) {
       onDiskFull(applied);

@@ -83,8 +83,8 @@ final class StatusPublisher {
             driver.takeover().advice(),
             fault,
             isAvoided());
-    // Send the host's warnings to the other members too. They are not stored in the view, because
-    // this server adds them to each of its STATUS responses separately.
+    // The warnings sent to the other members also include `host.warnings()`. The host's warnings
+    // are not stored in the view, because this server adds them to each STATUS response separately.
     List<Condition> all = new ArrayList<>(host.warnings());
     all.addAll(views.publish(replica, applier, store, driver.rescue().counts(), diagnosis));
     List<String> lines = all.stream().map(WarningText::forPeers).toList();
@@ -129,9 +129,12 @@ final class StatusPublisher {
     return warnings;
   }
 
-  /// Returns true if clients should use another server. If this server has stopped applying its
-  /// log, they should leave only when another server has applied more entries. Until then, no other
-  /// server has newer data, and they can still read here.
+  /// Returns true if clients should use another server. That is the case if this server has no
+  /// database, or if its disk is full and the cluster has other members.
+  ///
+  /// It is also the case if this server has stopped applying its log, but only once another server
+  /// has applied more entries. Until then no other server has newer data, so clients may as well
+  /// keep reading from this server.
   private boolean isAvoided() {
     return !store.hasState()
         || (driver.isDiskFull() && replica.membership().members().size() > 1)

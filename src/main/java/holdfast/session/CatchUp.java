@@ -26,7 +26,8 @@ final class CatchUp {
   /// would fill the read pool's queue and delay other requests.
   private static final int CONCURRENT_MAX = 8;
 
-  /// Reading continues while fewer bytes than this are queued for the client.
+  /// The next page of events is read from the database only when fewer bytes than this are queued
+  /// for the client.
   private static final long QUEUED_BYTES_MAX = 64 << 10;
 
   /// Delay before the next attempt when the read pool is busy.
@@ -39,7 +40,8 @@ final class CatchUp {
   private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
   private final Listener listener;
 
-  /// Called on any thread when every event up to a position has been sent.
+  /// Notified when a connection has been sent all of its missed events up to `position`. May be
+  /// called on any thread.
   interface Listener {
     void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position);
   }

@@ -100,8 +100,8 @@ public final class ClientConnection {
 
   private final List<byte[]> heldEvents = new ArrayList<>();
 
-  /// Completes when the newest write has its response. Replaced only by the connection's serial
-  /// executor.
+  /// A future that completes when the response to this connection's newest write has been sent.
+  /// Only the connection's serial executor assigns this field.
   private volatile CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
 
   /// @param responseCounts counts the responses sent on this connection
@@ -123,7 +123,7 @@ public final class ClientConnection {
     this.executor = new SerialExecutor("client-" + number + "-steps", channel::close);
   }
 
-  /// Returns the number that identifies this connection in the log.
+  /// Returns the number that identifies this connection in the server's log messages.
   public long number() {
     return number;
   }
@@ -165,7 +165,8 @@ public final class ClientConnection {
 
   // ---- login
 
-  /// Returns the name of the client program, for the list of sessions. It is empty until HELLO.
+  /// Returns the name of the client program, which is shown in the user's list of login sessions.
+  /// The name is empty until the client has sent HELLO.
   public String client() {
     return client;
   }
@@ -223,8 +224,8 @@ public final class ClientConnection {
     return epoch.get();
   }
 
-  /// Returns the request ids of this connection's writes that revoke tokens and are not yet applied
-  /// on this server.
+  /// Returns the request ids of the token-revoking writes, such as password changes, that this
+  /// connection has sent and that this server has not applied yet.
   public Set<String> pendingRevocations() {
     return pendingRevocations;
   }
@@ -324,7 +325,8 @@ public final class ClientConnection {
   /// Sends the response to an open request.
   void respond(Response response, Function<Response, byte[]> encoder) {
     push(encode(response, encoder));
-    // Queue the frame first: once no request is open, the connection may close its queue.
+    // The response must be queued before the request is marked as finished. As soon as no request
+    // is open, the connection may close, and a later frame would be lost.
     window.end(1);
   }
 
@@ -424,7 +426,8 @@ public final class ClientConnection {
     }
   }
 
-  /// Queues an event immediately, even while others are held back. Never blocks.
+  /// Queues an event immediately, even while other events are being held back for an ack=all write.
+  /// Never blocks.
   public void pushNow(SharedEvent event) {
     push(encodeSafely(event, eventEncoder));
   }
@@ -517,8 +520,8 @@ public final class ClientConnection {
     return encode(new Response.Rejected(code, message), protocol::notice);
   }
 
-  /// Asks the client to switch to another server while this one still serves its requests. If the
-  /// client switches between two requests, none of its requests fails or needs a retry.
+  /// Asks the client to switch to another server. This server keeps serving the client's requests
+  /// in the meantime, so a client that switches between two requests has nothing to retry.
   public void requestReconnect(String reason) {
     pushError(ErrorCode.SHUTTING_DOWN, reason);
   }

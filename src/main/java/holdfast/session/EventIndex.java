@@ -16,7 +16,8 @@ final class EventIndex {
 
   /// The subject of an event: an account, or the members of a room.
   record Party(boolean isRoom, long id) {
-    /// Stands for all accounts, as if they were members of one room.
+    /// A pseudo-room that contains all accounts. It is the subject of events that concern every
+    /// user.
     static final Party ALL_ACCOUNTS = room(0);
 
     static Party account(long id) {

@@ -131,8 +131,8 @@ final class EventPublisher {
     return parties;
   }
 
-  /// Maps each of the account's rooms to the id of the command with which the account joined the
-  /// room. The id is 0 if the account joined before the first event in `missed`.
+  /// Returns when `account` joined each of its rooms, as a map from room id to the id of the
+  /// joining command. The command id is 0 if the account joined before the first event in `missed`.
   private static Map<Long, Long> joined(long account, List<Long> rooms, List<ChatEvent> missed) {
     Map<Long, Long> joined = new HashMap<>();
     rooms.forEach(room -> joined.put(room, 0L));
@@ -173,9 +173,8 @@ final class EventPublisher {
     return newestFirst.reversed();
   }
 
-  /// Returns the ids of the messages that the user has hidden, that is, deleted for their own
-  /// account only. Only the events in `missed` are searched. Hidden messages must not be sent to
-  /// `account`.
+  /// Returns the ids of the messages that `account` has hidden, according to the events in
+  /// `missed`. A hidden message is deleted for that account only, and must not be sent to it.
   private static Set<Long> hiddenBy(long account, List<ChatEvent> missed) {
     Set<Long> hidden = new TreeSet<>();
     for (ChatEvent event : missed) {
@@ -229,8 +228,9 @@ final class EventPublisher {
     }
   }
 
-  /// Returns the connections that receive presence notifications for an account, because they share
-  /// a room with it or watch it.
+  /// Returns the connections that must be told when `account` comes online or goes offline. These
+  /// are the connections that share a room with the account, and the connections that have asked to
+  /// watch its username.
   Set<ClientConnection> watchersOf(long account, String username) {
     Set<ClientConnection> found = new LinkedHashSet<>();
     if (watching.isEmpty()) {

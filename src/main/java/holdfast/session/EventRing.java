@@ -52,7 +52,8 @@ final class EventRing {
   private long next;
   private long charactersEnd;
 
-  /// Every event after this position is stored here.
+  /// The ring contains every event after this position. Earlier events are no longer available
+  /// here.
   private EventCursor.Position floor;
 
   /// Creates an empty ring. When either capacity is exceeded, the oldest events are dropped.

@@ -27,9 +27,9 @@ final class GuestRegistry {
   /// their token, for example after a page reload or a server failure.
   static final long AWAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-  /// A shorter timeout, used if someone tries to enter under the name of a disconnected guest. This
-  /// is often the same user reconnecting: an IRC client cannot keep a token, so it has to enter as
-  /// a new guest.
+  /// Replaces `AWAY_NANOS_MAX` when a client tries to enter under the name of a disconnected guest.
+  /// The timeout is short because that client often belongs to the same user: an IRC client cannot
+  /// keep a token, so after a reconnect it has to enter as a new guest.
   static final long AWAY_NANOS_MAX_IF_WANTED = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -52,7 +52,8 @@ final class GuestRegistry {
   /// Maps each guest without a connection to the time when that was first noticed.
   private final Map<Long, Long> away = new HashMap<>();
 
-  /// Guests whose name was requested by someone else trying to enter as a guest.
+  /// The guests whose name another client has tried to use when entering as a guest. The shorter
+  /// timeout `AWAY_NANOS_MAX_IF_WANTED` applies to these guests.
   private final Set<Long> wanted = new HashSet<>();
 
   /// Maps each guest whose deletion was proposed to the time of the proposal. The core may drop a
@@ -117,8 +118,8 @@ final class GuestRegistry {
 
   /// @param propose proposes an internal command, and returns false if no primary can accept it now
   void onTime(long nowNanos, Predicate<byte[]> propose) {
-    // Delete these guests without waiting. If the proposal is lost, the primary still deletes the
-    // guest after the usual timeout.
+    // The guests in `left` cannot resume, so propose their deletion without waiting for the
+    // timeout. If a proposal is lost, the primary still deletes that guest after the usual timeout.
     left.removeIf(guest -> !isGuest(guest) || propose.test(deletion(guest)));
     if (isPrimary && (!wanted.isEmpty() || nowNanos - checkedNanos >= CHECK_INTERVAL_NANOS)) {
       checkedNanos = nowNanos;

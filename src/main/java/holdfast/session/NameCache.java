@@ -112,8 +112,9 @@ public final class NameCache {
     return room.map(Room::name).orElse("#?" + id);
   }
 
-  /// Caches an account that was read from the database, unless it is a guest. A guest may leave
-  /// between the read and the cache update, so only the replica thread caches guests.
+  /// Caches an account that was read from the database, unless the account is a guest. A guest may
+  /// leave between the read and the cache update, and the cache would then keep a name that is free
+  /// for reuse. Only the replica thread can cache guests safely.
   private void cacheUnlessGuest(Optional<Account> read) {
     read.filter(account -> !account.isGuest()).ifPresent(this::cacheAccount);
   }
@@ -158,7 +159,8 @@ public final class NameCache {
     }
   }
 
-  /// Evicts the name of a closed room, so that it can be reused. Replica thread only.
+  /// Removes a closed room from the lookup by name, because a new room may reuse the name. Replica
+  /// thread only.
   public void evictRoomName(long id) {
     String name = roomNames.get(id);
     if (name != null) {

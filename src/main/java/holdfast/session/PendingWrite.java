@@ -76,8 +76,8 @@ public final class PendingWrite {
     return retryable ? Optional.of(key.requestId()) : Optional.empty();
   }
 
-  /// Returns true if some server may have the write in its log. Such a write may still be
-  /// committed, whatever happens on this server.
+  /// Returns true if some server may have this write in its log. The write may then still be
+  /// committed, even if this server gives up on it.
   public boolean mayBeLogged() {
     return sends > 0;
   }

@@ -11,7 +11,8 @@ final class RequestWindow {
   /// requests weigh 1.
   static final int REQUESTS_MAX = 1_024;
 
-  /// Additional weight of a read, because each read has its own thread.
+  /// The weight that a read adds to the normal request weight of 1. Reads weigh more because each
+  /// read has its own thread.
   private static final int READ_EXTRA = 31;
 
   /// Memory used by a waiting read: its virtual thread and stack.

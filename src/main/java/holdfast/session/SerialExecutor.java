@@ -18,8 +18,8 @@ final class SerialExecutor {
   private final Runnable onFailure;
   private boolean hasThread;
 
-  /// @param onFailure called when a task throws on the background thread, where no caller would
-  ///   notice that its request got no response
+  /// @param onFailure called when a task throws on the background thread. No caller sees that
+  ///   exception, so without this callback the task's request would silently get no response.
   SerialExecutor(String name, Runnable onFailure) {
     this.name = name;
     this.onFailure = onFailure;

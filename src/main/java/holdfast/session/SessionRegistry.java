@@ -66,8 +66,8 @@ public final class SessionRegistry implements LocalClients {
   private final Set<Long> wentOffline = new LinkedHashSet<>();
   private final Set<Long> seen = new LinkedHashSet<>();
 
-  /// The login sessions whose start or last-seen time has yet to be written to the replicated log,
-  /// by id.
+  /// The login sessions that are waiting for their start time or last-seen time to be written to
+  /// the replicated log. Keyed by session id.
   private final Map<Long, Command.SeenSession> sessions = new LinkedHashMap<>();
 
   /// Futures for the login sessions in `sessions`, keyed by session id. Each future completes when
@@ -281,8 +281,8 @@ public final class SessionRegistry implements LocalClients {
   }
 
   /// Returns a future that completes once the login's session is recorded in the replicated state.
-  /// If the session is not recorded, proposes it without the usual delay. This can happen even to
-  /// an old session, because the account's newer sessions may have evicted its record.
+  /// If there is no record yet, the session is proposed without the usual delay. Even an old
+  /// session can lack a record, because the account's newer sessions may have evicted it.
   public CompletableFuture<Void> whenLogged(ClientConnection connection, Login login) {
     boolean isLogged = state.loginSession(login.account(), login.session()).isPresent();
     if (!isLogged && !sessions.containsKey(login.session())) {

@@ -15,7 +15,8 @@ final class TypingLimit {
   private Optional<ConversationId> last = Optional.empty();
   private long lastNanos;
 
-  /// Admits a notification. Returns false if it comes too early and must not be sent.
+  /// Records a typing notification and returns true if it may be sent. Returns false if it follows
+  /// the previous notification too closely.
   public boolean take(ConversationId conversation, long nowNanos) {
     if (last.isPresent()) {
       long wait =

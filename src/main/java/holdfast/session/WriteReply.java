@@ -13,9 +13,9 @@ public interface WriteReply {
   /// @param acked for ack=all, the number of voters that have the write on disk
   void applied(Outcome outcome, boolean duplicate, OptionalInt acked);
 
-  /// Called for ack=all when the write is applied but its OK still waits for other servers. The
-  /// write's events must wait too, because the OK comes first on this connection. May be called
-  /// more than once.
+  /// Called for an ack=all write that has been applied locally but has not reached all in-sync
+  /// voters yet. The client must receive the write's OK before its events, so the events have to be
+  /// held back until then. May be called more than once.
   default void appliedButNotAcked() {}
 
   /// Called for ack=primary when the write is on the primary's disk. No further call follows.

@@ -36,9 +36,10 @@ public final class Applier {
   /// The number of periodic digests kept for comparison with backups that lag a little.
   private static final int DIGESTS_KEPT = 256;
 
-  /// The digests of this many of the most recent entries are kept too. They are needed to resume a
-  /// snapshot transfer that an earlier primary began: this server must first check that both
-  /// servers had the same digest at the snapshot's last entry.
+  /// The number of recent entries for which a digest is kept, in addition to the periodic digests.
+  /// These digests are needed to resume a snapshot transfer that an earlier primary began. Before
+  /// resuming, this server must check that its own digest at the last transferred entry equals that
+  /// of the earlier primary.
   private static final int RECENT_DIGESTS = 1 << 14;
 
   /// Maximum total size of the commands in `decoded`.

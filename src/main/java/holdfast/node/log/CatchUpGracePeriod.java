@@ -18,7 +18,7 @@ final class CatchUpGracePeriod {
   /// normally less than a second apart, so a longer gap means that the process was not running.
   private static final long GAP_NANOS_MAX = Duration.ofSeconds(10).toNanos();
 
-  /// A sample: the commit index after the cluster had run for `ranNanos`.
+  /// Records that the commit index was `index` when `ranNanos` of grace time had elapsed.
   private record Sample(long index, long ranNanos) {}
 
   private final ArrayDeque<Sample> samples = new ArrayDeque<>();
@@ -42,7 +42,8 @@ final class CatchUpGracePeriod {
     }
   }
 
-  /// Returns the last index that has been available for at least `MIN`, or 0 if there is none.
+  /// Returns the last log index whose grace period has ended, which means that members have been
+  /// able to fetch the entry for at least `MIN`. Returns 0 if there is no such index.
   long fetchable() {
     return fetchable;
   }

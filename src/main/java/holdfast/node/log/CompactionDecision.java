@@ -8,7 +8,8 @@ record CompactionDecision(long upTo, Reason reason) {
   enum Reason {
     /// The log is not longer than `log.keep`, and has no old entries.
     NOTHING_TO_DELETE,
-    /// The log is longer than `log.keep`. Members that lack these entries get a snapshot.
+    /// The log is longer than `log.keep`. Any member that still needs the deleted entries will get
+    /// a snapshot.
     TOO_LONG,
     /// The entries are old, and every member has applied them.
     APPLIED_BY_ALL,

@@ -53,8 +53,8 @@ public final class LogCompaction {
     this.ageCheckNanos = lengthCheckNanos;
   }
 
-  /// Retains the entries after `index` until the next call. Pass `Long.MAX_VALUE` to release the
-  /// pin.
+  /// Prevents the deletion of the entries after `index`, replacing any earlier pin. Pass
+  /// `Long.MAX_VALUE` to release the pin.
   public void pin(long index) {
     pinnedIndex = index;
   }

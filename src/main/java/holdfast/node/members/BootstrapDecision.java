@@ -63,7 +63,8 @@ sealed interface BootstrapDecision {
       Map<ServerId, ClusterPeer> clusterPeers,
       boolean forced) {
     if (!clusterPeers.isEmpty()) {
-      // Prefer a peer that accepts this server, because its cluster will send the data.
+      // Prefer a peer that accepts this server as a member, because that peer's cluster will send
+      // its data to this server.
       Map.Entry<ServerId, ClusterPeer> first =
           clusterPeers.entrySet().stream()
               .filter(entry -> entry.getValue().rejection().isEmpty())

@@ -36,8 +36,8 @@ public final class ClusterBootstrap {
   /// How long an operator's bootstrap request stays in effect.
   static final long REQUEST_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /// A reason for waiting is logged only after it has lasted this long, because servers never start
-  /// at exactly the same time.
+  /// The reason why this server is waiting for a cluster is logged only after it has applied for
+  /// this long. A short wait is normal, because servers never start at exactly the same time.
   static final long LOG_AFTER_NANOS = 3_000_000_000L;
 
   /// A single-server cluster counts as unused only if its log has at most this many entries. An
@@ -55,8 +55,8 @@ public final class ClusterBootstrap {
   private final LongSupplier nanoTime;
   private final Map<ServerId, PeerIdentity> linked = new TreeMap<>();
 
-  /// The servers that have reported a cluster since this process started. They stay in this map
-  /// when they become unreachable.
+  /// The servers that have reported, at any time since this process started, that they belong to a
+  /// cluster. A server stays in this map when it becomes unreachable.
   private final Map<ServerId, BootstrapDecision.ClusterPeer> clusterPeers = new TreeMap<>();
 
   private Optional<OperatorRequest> request = Optional.empty();

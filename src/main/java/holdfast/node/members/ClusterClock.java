@@ -31,9 +31,9 @@ public final class ClusterClock {
 
   private static final int SLOWDOWN_FACTOR = 10;
 
-  /// A forward jump of at least this size must wait until the expiry of deduplication entries is
-  /// frozen, because the jump could otherwise expire recent entries. The value is half of
-  /// `ChatLimits.requestAgeMs`.
+  /// The smallest forward jump of the cluster time that counts as large. A large jump could expire
+  /// recent deduplication entries, so it is delayed until their expiry has been frozen. The value
+  /// is half of `ChatLimits.requestAgeMs`.
   private static final long JUMP_MIN_MS = Duration.ofHours(12).toMillis();
 
   /// The largest forward jump of the cluster time while this server continues alone. The server
@@ -48,7 +48,8 @@ public final class ClusterClock {
   private final LongSupplier monotonicNanos;
   private final Map<ServerId, Reading> others = new ConcurrentSkipListMap<>();
 
-  /// The time was `timeMs` at `timeNanos`, and has advanced at 1/`slowdown` of normal speed since.
+  /// The cluster time was `timeMs` when the monotonic clock read `timeNanos`. Since then it has
+  /// advanced at 1/`slowdown` of normal speed.
   private long timeMs;
 
   private long timeNanos;
@@ -101,8 +102,8 @@ public final class ClusterClock {
     }
   }
 
-  /// Adjusts the time to the clocks of `voters`. The primary calls this at the start of its term,
-  /// and periodically afterwards.
+  /// Corrects the cluster time towards the median of the wall clocks of `voters`. The primary calls
+  /// this at the start of its term, and periodically afterwards.
   ///
   /// @param alone whether this server continues alone as the only voter
   /// @param frozen whether expiry of deduplication entries is frozen (`DedupFreeze.outside`)

@@ -61,7 +61,8 @@ public final class MembershipManager {
   private final Map<Long, PendingChange> pendingChanges = new LinkedHashMap<>();
   private final Map<ServerId, String> peerKeys = new TreeMap<>();
 
-  /// The advertised addresses at which this server has successfully reached other servers.
+  /// The address that each connected peer advertised in its handshake. `followAddresses` compares
+  /// these addresses with the addresses in the membership.
   private final Map<ServerId, PeerIdentity.Address> reached = new TreeMap<>();
 
   private final CommandVersions versions;
@@ -166,7 +167,8 @@ public final class MembershipManager {
     }
   }
 
-  /// Requests a change at this server. `result` is completed on the replica thread.
+  /// Queues a membership change that was requested at this server, to be submitted to the primary.
+  /// `result` is completed on the replica thread.
   public void request(MemberChange change, CompletableFuture<ChangeResult> result) {
     if (pendingChanges.size() >= PENDING_MAX) {
       result.complete(
@@ -388,9 +390,9 @@ public final class MembershipManager {
     return members;
   }
 
-  /// Closes the links to removed members, so that they reconnect and learn of their removal from
-  /// the rejection. Must be called after the new `ClusterView` is published, because reconnections
-  /// are checked against that view.
+  /// Closes the links to removed members. A removed member then reconnects, is rejected, and learns
+  /// from the rejection that it was removed. Must be called after the new `ClusterView` is
+  /// published, because reconnections are checked against that view.
   public void dropRemovedMembers() {
     for (ServerId removed : replica.appliedMembership().retired()) {
       if (dropped.add(removed)) {

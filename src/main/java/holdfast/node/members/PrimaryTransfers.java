@@ -37,8 +37,8 @@ public final class PrimaryTransfers {
   /// Returns the transfer requests that are due.
   public List<Event> onTime(boolean diskFull, boolean applyStopped, long nowNanos) {
     if (applyStopped) {
-      // No successor needs to be chosen here: the core only picks a voter that has applied the
-      // entry that this server cannot read.
+      // Let the core choose the successor. It considers only voters that have applied the log entry
+      // at which this server has stopped.
       return toAnySuccessor().stream().toList();
     }
     List<Event> requests = new ArrayList<>();

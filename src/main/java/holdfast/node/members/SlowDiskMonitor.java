@@ -12,9 +12,9 @@ import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Transfers the primary role if this server's disk is much slower than a backup's. A slow primary
-/// delays every write, whereas a slow backup delays none as long as the other servers form a
-/// quorum. Owned by the replica thread.
+/// Transfers the primary role if this server's disk is much slower than a backup's disk. A slow
+/// primary delays every write. A slow backup does not delay writes, as long as the other servers
+/// form a quorum. Owned by the replica thread.
 final class SlowDiskMonitor {
   /// How many times faster the successor's disk must be.
   static final long FASTER_FACTOR_MIN = 4;

@@ -9,11 +9,13 @@ final class ForwardFlowControl {
   /// Maximum bytes in flight.
   private static final long BYTES_MAX = 8L << 20;
 
-  /// How long heartbeat acks may queue behind forwarded writes on the link to the primary.
+  /// The longest time that forwarded writes may delay a heartbeat ack that is queued behind them on
+  /// the link to the primary.
   ///
-  /// The delay is measured from round-trip times, so it also includes queueing on the link from the
-  /// primary. This value must therefore exceed the delay allowed on that link. Otherwise queued
-  /// responses alone would throttle forwarding.
+  /// The delay is estimated from round-trip times, so it also includes any queueing in the opposite
+  /// direction, from the primary to this server. This value must therefore exceed the delay that
+  /// the primary allows in that direction. Otherwise the primary's traffic alone would throttle
+  /// forwarding.
   private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /// Minimum resend timeout. An open link preserves order and loses nothing, so there is no need to
@@ -49,8 +51,8 @@ final class ForwardFlowControl {
     return lastNumber;
   }
 
-  /// Records that the primary has handled send `number`, and therefore all earlier ones, because
-  /// the link preserves order.
+  /// Records that the primary has handled the forwarded write with sequence number `number`. The
+  /// link preserves order, so the primary has handled all earlier writes too.
   void onResponse(long number, long nowNanos) {
     lastActivityNanos = nowNanos;
     window.onAcknowledged(number, nowNanos);

@@ -41,9 +41,9 @@ public final class PendingWrites {
   /// version is checked a second time; see `beginVersionCheck`.
   private static final long VERSION_CHECK_NANOS = 2_000_000_000L;
 
-  /// Maximum total size of pending commands. A single session may use no more bytes than remain
-  /// free under this limit. As the limit is approached, the sessions with the most pending bytes
-  /// therefore get BUSY first.
+  /// Maximum total size of the pending commands of all sessions. A write gets BUSY if its session
+  /// would hold more bytes than are still free under this limit. As the limit is approached, the
+  /// sessions with the most pending bytes are therefore rejected first.
   private static final long PENDING_BYTES_MAX = 24L << 20;
 
   private final Supplier<ChatMachine> machine;
@@ -63,9 +63,8 @@ public final class PendingWrites {
   /// Sessions with writes that wait for space in the send window to the primary.
   private final Set<WriteSession> held = new LinkedHashSet<>();
 
-  /// The command version checks in progress, oldest first: one for each write that has
-  /// `awaitsVersion` set. A check stays in this queue even if its write has already failed or been
-  /// dropped.
+  /// The command version checks in progress, oldest first; see `beginVersionCheck`. A check stays
+  /// in this queue until it finishes, even if its write has failed or been dropped in the meantime.
   private final Deque<VersionCheck> versionChecks = new ArrayDeque<>();
 
   private long nextSessionId;
@@ -134,14 +133,14 @@ public final class PendingWrites {
     this.nanoTime = nanoTime;
   }
 
-  /// Accepts a write, after all earlier ones of its session.
+  /// Accepts a client's write. The write is ordered after all earlier writes of its session.
   public void submit(WriteSession session, PendingWrite write) {
     if (session.closed || rejectIfBlocked(session, write)) {
       return;
     }
-    // A duplicate normally gets its response from the deduplication table. With ack=all, it is
-    // appended to the log again instead. The table does not say whether every voter has the
-    // original write, but a voter that acknowledges the new entry must have it.
+    // A duplicate normally gets its response from the deduplication table. A duplicate with ack=all
+    // is appended to the log again, because the table does not say whether every voter has the
+    // original write. Any voter that acknowledges the new entry must also have the original.
     boolean knownToLog = write.ack == AckLevel.ALL && duplicates.findEarlier(write.key).isPresent();
     if (!knownToLog && duplicates.respondIfDuplicate(write.key, write.reply)) {
       return;
@@ -418,7 +417,7 @@ public final class PendingWrites {
     }
   }
 
-  /// Records that the primary has handled the latest send of the write.
+  /// Tells flow control that the primary has handled the most recent attempt to forward this write.
   private void onResponse(PendingWrite write) {
     if (write.forwardId > 0) {
       forwards.onResponse(write.forwardId, nanoTime.getAsLong());
@@ -513,10 +512,11 @@ public final class PendingWrites {
     }
   }
 
-  /// Fails a pending write. If the error is retryable, the session's later writes are rejected
-  /// until the client retries this write. If the session is already blocked by another failed
-  /// write, this write replaces it as the blocker, because this write is always the older of the
-  /// two.
+  /// Fails a pending write. If the error is retryable, the session becomes blocked: its later
+  /// writes are rejected until the client retries this write.
+  ///
+  /// The session may already be blocked by another failed write. `write` is always older than that
+  /// write and must be retried first, so `blockedBy` is overwritten.
   private void fail(WriteSession session, PendingWrite write, RequestRejectedException rejection) {
     List<PendingWrite> pending = List.copyOf(session.pending);
     finish(session, write);
@@ -599,9 +599,9 @@ public final class PendingWrites {
         "write rejected: the link between this server and the primary is saturated; retry soon");
   }
 
-  /// Returns a NO_PRIMARY error. If the client chose the request_id, the message warns that the
-  /// write may still take effect, because the client may have sent an earlier attempt to another
-  /// server.
+  /// Returns a NO_PRIMARY error for `write`. If the client chose the request_id, it may already
+  /// have sent the same write to another server. The error message then warns that the write may
+  /// still take effect.
   private static RequestRejectedException noPrimary(PendingWrite write) {
     return new RequestRejectedException(
         ErrorCode.NO_PRIMARY,

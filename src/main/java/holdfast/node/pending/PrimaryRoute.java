@@ -104,7 +104,8 @@ public final class PrimaryRoute {
     return isDiskFull() ? Optional.of(diskFullRejection()) : Optional.empty();
   }
 
-  /// Returns true if this server cannot apply an entry that another server has applied.
+  /// Returns true if this server has stopped at a log entry that it cannot read, and another server
+  /// has already applied that entry.
   public boolean isOvertaken() {
     return applier.stopped().isPresent()
         && statusTable.isAnotherPast(applier.appliedIndex(), replica);

@@ -49,7 +49,8 @@ final class Proposals {
   /// The ids of the `Command.SetReadOnly` proposals that the core has not responded to yet.
   private final Set<Long> readOnlyProposals = new HashSet<>();
 
-  /// The last log index that may hold a `Command.SetReadOnly`.
+  /// The last log index that may hold a `Command.SetReadOnly`. Until this index is applied, it is
+  /// unknown whether the cluster will accept new writes.
   private long readOnlyIndex;
 
   /// A read index requested by a backup, or by this server if `from` is empty.
@@ -157,8 +158,9 @@ final class Proposals {
       // entry in the log is a SetReadOnly.
       readOnlyIndex = replica.last().index();
       ackAllWaiters.clear();
-      // The core will reject its pending reads. Drop the reads of other servers now, because those
-      // servers will ask the next primary.
+      // The core will reject its pending read index requests. The requests that came from other
+      // servers need no response, because those servers will ask the next primary, so drop them
+      // now.
       remoteReads.values().removeIf(read -> read.from().isPresent());
     }
   }
@@ -301,8 +303,8 @@ final class Proposals {
   /// means that a frame was lost, and later writes must not overtake it (DESIGN, rule 6). Reset in
   /// each term.
   private static final class ForwardSequence {
-    /// Maximum number of tracked sessions. The least recently used one is evicted, and its sender
-    /// then restarts its numbering.
+    /// Maximum number of tracked sessions. Beyond this limit the least recently used session is
+    /// evicted, and the backup that owns that session has to renumber its writes.
     private static final int SESSIONS_MAX = 131_072;
 
     private final Map<SessionKey, Long> expected =
@@ -325,8 +327,8 @@ final class Proposals {
       expected.put(new SessionKey(from, session), number + 1);
     }
 
-    /// Records that the core rejected the write, which must be resent before any later one is
-    /// accepted.
+    /// Records that the core rejected write `number`. The session's later writes are not accepted
+    /// until the rejected write has been resent.
     void rejected(ServerId from, long session, long number) {
       expected.merge(new SessionKey(from, session), number, Math::min);
     }

@@ -95,7 +95,8 @@ public final class ReadIndexWaiters {
     requestIfIdle();
   }
 
-  /// Handles a failed request. Its reads wait for the next confirmation, until their deadline.
+  /// Handles a read index request that failed. The reads that were waiting for the request are
+  /// added to the next request, and keep their deadlines.
   void onRejected(long readId) {
     List<Waiting> rejected = requested.remove(readId);
     if (rejected != null) {

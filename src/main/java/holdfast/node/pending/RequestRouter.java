@@ -98,7 +98,8 @@ public final class RequestRouter {
 
   // ---- towards the primary
 
-  /// Like `propose`, but does nothing if a member is too old to read the command.
+  /// Like `propose`, but does nothing if any member runs a release that is too old to read the
+  /// command.
   public void proposeIfReadable(byte[] body) {
     if (route.versionRejection(body).isEmpty()) {
       propose(body);

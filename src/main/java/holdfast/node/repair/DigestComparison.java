@@ -81,9 +81,9 @@ final class DigestComparison {
     return true;
   }
 
-  /// Records whether `server` considers its own database corrupt. This report overrides earlier
-  /// scrub results, so that a server no longer counts as corrupt once its database has been
-  /// replaced.
+  /// Records whether `server` considers its own database corrupt. The server's own report takes
+  /// precedence over earlier scrub results. Otherwise a server would still count as corrupt after
+  /// its database had been replaced.
   void onCorruptionReported(ServerId server, boolean isCorrupt) {
     if (isCorrupt && membership.member(server).isPresent()) {
       groups.put(server, new ScrubGroup(server, ScrubGroup.CORRUPT, false));
@@ -195,8 +195,9 @@ final class DigestComparison {
             .count();
   }
 
-  /// Returns the primary's warning about databases that differ. Servers that know they are corrupt
-  /// are left out, because they raise their own warning.
+  /// Returns the warning that the primary raises if the members' databases differ. The warning
+  /// omits servers that have marked their own database as corrupt, because each of those servers
+  /// raises its own warning.
   Optional<Condition> warning() {
     if (!outvoted().isEmpty()) {
       return Optional.of(new Condition.DatabaseDiffers(self, outvoted(), true));

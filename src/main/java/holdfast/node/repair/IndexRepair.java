@@ -39,8 +39,8 @@ public final class IndexRepair implements Workers.Work {
   private final Duration delay;
   private final Runnable restartIfTolerated;
 
-  /// Identifies the first scrub round request that this server made after it detected the
-  /// corruption.
+  /// The number of the first request for a scrub round that this server made after it detected the
+  /// corrupt index.
   private OptionalLong request = OptionalLong.empty();
 
   private long requestDueNanos = System.nanoTime();

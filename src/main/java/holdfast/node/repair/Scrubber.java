@@ -77,16 +77,16 @@ public final class Scrubber {
   private final Reader reader;
   private final Map<ServerId, String> bootIds = new HashMap<>();
 
-  /// The primary's checksum request that is waiting for this server to apply the log up to the
-  /// requested index.
+  /// The checksum request from the primary that this server cannot handle yet, because it has not
+  /// applied the log up to the requested index.
   private Optional<SliceRequest> waiting = Optional.empty();
 
-  /// The last request that this process has started to handle.
+  /// The last checksum request that this process has started to handle.
   private Optional<ScrubAsk> lastHandled = Optional.empty();
 
-  /// The value of `DatabaseTrust.pendingRequest` when the last round began. That value identifies
-  /// this server's own request for a scrub round. It is saved because a round can satisfy only a
-  /// request that was made before the round began.
+  /// The number of this server's own request for a scrub round (`DatabaseTrust.pendingRequest`), as
+  /// of the start of the last round. A round satisfies only a request that was made before the
+  /// round began, so the number has to be saved at the start.
   private long coveredRequest;
 
   /// The last term in which this server was primary. The following fields belong to that term.
@@ -95,8 +95,8 @@ public final class Scrubber {
   private Optional<Round> round = Optional.empty();
   private long dueNanos;
 
-  /// Whether the next round must start without delay, for example because an operator or a snapshot
-  /// is waiting for it.
+  /// Whether the next round must start without delay, for example because an operator requested it
+  /// or because a snapshot is waiting for its result.
   private boolean isWanted;
 
   /// The sequence number of the last checksum request that this server sent as primary.
@@ -106,8 +106,8 @@ public final class Scrubber {
   /// has completed in this term.
   private long resultNumber;
 
-  /// Each member's pending request for a scrub round, identified by its request number. The number
-  /// is 0 if the member has no pending request.
+  /// The number of each member's pending request for a scrub round, or 0 if the member has no
+  /// pending request.
   private final Map<ServerId, Long> requests = new HashMap<>();
 
   /// The result that was last sent to all connected members.
@@ -378,8 +378,8 @@ public final class Scrubber {
     /// The number of requests sent for the current slice.
     private int attempts;
 
-    /// When the current wait ends. The round waits either for the delay between two slices, or for
-    /// the responses to a request.
+    /// The time at which the current wait ends. A round is always waiting either for the delay
+    /// between two slices to pass, or for the responses to a request.
     private long untilNanos;
 
     Round(long nowNanos) {
@@ -526,8 +526,8 @@ public final class Scrubber {
     private final Database database;
     private final AtomicReference<SliceRequest> pending = new AtomicReference<>();
 
-    /// The request number that the worker has yet to pass to `DatabaseTrust.confirm`, or null if
-    /// there is none.
+    /// Hands a confirmation from the replica thread to the worker. Holds the request number to pass
+    /// to `DatabaseTrust.confirm`, or null if no confirmation is pending.
     private final AtomicReference<Long> confirmed = new AtomicReference<>();
 
     private Optional<TableDigests> connection = Optional.empty();

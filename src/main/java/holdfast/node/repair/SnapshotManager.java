@@ -41,9 +41,9 @@ public final class SnapshotManager {
   /// install its snapshot.
   private static final long UNREACHABLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// A resumed transfer starts over if this server applies no entry for this long while it waits.
-  /// The transfer has to wait when the receiver already has rows from log entries that this server
-  /// has not applied yet.
+  /// The timeout for a stalled transfer. A resumed transfer has to wait if the receiver already has
+  /// rows from log entries that this server has not applied yet. If this server applies no entry
+  /// for this long during that wait, the transfer restarts from the beginning.
   private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// How long a snapshot is delayed so that a scrub round can check this server's rows first. After
@@ -61,8 +61,9 @@ public final class SnapshotManager {
   private final LongSupplier nanoTime;
   private final ClusterStatusTable statusTable;
 
-  /// Whether snapshots include the log, which they do if `survivor.takeover` is on. A server that
-  /// moves to a later timeline compares that log with its own, to find the writes that only it has.
+  /// Whether snapshots include the log. This is true if `survivor.takeover` is on. A server that
+  /// moves to a later timeline compares the snapshot's log with its own log, to find the writes
+  /// that the later timeline lacks.
   private final boolean includesLog;
 
   private final LogCompaction compaction;
@@ -72,8 +73,8 @@ public final class SnapshotManager {
   private Optional<Sending> sending = Optional.empty();
   private Optional<Scrubber> scrubber = Optional.empty();
 
-  /// When the next snapshot transfer started to wait for a scrub round, or empty if no transfer is
-  /// waiting.
+  /// The time at which the next snapshot transfer began to wait for a scrub round, or empty if no
+  /// transfer is waiting.
   private Optional<Long> comparingNanos = Optional.empty();
 
   /// Why this server failed to send the last snapshot, or empty if there was no failure.
@@ -86,13 +87,15 @@ public final class SnapshotManager {
   /// it.
   private Optional<CatchingUp> catchingUp = Optional.empty();
 
-  /// Present while the receiver has rows that this server has not applied yet.
+  /// Tracks a stalled transfer. Present while the transfer waits because the receiver has rows from
+  /// log entries that this server has not applied yet.
   private Optional<Stall> stall = Optional.empty();
 
   /// The commit index at the last `onTime`. A member that has reached it counts as caught up.
   private long commitIndexBefore;
 
-  /// Results of `digests` as of the last `onTime`, published for other threads.
+  /// `differing` and `suspects` are copied from `digests` in each `onTime` call, so that other
+  /// threads can read them.
   private volatile int differing;
 
   private volatile List<ServerId> suspects = List.of();
@@ -143,7 +146,8 @@ public final class SnapshotManager {
     this.receiver = new SnapshotReceiver(store.snapshots(), peers, workers, host::restart);
   }
 
-  /// Creates the scrubber, whose results lead to snapshots.
+  /// Creates the scrubber. It reports its results to this class, which then sends snapshots to the
+  /// servers with corrupt databases.
   public Scrubber newScrubber(Scrubber.Settings settings, Scrubber.Database database) {
     scrubber =
         Optional.of(
@@ -189,8 +193,9 @@ public final class SnapshotManager {
     }
   }
 
-  /// Records the state of a server's database. If the server has requested a scrub round, one of
-  /// its SQL indexes must disagree with its table, because only `IndexRepair` makes such requests.
+  /// Records the state that `server` reports for its database. A pending request for a scrub round
+  /// is treated as a report that an SQL index disagrees with its table. That is valid because only
+  /// `IndexRepair` requests scrub rounds this way.
   private void onDatabaseState(ServerId server, PeerFrame.Corruption state) {
     digests.onCorruptionReported(server, state.damaged());
     digests.onIndexMismatchReported(server, state.request() != 0);
@@ -300,8 +305,9 @@ public final class SnapshotManager {
         replica.isOnLowerTimeline(peer)
             ? EntryId.indexOf(store.chat().timelines().firstIds().getLast()) - 1
             : replaces ? 0 : replica.compactedPosition().index();
-    // The offer includes a log position so that the member can detect a duplicate offer. If the
-    // member has already installed a snapshot, its log matches the position, and it declines.
+    // The offer includes a log position so that the member can tell whether it still needs the
+    // snapshot. If the member has installed a snapshot in the meantime, its log matches that
+    // position, and it declines the offer.
     long logTerm = replica.termAt(logIndex).orElse(replica.compactedPosition().term());
     PeerFrame.SnapshotOffer offer =
         new PeerFrame.SnapshotOffer(replica.term(), logTerm, logIndex, replaces);

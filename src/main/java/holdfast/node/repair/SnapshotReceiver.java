@@ -30,12 +30,12 @@ final class SnapshotReceiver implements Workers.Work {
   /// Interval between checks of the free disk space.
   private static final long SPACE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A transfer counts as inactive if no frame arrives during this many disk space checks, which
-  /// run once a second.
+  /// A transfer counts as inactive after this many seconds without a frame. The seconds are
+  /// measured by counting the disk space checks, which run once a second.
   private static final int SILENT_CHECKS_MAX = 10;
 
-  /// A partial snapshot is deleted if no frame arrives during this many disk space checks. They run
-  /// once a second, so this is one hour.
+  /// A partial snapshot is deleted after this many seconds (one hour) without a frame. The seconds
+  /// are measured by counting the disk space checks, which run once a second.
   private static final int KEPT_CHECKS = 3_600;
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotReceiver.class);
@@ -72,7 +72,8 @@ final class SnapshotReceiver implements Workers.Work {
     this.worker = workers.start("snapshot-receive", this);
   }
 
-  /// Queues an accepted offer, or a part.
+  /// Queues a frame for the worker thread. The frame is either a snapshot part or, if `part` is
+  /// empty, a snapshot offer that this server has accepted.
   void onReceived(
       ServerId from, long term, Optional<String> clusterId, Optional<SnapshotPart> part) {
     Received received = new Received(from, term, clusterId, part);

@@ -30,7 +30,8 @@ final class SnapshotTransfer implements Workers.Work {
   /// Maximum bytes in flight. The receiver has to buffer them.
   private static final long BYTES_MAX = 4L << 20;
 
-  /// How long heartbeats may queue behind snapshot parts.
+  /// The longest time that snapshot parts may delay a heartbeat that is queued behind them on the
+  /// same link.
   private static final long QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final Logger log = LoggerFactory.getLogger(SnapshotTransfer.class);
@@ -123,9 +124,10 @@ final class SnapshotTransfer implements Workers.Work {
     return reachedIndex;
   }
 
-  /// Records that the receiver has everything up to `reached`.
+  /// Handles the receiver's request for the snapshot parts after the position `reached`.
   ///
-  /// @param continues whether the receiver's rows match this server's history
+  /// @param continues whether the rows that the receiver already has are consistent with this
+  ///   server's log, so that the transfer can resume rather than restart
   void onRequest(String reached, boolean continues) {
     request.set(Optional.of(new Request(reached, continues)));
   }

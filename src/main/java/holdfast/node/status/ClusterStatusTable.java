@@ -261,7 +261,7 @@ public final class ClusterStatusTable {
     boolean up = replica.isUp(member.id());
     LastAck last = lastAcks.get(member.id());
     Optional<String> why = up ? Optional.empty() : noLink(member.id());
-    // The lag of an unresponsive server keeps growing, whatever it last reported.
+    // For a server that is down, add the time since its last ack to the lag that it last reported.
     long silentMs =
         up
             ? 0
@@ -365,7 +365,8 @@ public final class ClusterStatusTable {
         Optional.empty());
   }
 
-  /// Maps each member that is up to the log index up to which it has all uploaded files. A member
+  /// Returns how many of the uploaded files each member has, as a log index: the member has every
+  /// file that the log references up to that index. Members that are down are omitted. A member
   /// that runs release 1.0.0 reports no index, and is assumed to have all files. Called on the
   /// primary.
   SortedMap<ServerId, Long> filesIndexes(Replica replica, long own) {

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /// Publishes the cluster state as immutable values. Written by the replica thread; readable from
 /// any thread.
 public final class ClusterViews {
-  /// A warning is logged once there has been no primary for this long. A normal election ends
-  /// sooner, and by this time clients' writes have started to fail with NO_PRIMARY.
+  /// A warning is logged once there has been no primary for this long. A normal election takes less
+  /// time, and an outage of this length makes clients' writes fail with NO_PRIMARY.
   private static final long NO_PRIMARY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final ClusterStatusTable statusTable;
@@ -50,7 +50,7 @@ public final class ClusterViews {
   private final WarningLog warningLog = new WarningLog();
   private long caughtUpNanos;
 
-  /// When this server lost its primary, or empty while it has one.
+  /// The time at which this server lost its primary, or empty while there is a primary.
   private Optional<Long> lostNanos = Optional.empty();
 
   /// The last term in which this server knew a primary. `primaryChanges` is incremented whenever
@@ -114,7 +114,8 @@ public final class ClusterViews {
     return heartbeat;
   }
 
-  /// Returns the object to which the file service reports this server's files.
+  /// Returns the object that tracks which uploaded files this server has. The file service reports
+  /// its progress there.
   public FileCoverage files() {
     return files;
   }
@@ -168,8 +169,8 @@ public final class ClusterViews {
         pushProgress);
   }
 
-  /// Returns a range of command versions. Its minimum is the command version that the cluster uses,
-  /// and its maximum is the newest one that this server can read.
+  /// Returns a range of command versions. The minimum is the command version that the cluster
+  /// currently uses. The maximum is the newest command version that this server can read.
   public Versions commandVersions() {
     return commandVersions;
   }
@@ -248,8 +249,8 @@ public final class ClusterViews {
         new ClusterView(
             replica.role(),
             replica.term(),
-            // The cluster exists only once its first entry is on other disks, so show no primary
-            // before that.
+            // Show no primary until the bootstrap entry is committed and applied, because the
+            // cluster does not exist before then.
             store.clusterId().isPresent() ? replica.primary() : Optional.empty(),
             replica.membership(),
             replica.jointMembership(),

@@ -52,7 +52,8 @@ public sealed interface Condition {
     };
   }
 
-  /// Returns true if this condition is a worse stage of `earlier`.
+  /// Returns true if this condition replaces `earlier` because the same problem has become worse,
+  /// as when a nearly full disk becomes full.
   default boolean supersedes(Condition earlier) {
     return server().equals(earlier.server())
         && switch (earlier) {
@@ -197,8 +198,8 @@ public sealed interface Condition {
     }
   }
 
-  /// The server could not delete old backups, or could not delete uploaded files that are used only
-  /// by those backups.
+  /// The server could not delete its old backups, or could not delete the uploaded files that only
+  /// those backups contain.
   record BackupsNotPruned(ServerId server, String reason) implements Condition {
     @Override
     public String text() {
@@ -740,7 +741,8 @@ public sealed interface Condition {
         Locale.ROOT, "; the link to it is saturated at %.1f Mbit/s", bitsPerSecond / 1_000_000);
   }
 
-  /// Formats a duration in the largest unit of which there are at least two, rounded down.
+  /// Formats a duration as a whole number of days, hours, minutes or seconds, rounded down. Uses
+  /// the largest unit that gives a number of at least 2.
   private static String roughly(long ms) {
     Duration duration = Duration.ofMillis(ms);
     if (duration.toDays() > 1) {

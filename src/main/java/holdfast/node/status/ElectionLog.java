@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Logs one line when this server loses its primary, with the reason, and one when it learns of the
-/// next primary, with the length of the gap. Failed elections in between are not logged. Also
-/// records both events in the [ElectionHistory]. Owned by the replica thread.
+/// Writes a log message when this server loses its primary, and another when it learns of the next
+/// primary. The first message gives the reason, and the second says how long there was no primary.
+/// Failed elections in between are not logged. Also records both events in the [ElectionHistory].
+/// Owned by the replica thread.
 public final class ElectionLog {
   private static final Logger log = LoggerFactory.getLogger(ElectionLog.class);
 
@@ -30,7 +31,8 @@ public final class ElectionLog {
   private final LongSupplier nanoTime;
   private final ElectionHistory history;
 
-  /// The primary of `term`, if known, as last logged.
+  /// The primary that was last logged, or empty if no primary is known. `term` is the term in which
+  /// it was logged.
   private Optional<ServerId> primary = Optional.empty();
 
   private long term;
@@ -38,8 +40,8 @@ public final class ElectionLog {
   /// The time of the last contact with `primary`.
   private long lastContactNanos;
 
-  /// When this server lost its last primary. Empty while there is a primary, and until the first
-  /// primary is known.
+  /// The time at which this server lost its last primary. Empty while there is a primary, and until
+  /// the first primary is known.
   private Optional<Long> lostNanos = Optional.empty();
 
   /// Whether the process of `primary` is known to have exited.
@@ -55,8 +57,8 @@ public final class ElectionLog {
 
   private long votesTerm;
 
-  /// When this server stepped down because too few voters responded. Cleared when the next
-  /// heartbeat ack arrives.
+  /// The time at which this server stepped down because too few voters responded. Cleared when the
+  /// next heartbeat ack arrives.
   private Optional<Long> steppedDownNanos = Optional.empty();
 
   /// When each voter last acknowledged a heartbeat from this server.
@@ -118,7 +120,7 @@ public final class ElectionLog {
 
   // ---- changes
 
-  /// Compares the core's state after a step with what was logged last.
+  /// Logs any change of primary. Called after each step of the core.
   public void afterStep(Replica replica) {
     Optional<ServerId> next = replica.primary();
     if (next.equals(primary) && (next.isEmpty() || replica.term() == term)) {

@@ -21,8 +21,9 @@ public final class FileCoverage {
   private volatile boolean hasFiles;
   private volatile long heldIndex;
 
-  /// The commit index at the previous sample; files up to this index are due. `sampledIndex` is the
-  /// commit index at the latest sample.
+  /// The commit index at the second most recent sample. Every member should by now have the files
+  /// that the log references up to this index. `sampledIndex` is the commit index at the most
+  /// recent sample.
   private long dueIndex;
 
   private long sampledIndex;

@@ -31,8 +31,9 @@ public final class HealthMonitor {
   private final ServerId self;
   private final double ticksPerSecond;
 
-  /// For each backup, a past commit index that it has yet to reach. The backup lags if it does not
-  /// reach that index within `LAG_NANOS_MIN`.
+  /// The log index that each backup is expected to reach next, which is an earlier value of the
+  /// commit index. A backup counts as lagging if it does not reach its index within
+  /// `LAG_NANOS_MIN`.
   private final Map<ServerId, Goal> goals = new HashMap<>();
 
   /// @param sinceNanos when the entry `index` was seen to be committed

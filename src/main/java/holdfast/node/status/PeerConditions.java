@@ -31,8 +31,8 @@ public final class PeerConditions {
   private final ServerId self;
   private final Map<ServerId, PeerLinks.NoLink> noLinks = new TreeMap<>();
 
-  /// The reason for each peer that this server has rejected. An entry is removed when a link to
-  /// that peer comes up.
+  /// Maps each peer that this server has rejected to the reason for the rejection. An entry is
+  /// removed when a link to that peer comes up.
   private final Map<ServerId, String> rejections = new TreeMap<>();
 
   /// The source host of each peer that has an inbound link to this server.

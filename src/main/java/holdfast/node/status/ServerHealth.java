@@ -11,7 +11,8 @@ import java.util.Optional;
 ///
 /// @param healthy whether the server responds, knows a primary, and is not far behind
 public record ServerHealth(boolean healthy, String message) {
-  /// Maximum lag. A server further behind shows old data.
+  /// The maximum lag of a healthy server. A server that is further behind would show outdated data
+  /// to its clients.
   static final Duration LAG_MAX = Duration.ofSeconds(10);
 
   /// Evaluates a server's own STATUS response.

@@ -43,8 +43,8 @@ public final class SlowWriteLog {
           "holdfast_log_commit_seconds",
           "On the primary: time from appending entries until a quorum has them on disk");
 
-  /// The steps whose entries are not yet committed, and those whose entries are not yet applied.
-  /// Both are in log order.
+  /// The steps of the core that are being measured, in log order. A step stays in `uncommitted`
+  /// until its entries are committed, and then in `committed` until they are applied.
   private final ArrayDeque<Step> uncommitted = new ArrayDeque<>();
 
   private final ArrayDeque<Step> committed = new ArrayDeque<>();
@@ -56,10 +56,11 @@ public final class SlowWriteLog {
   /// is slow.
   private long waitedNanos;
 
-  /// When a client was first seen waiting without a primary, or empty while there is a primary.
+  /// The time at which a client was first seen waiting while there was no primary, or empty while
+  /// there is a primary.
   private OptionalLong outageNanos = OptionalLong.empty();
 
-  /// The entries of one step of a primary.
+  /// The timings of the log entries that the primary appended in one step of the core.
   private static final class Step {
     final long lastIndex;
     final long arrivedNanos;

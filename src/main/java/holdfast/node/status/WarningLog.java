@@ -21,7 +21,8 @@ final class WarningLog {
 
   private final Map<Key, Span> spans = new LinkedHashMap<>();
 
-  /// Identifies a condition independently of its changing numbers.
+  /// Identifies a condition by its kind and server. A condition therefore keeps its identity when
+  /// its details, such as the free disk space, change.
   private record Key(Class<? extends Condition> kind, ServerId server) {}
 
   /// A condition as it was first seen, with the times of the first and last pass in which it was
@@ -55,7 +56,8 @@ final class WarningLog {
       if (span.first() instanceof Condition.SeenByPrimary && !primary) {
         all.remove();
       } else if (isWorse) {
-        // The condition is not resolved: a worse one has replaced it, and has been logged.
+        // Do not log this condition as resolved. It has been replaced by a worse condition, which
+        // has already been logged.
         entry.setValue(span.until(nowNanos));
       } else if (nowNanos - span.lastNanos() >= ABSENT_NANOS) {
         all.remove();

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 /// Warnings travel between servers, and to clients, as text. The form `[server N: ]body[ (also on
 /// …)]` is therefore a wire format, which older releases also write and parse. The body is opaque.
 public final class WarningText {
-  /// Matches a line: the reporting server, the body, and the other servers that report it.
+  /// Matches a warning line. The line has an optional prefix that names the reporting server, a
+  /// body, and an optional suffix that lists other servers with the same warning.
   private static final Pattern LINE =
       Pattern.compile("(?s)(?:(?<server>server \\d+): )?(?<body>.*?)(?: \\(also on [^()]*\\))?");
 

@@ -47,8 +47,8 @@ public final class RescuedWriteReplayer {
   /// The write being replayed.
   private Optional<RescuedCommand> current = Optional.empty();
 
-  /// The result of the last replayed write, held until the `write()` method stores it. Its
-  /// rejection is empty if the replay succeeded.
+  /// The result of the last replayed write, held until the `write()` method stores it.
+  /// `Finished.rejection` is empty if the replay succeeded.
   private Optional<Finished> finished = Optional.empty();
 
   /// Operators' requests to delete unreplayable writes, held until the `write()` method executes
@@ -78,13 +78,14 @@ public final class RescuedWriteReplayer {
     }
   }
 
-  /// Returns the number of writes that are waiting to be replayed, and of those that could not be
-  /// replayed.
+  /// Returns two counts: the writes that are waiting to be replayed, and the writes that could not
+  /// be replayed.
   public PeerFrame.Rescue counts() {
     return new PeerFrame.Rescue(rescue.waiting(), rescue.unreplayableCount());
   }
 
-  /// Returns true if a write is waiting and none is in progress.
+  /// Returns true if the next write can be submitted: a write is waiting to be replayed, and no
+  /// replay is in progress.
   public boolean isIdle() {
     return rescue.waiting() > 0 && current.isEmpty() && finished.isEmpty();
   }
@@ -173,7 +174,7 @@ public final class RescuedWriteReplayer {
 
   // ---- rows
 
-  /// Returns true if there are results or deletions to store.
+  /// Returns true if the `write()` method has a replay result to store or a deletion to execute.
   public boolean hasRows() {
     return finished.isPresent() || !deletions.isEmpty();
   }
@@ -184,7 +185,8 @@ public final class RescuedWriteReplayer {
     deletions.add(new Deletion(upTo, done));
   }
 
-  /// Stores results and deletions. Losing a result is harmless: the write would be resubmitted and
+  /// Stores the result of the last replay, and executes the deletions that operators have
+  /// requested. Losing a result in a crash is harmless: the rescued write would be resubmitted and
   /// detected as a duplicate.
   public void write() {
     finished.ifPresent(this::write);

@@ -159,10 +159,12 @@ public final class DiskBudget {
     rejectIfWaiting(shared, shared.bucket().waitMs(nowNanos()));
   }
 
-  /// Returns this server's estimate of the cluster time, or the timestamp of the last counted entry
-  /// if that is later. When the cluster time jumps forward, an entry can be applied before the
-  /// estimate has caught up. If the older estimate were used, the token buckets would treat the
-  /// size of the jump as used budget.
+  /// Returns the current time for the token buckets: this server's estimate of the cluster time, or
+  /// the timestamp of the last counted entry if that is later.
+  ///
+  /// The entry's timestamp can be later just after the cluster time has jumped forward. The buckets
+  /// have then already been charged at the later time, and checking them at an earlier time would
+  /// make the budget look used up.
   private long nowNanos() {
     return TimeUnit.MILLISECONDS.toNanos(Math.max(time.getAsLong(), countedMs));
   }

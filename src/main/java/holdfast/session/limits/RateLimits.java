@@ -12,30 +12,32 @@ public final class RateLimits {
   /// Maximum number of accounts or webhooks per table. A full table is cleared.
   private static final int ACCOUNTS_MAX = 65_536;
 
-  /// Rate of responses that reveal whether a name exists. The limit prevents the enumeration of
-  /// names. It applies per connection, and also per address because a client can open many
-  /// connections. There is no global limit, so one address cannot keep others from signing up.
+  /// Limits the rate of responses that reveal whether a name exists, so that a client cannot
+  /// enumerate the names. The limit applies per connection, and also per address because a client
+  /// can open many connections. There is no global limit, because a single address could exhaust it
+  /// and keep everyone else from signing up.
   private static final int EXISTS_PER_SECOND = 1;
 
   private static final int EXISTS_BURST = 10;
   private static final int EXISTS_OF_ADDRESS_PER_SECOND = 50;
   private static final int EXISTS_OF_ADDRESS_BURST = 500;
 
-  /// Rate of invitations per account. Invitations are limited because they can be used for spam:
-  /// each shows a name and a topic to a user who did not ask for them.
+  /// Limits the rate of invitations per account. Invitations can be used for spam, because each
+  /// invitation shows a room's name and topic to a user who did not ask to see them.
   private static final long INVITATION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int INVITATIONS_BURST = 100;
 
-  /// Rate of new guests per address, and in total. Each guest costs permanent log entries. The
-  /// burst is large because a whole school may share one address.
+  /// Limits the rate of new guests per address, and in total, because each guest permanently adds
+  /// entries to the log. The burst is large because a whole school may share one address.
   private static final int GUESTS_PER_SECOND = 1;
 
   private static final int GUESTS_BURST = 300;
   private static final int GUESTS_OF_ALL_PER_SECOND = 10;
   private static final int GUESTS_OF_ALL_BURST = 1_000;
 
-  /// Rate of messages per webhook. The burst is large because GitHub never retries an event.
+  /// Limits the rate of messages per webhook. The burst is large because GitHub never retries a
+  /// webhook delivery, so a rejected message is lost.
   private static final int POSTS_PER_SECOND = 1;
 
   private static final int POSTS_BURST = 200;

@@ -7,7 +7,8 @@ final class TokenBucket {
   private final long intervalNanos;
   private final long burstNanos;
 
-  /// The time by which all events admitted so far would have happened at the fixed rate.
+  /// The time at which the bucket will be full again, if no further events occur. Each counted
+  /// event moves this time forward by `intervalNanos`.
   private long paidUntil;
 
   /// @param burst the number of events admitted at once after an idle period

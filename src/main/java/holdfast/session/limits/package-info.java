@@ -14,8 +14,8 @@
 /// | file I/O, webhook bodies | `WorkerPool` | round-robin by owner; rejects the busiest |
 /// | logins, missed events | `LoginHandler`, `CatchUp` | round-robin by connection |
 /// | the replica thread's input | `TaskQueue` | FIFO; `RequestWindow` bounds each connection |
-/// | uncommitted writes | `PendingWrites` | a connection holds at most as much as is free |
-/// | disk space | `DiskBudget` | accounts over their own budget get only half of the pool |
+/// | uncommitted writes | `PendingWrites` | a connection may hold no more bytes than remain free |
+/// | disk space | `DiskBudget` | accounts over their own budget get only half the shared budget |
 /// | new guests | `RateLimits` | a rate per address, and a total rate |
 /// | file storage | `Uploads` | an account holds at most a tenth, and at most as much as is free |
 /// | file replication | `FileKeeper` | the file with the fewest bytes left goes first |
