@@ -85,7 +85,7 @@ public final class ChatClient implements AutoCloseable {
   }
 
   /// Returns the `index` of a command that the current server has applied, or empty if no server is
-  /// in use. Callers can use it as the `since` field of a write.
+  /// in use. Callers can put this index in the `since` field of a write request.
   public Optional<String> applied() {
     return loop.applied();
   }

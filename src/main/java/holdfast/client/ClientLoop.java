@@ -112,8 +112,8 @@ final class ClientLoop {
     thread.start();
   }
 
-  /// Posts an event to the loop. Blocks while the queue is full. After the loop has ended, requests
-  /// fail and connections are closed.
+  /// Posts an event to the loop. Blocks while the queue is full. If the loop has ended, the event
+  /// is discarded: a request in it fails, and a connection in it is closed.
   void post(Event event) {
     try {
       boolean posted = false;
@@ -419,9 +419,9 @@ final class ClientLoop {
     endOutage(now);
   }
 
-  /// Starts a failover if the request that expired or was cancelled is a write that had been sent.
-  /// The server may reject later writes on this connection until that write is retried, and the
-  /// client will never retry it.
+  /// Handles a request that has expired or was cancelled. If it is a write that had been sent, the
+  /// client fails over to a new connection. On the old connection, the server may reject all later
+  /// writes until this write is retried, and the client will never retry it.
   private void onExpired(PendingRequest<?> request, long now) {
     if (request.kind == PendingRequest.Kind.WRITE && request.wasSent() && current.isPresent()) {
       move(current.get(), "a write expired on this connection", now);

@@ -14,10 +14,11 @@ import java.time.Duration;
 /// @param responseTimeout how long to wait for a response while the server keeps sending other
 ///   frames. After that, the client searches for another server.
 /// @param connectTimeout the timeout of one connection attempt
-/// @param stagger the delay between connecting to one server and to the next at the start of a
+/// @param stagger the delay between the first connection attempts to successive servers during a
 ///   search. Random jitter of up to the same length is added, so that the clients of a failed
 ///   server do not all choose the same replacement.
-/// @param grace how long to wait for a server that knows the primary before using one that does not
+/// @param grace how long a search waits for a server that knows the primary. After that, the client
+///   accepts any server that has responded.
 /// @param backoffMin the initial back-off before reconnecting to a server or retrying a rejected
 ///   request; doubles each time
 /// @param backoffMax the maximum back-off

@@ -9,8 +9,9 @@ import org.slf4j.LoggerFactory;
 
 /// Calls the user's listener on its own virtual thread, one call at a time.
 final class Dispatcher {
-  /// Maximum number of events read from a server and not yet handled by the listener. A reader
-  /// takes a permit for each event, and blocks while there is none.
+  /// Maximum number of events read from a server and not yet handled by the listener. A
+  /// connection's reading thread takes a permit for each event, and blocks while no permit is
+  /// available.
   static final int EVENTS_MAX = 4_096;
 
   /// Maximum number of queued notices. Newer ones are dropped.

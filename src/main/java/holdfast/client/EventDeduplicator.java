@@ -10,7 +10,7 @@ import java.util.Optional;
 /// filter is only a safeguard. Owned by the client's loop.
 final class EventDeduplicator {
   /// Maximum number of conversations whose last message is tracked. Beyond that, the least recently
-  /// used one is evicted.
+  /// used conversation is evicted.
   static final int CONVERSATIONS_MAX = 4_096;
 
   private record Last(long seq, long time) {
@@ -49,8 +49,9 @@ final class EventDeduplicator {
     return switch (event) {
       case ServerEvent.Message message -> {
         Last last = lastMessages.getOrDefault(message.conversation(), Last.NONE);
-        // Compare the time as well as `seq`. A new conversation can reuse the name of a closed room
-        // or of a guest who has left, and its `seq` then starts over.
+        // Compare the time as well as `seq`, because a low `seq` does not prove that the message is
+        // a duplicate. A new conversation can reuse the name of a closed room or of a guest who has
+        // left, and its `seq` then starts over.
         boolean isNew = message.seq() > last.seq() || message.time() > last.time();
         boolean fresh = isNew && advance(message.cursor());
         if (fresh) {

@@ -26,9 +26,9 @@ public final class FileSender {
   /// and the SEND, the new server may lack the file, and it is uploaded again.
   private static final int UPLOADS_MAX = 3;
 
-  /// The fixed part of the time to wait for a quorum to store the file;
-  /// `QUORUM_TIMEOUT_PER_MEGABYTE` is added to it. When the time is up, the SEND is attempted
-  /// anyway, and fails if too few servers have the file.
+  /// How long to wait for a quorum to store the file. `QUORUM_TIMEOUT_PER_MEGABYTE` is added for
+  /// each megabyte of the file. When the time is up, the SEND is attempted anyway, and fails if too
+  /// few servers have the file.
   private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration QUORUM_TIMEOUT_PER_MEGABYTE = Duration.ofSeconds(5);

@@ -57,8 +57,8 @@ final class PendingRequest<T extends OkPayload> {
 
   State state = State.WAITING;
 
-  /// Whether the request was retried after the loss of a server. The outage ends when all such
-  /// requests have completed.
+  /// Whether the request was retried after the loss of a server. The failover is reported as
+  /// complete only when every request with this flag has completed.
   boolean retriedAfterFailover;
 
   private final Optional<String> requestId;

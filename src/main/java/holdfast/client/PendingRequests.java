@@ -115,8 +115,8 @@ final class PendingRequests {
   }
 
   /// Reschedules the failed requests once the back-off has ended. If a write has failed,
-  /// reschedules all writes in flight too. Returns the ids of the superseded attempts, whose
-  /// responses no longer count.
+  /// reschedules all writes in flight too. Returns the frame ids of the earlier attempts of the
+  /// rescheduled requests, so that the caller can stop waiting for their responses.
   List<Long> retryFailed(long now) {
     if (!backingOff || retryAt - now > 0) {
       return List.of();
@@ -141,9 +141,9 @@ final class PendingRequests {
     return superseded;
   }
 
-  /// Schedules all pending requests to be sent on a new connection. Returns the number of requests
-  /// that had already been sent, not counting those that were already retried after an earlier
-  /// failover.
+  /// Schedules all pending requests to be sent on a new connection. Returns how many of them had
+  /// already been sent, and are therefore retries. Requests that were counted in an earlier
+  /// failover are not counted again.
   int retryAll() {
     int marked = 0;
     for (PendingRequest<?> request : pending.values()) {

@@ -23,7 +23,7 @@ public record ResumableUpload(Source source, long size, int pieceBytesMax, Durat
     InputStream open() throws IOException;
   }
 
-  /// The request that carries the pieces.
+  /// Delivers the pieces to a server, one request per piece.
   public interface Target {
     /// Sends one piece, and returns the server's progress.
     ///

@@ -58,8 +58,8 @@ final class ServerConnection {
   private final Map<Long, Long> outstanding = new LinkedHashMap<>();
 
   /// The send times of the PINGs in flight, oldest first. Several PINGs may be in flight to a
-  /// distant server. Keeping only the newest time would pair it with the response to an older PING,
-  /// and so underestimate the round-trip time.
+  /// distant server. If only the newest send time were kept, the response to an older PING would be
+  /// measured against it, and the round-trip time would be underestimated.
   private final Deque<Long> pingsInFlight = new ArrayDeque<>();
 
   private Optional<ServerAddress> server = Optional.empty();
@@ -200,8 +200,8 @@ final class ServerConnection {
         now);
   }
 
-  /// Sends PING. While other requests are in flight, a single PING without a response makes the
-  /// verdict `SILENT`. On an idle connection, it takes two.
+  /// Sends PING. If other requests are in flight, the verdict becomes `SILENT` when this PING goes
+  /// unanswered. An idle connection becomes `SILENT` only after two unanswered PINGs.
   boolean ping(long now) {
     pinged = !outstanding.isEmpty();
     pingedAt = now;

@@ -44,7 +44,7 @@ final class ServerFinder {
     LEAVE
   }
 
-  /// During the client's first search, `searchNotice` is multiplied by this factor.
+  /// The factor by which `searchNotice` is extended during the client's first search.
   private static final int FIRST_SEARCH_FACTOR = 5;
 
   private static final Logger log = LoggerFactory.getLogger(ServerFinder.class);
@@ -60,7 +60,8 @@ final class ServerFinder {
   private final List<ServerConnection> candidates = new ArrayList<>();
   private Optional<Reason> reason = Optional.empty();
 
-  /// The trust errors that have been reported to the user, one per address.
+  /// The messages about untrusted servers that have been reported to the user. Each message is
+  /// reported only once.
   private final Set<String> reportedTrustErrors = new HashSet<>();
 
   /// Name of the first cluster found. Servers of other clusters are ignored.

@@ -58,7 +58,8 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class BackupCommand extends ConfiguredCommand {
-  /// Timeout for one part of the backup, which may be queued behind a table check.
+  /// Timeout for downloading one part of the backup. It is long because the server may have to
+  /// finish a table check first.
   private static final Duration PART_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int PERCENT = 100;
@@ -141,16 +142,16 @@ final class BackupCommand extends ConfiguredCommand {
       return ExitStatus.FAILED;
     }
     if (dailyDirectory.isPresent() && isIn(dailyDirectory.get(), file)) {
-      // Give the backup to the directory's owner. The servers must be able to read each backup in
-      // this directory, to find out which attached files are still needed.
+      // Make the directory's owner the owner of the backup. The servers must be able to read each
+      // backup in this directory, to find out which attached files are still needed.
       FileOwner.inherit(file);
     }
     return downloadFiles(config, sources, file);
   }
 
   /// Rejects `--files` if it points to the directory where the daily backups keep their attached
-  /// files, unless the current user owns those backups. The servers could not open files that a
-  /// different user adds there.
+  /// files, unless the current user owns those backups. If a different user added files there, the
+  /// servers could not open them.
   private void checkFilesDirectory(Path dailyDirectory) throws IOException {
     if (filesDirectory.isPresent()
         && filesDirectory.get().endsWith(FileDirectory.NAME)

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The lines that `status` prints about daily backups. They are advice, not warnings, so they
-/// trigger no alert.
+/// Produces the lines that `status` prints about daily backups. The lines are advice, not warnings,
+/// so they trigger no alert.
 final class BackupSummary {
   private BackupSummary() {}
 

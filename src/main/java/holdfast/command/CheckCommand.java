@@ -53,7 +53,8 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class CheckCommand extends ConfiguredCommand {
-  /// Timeout for a short request, which may be queued behind one part of a running backup.
+  /// Timeout for requests that are normally quick. It is long because the server may first have to
+  /// finish producing one part of a running backup.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
 
   @Parameters(paramLabel = "FILE", arity = "0..1", description = "The backup to test.")
@@ -263,7 +264,8 @@ final class CheckCommand extends ConfiguredCommand {
             "server %s: %s"
                 .formatted(member.id(), isReplaced ? "will receive a copy" : "keeps its database"));
       } catch (ChatException.Rejected e) {
-        // A server without a database has nothing to discard.
+        // Tolerate SHUTTING_DOWN from any server but the chosen one. A server without a database
+        // responds with this code, and has nothing to discard.
         if (member.id().equals(chosen) || e.code() != ErrorCode.SHUTTING_DOWN) {
           throw e;
         }

@@ -35,7 +35,8 @@ final class FileSelection {
     return name.isPresent() || before.isPresent() || file.isPresent();
   }
 
-  /// Returns the request for the page at the cursor `next`, or for the first page if it is empty.
+  /// Returns the request for the page at the cursor `next`, or for the first page if `next` is
+  /// empty.
   UserAdmin.StoredFiles request(Optional<String> next) {
     return new UserAdmin.StoredFiles(
         OperatorClient.idempotentHeader(),

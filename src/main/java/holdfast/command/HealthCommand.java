@@ -56,8 +56,8 @@ final class HealthCommand extends ConfiguredCommand {
       })
   private Optional<Duration> waitTimeout = Optional.empty();
 
-  /// The primary's commit index when `--wait` first saw a primary. The server counts as caught up
-  /// once it has applied this index.
+  /// The primary's commit index at the time when `--wait` first found a primary. The server being
+  /// checked counts as caught up once it has applied this index.
   private OptionalLong committed = OptionalLong.empty();
 
   @Override

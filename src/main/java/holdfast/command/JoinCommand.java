@@ -50,8 +50,8 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class JoinCommand extends ConfiguredCommand {
-  /// The settings that keep their value from this machine's previous config file, unless the
-  /// cluster's config file sets them.
+  /// The settings that are carried over from this machine's previous config file, unless the
+  /// cluster's config file defines them too.
   private static final List<String> KEPT_KEYS = List.of("data.dir", "backup.dir");
 
   @Parameters(

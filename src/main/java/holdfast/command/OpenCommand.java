@@ -51,8 +51,8 @@ final class OpenCommand extends ConfiguredCommand {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-  /// The web port that all servers share is the lowest client port plus this offset. The offset
-  /// puts the shared port just below the web ports of the individual servers.
+  /// The offset from the lowest client port to the web port shared by all servers. The value puts
+  /// the shared port just below the web ports of the individual servers.
   private static final int SHARED_PORT_OFFSET = 99;
 
   /// Width of the quiet zone around a QR code, in modules.
@@ -160,8 +160,7 @@ final class OpenCommand extends ConfiguredCommand {
   }
 
   /// Returns why the web port is not ready, or empty if it is ready. The probe uses plain HTTP and
-  /// this machine's own address, so it does not depend on the certificate or the public host name,
-  /// which may not work yet.
+  /// this machine's own address, because the certificate and the public host name may not work yet.
   private static Optional<String> probeWebPort(ServerConfig config, Member own) {
     HttpAddress page = config.web().address().orElseThrow();
     String host = MemberReader.isWildcard(page.host()) ? "127.0.0.1" : page.host();

@@ -44,7 +44,8 @@ final class RefreshingOutput implements AutoCloseable {
             : Optional.empty());
   }
 
-  /// Shows `text` for a second. Returns false if the user or reader has quit.
+  /// Shows `text` for a second. Returns false if the user has quit, or if the program that reads
+  /// the output has closed the pipe.
   boolean show(String text) throws IOException, InterruptedException {
     if (terminal.isEmpty()) {
       out.print(text);

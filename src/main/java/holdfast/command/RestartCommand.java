@@ -43,8 +43,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class RestartCommand extends ConfiguredCommand {
 
-  /// Timeout for the other servers to catch up before one is stopped, and for each restarted server
-  /// to become ready.
+  /// The timeout of both waits in a server's restart: for the other servers to catch up before it
+  /// is stopped, and for the server to become ready afterwards.
   private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
   /// How long the command waits before it prints what it is waiting for.

@@ -114,8 +114,8 @@ final class RestoreCommand extends ConfiguredCommand {
     }
   }
 
-  /// Describes the entries of the log in `directory` that `state` has not applied. Returns empty if
-  /// there are none.
+  /// Describes the log entries in `directory` that have not been applied to the database `state`.
+  /// Returns empty if the database has applied the whole log, or if there is no log.
   private static Optional<String> laterEntries(Path directory, StateFile state) throws IOException {
     if (!LogFiles.existsIn(directory)) {
       return Optional.empty();

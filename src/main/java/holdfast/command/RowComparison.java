@@ -46,8 +46,8 @@ final class RowComparison {
 
   /// A row that differs between servers.
   ///
-  /// @param versions maps each distinct set of column values to the servers that have it. The empty
-  ///   set stands for a missing row.
+  /// @param versions maps each distinct content of the row (its values by column) to the servers
+  ///   that have this content. An empty map of values stands for a missing row.
   record Difference(
       String table, List<String> key, Map<Map<String, String>, List<ServerId>> versions) {
     /// Returns a line that names the row, the columns and the servers, but no values.
@@ -125,8 +125,8 @@ final class RowComparison {
     private final String table;
     private final long from;
 
-    /// The end of the slice, exclusive. Servers may end their slices at different keys, and this is
-    /// the lowest of them. Empty if all servers reached the end of the table.
+    /// The key at which the slice ends, exclusive. Servers may end their slices at different keys,
+    /// in which case the lowest key is used. Empty if all servers reached the end of the table.
     private Optional<Long> end = Optional.empty();
 
     /// The highest applied index in any response.
@@ -161,8 +161,8 @@ final class RowComparison {
     }
 
     /// Returns true if `key` lies before `end`, in the part of the slice that all servers have
-    /// returned. Also returns true if the key is not a number, because such a key is corrupt and
-    /// its row must be reported.
+    /// returned. Also returns true if the key is not a number, because a non-numeric key is corrupt
+    /// and its row must be reported.
     private boolean isCovered(List<String> key) {
       try {
         return end.isEmpty() || Long.parseLong(key.getFirst()) < end.get();

@@ -69,8 +69,8 @@ final class ServerCommand extends ConfiguredCommand {
 
   /// Returns the only configured server that runs on this machine.
   ///
-  /// @throws StartException if there is none. This can be temporary, because the network may still
-  ///   be down at boot.
+  /// @throws StartException if no configured server has an address of this machine. This can be
+  ///   temporary, because the network may still be down at boot.
   private static ServerId onThisMachine(ServerConfig config)
       throws ConfigException, StartException {
     List<Member> here = LocalAddresses.localServers(config);

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Waits until servers are ready to serve clients, and prints what they are waiting for once that
-/// is known. Used by `up` and `restart`.
+/// Waits until servers are ready to serve clients. If they are slow to become ready, prints the
+/// reason. Used by `up` and `restart`.
 final class StartupMonitor {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
@@ -97,9 +97,9 @@ final class StartupMonitor {
     return Math.max(exitStatus, ExitStatus.FAILED);
   }
 
-  /// Returns the primary's ID. If no server reports itself as primary, returns the ID of the
-  /// primary as reported by another server. This happens if the primary sent its own response just
-  /// before it was elected.
+  /// Returns the primary's ID. Normally the primary reports itself as primary. If it responded just
+  /// before it was elected, its own response does not show that yet, so the ID is taken from
+  /// another server's response.
   private static Optional<String> primary(ClusterStatus status) {
     return status
         .primary()

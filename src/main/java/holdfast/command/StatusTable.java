@@ -28,15 +28,16 @@ final class StatusTable {
   private static final int COLUMNS = 80;
   private static final Pattern WORD = Pattern.compile("(?:`[^`]*+`|[^ ])++");
 
-  /// The shortest round-trip time that is shown. A busy machine can cause shorter delays by itself,
-  /// so they do not indicate that a server is far away.
+  /// The shortest round-trip time that is shown. Shorter times are omitted because a busy machine
+  /// alone can cause them, so they do not indicate that a server is far away.
   private static final long DISTANT_MS = 30;
 
   /// The prefix with which a server explains why there is no primary. It is stripped, because the
   /// summary line starts with the same words.
   private static final String NO_PRIMARY = "no primary: ";
 
-  /// A lag of at least this many milliseconds is shown in larger units.
+  /// A lag below this limit is shown in milliseconds. A longer lag is shown in seconds, minutes,
+  /// hours or days.
   private static final long LAG_MS_SHOWN_MAX = 10_000;
 
   private StatusTable() {}
@@ -135,8 +136,8 @@ final class StatusTable {
                 .formatted(config.file(), String.join(", ", wrong)));
   }
 
-  /// Returns a line with the web client's URL. This is the URL that all servers share or, if there
-  /// is no shared URL, the URL of any running server.
+  /// Returns a line with the web client's URL. If the servers share one URL, the line shows it.
+  /// Otherwise the line shows the URL of any running server.
   static Optional<String> webUrlLine(ServerConfig config, OkPayload.Status view) {
     return view.servers().stream()
         .filter(server -> server.up() && server.web().isPresent())

@@ -57,8 +57,9 @@ final class TableComparison {
     return results.containsKey(id);
   }
 
-  /// Returns the tables whose digests are not the same on all servers. Each of them either really
-  /// differs, or was modified between the checks of two servers.
+  /// Returns the tables whose digests are not the same on all servers. A mismatch does not prove
+  /// that a table is corrupt: the servers are checked one after another, and the table may have
+  /// been modified in between.
   List<String> unprovenTables() {
     List<OkPayload.TableCheck> versions =
         results.values().stream().flatMap(checked -> checked.tables().stream()).toList();

@@ -49,15 +49,15 @@ import java.util.stream.Collectors;
 ///
 /// This object's monitor guards its state. No thread waits for a server while holding it.
 final class Chat {
-  /// The number of messages that are printed when a conversation is opened without a terminal. A
-  /// terminal prints at least twice as many, and up to `OPENED_MAX` if that is needed to show all
-  /// unread messages.
+  /// The number of messages that are printed when a conversation is opened without a terminal. On a
+  /// terminal, at least twice as many are printed, and up to `OPENED_MAX` if that is needed to show
+  /// all unread messages.
   private static final int OPENED_MIN = 10;
 
   private static final int OPENED_MAX = 100;
 
-  /// On a terminal, a command without a message number considers only this many recent messages.
-  /// Older ones have scrolled off the screen, so the user is unlikely to mean them.
+  /// How far back a command such as `/edit` looks for its target on a terminal if no message number
+  /// is given. Older messages have scrolled off the screen, so the user is unlikely to mean them.
   private static final int RECENT_MESSAGES = 20;
 
   /// The most lines and characters that a text may have before the user must confirm it with a
@@ -88,20 +88,20 @@ final class Chat {
   /// How long after the last input the user is still assumed to be watching the console.
   private static final long WATCHING_MS = 60_000;
 
-  /// Minimum interval between two typing indicators sent by this console. The next constant sets
-  /// how long another user's typing indicator stays on the screen.
+  /// Minimum interval between two typing indicators sent by this console.
   private static final long TYPING_INTERVAL_MS = 3_000;
 
+  /// How long another user's typing indicator stays on the screen.
   private static final long TYPING_MS = 6_000;
 
   /// Interval of the periodic tasks: sending read marks and typing indicators, and saving the
   /// session.
   private static final long TICK_MS = 1_000;
 
-  /// How long the console waits at exit for unacknowledged messages. `QUIT_TIMEOUT_SAVED_MS`
-  /// applies instead if the messages are saved for the next start.
+  /// How long the console waits at exit for pending messages to be acknowledged.
   private static final long QUIT_TIMEOUT_MS = 10_000;
 
+  /// Replaces `QUIT_TIMEOUT_MS` if unacknowledged messages are saved for the next start.
   private static final long QUIT_TIMEOUT_SAVED_MS = 3_000;
 
   /// How long quitting waits for the last read marks to be acknowledged.
@@ -145,12 +145,14 @@ final class Chat {
   /// The word lists stored in preferences, by preference name.
   private final Map<String, List<String>> preferences = new HashMap<>();
 
-  /// The open conversation and the previous one. Each is an empty string if there is none.
+  /// The open conversation, or an empty string if no conversation is open.
   private volatile String current = "";
 
+  /// The conversation that was open before `current`, or an empty string.
   private String previous = "";
 
-  /// The conversation that `/more` continues, or an empty string for the open one.
+  /// The conversation whose earlier messages `/more` prints. An empty string stands for the open
+  /// conversation.
   private String paged = "";
 
   private String server;
@@ -323,8 +325,8 @@ final class Chat {
     }
   }
 
-  /// Returns true if the user is confirming `command` with the current line, having been asked to
-  /// by `confirm` on the previous line.
+  /// Returns true if the user was asked to confirm `command` by typing it again, and the current
+  /// line is the first line since that prompt (see `confirm`).
   boolean isConfirmed(String command) {
     return confirmed.equals(command);
   }
@@ -714,7 +716,7 @@ final class Chat {
         why -> onOpenFailed(name, ConsoleTexts.failure(why)));
   }
 
-  /// Returns the conversation that `/more` continues.
+  /// Returns the conversation whose earlier messages `/more` prints.
   synchronized String paged() {
     return paged.isEmpty() ? current : paged;
   }

@@ -809,7 +809,8 @@ final class Commands {
     name.ifPresentOrElse(chat::enter, () -> chat.out.info(none));
   }
 
-  /// Returns the newest message of the open conversation, preferably from another account.
+  /// Returns the seq of the newest recent message from another account in the open conversation. If
+  /// there is no message from another account, returns the seq of the user's own newest message.
   private static long newest(Chat chat) {
     var _ = openConversation(chat);
     return chat.newest(true).or(() -> chat.newest(false)).orElseThrow(Commands::noMessage).seq();
@@ -825,7 +826,7 @@ final class Commands {
   }
 
   /// Withdraws the user's newest message in a conversation if no server has acknowledged it.
-  /// Returns true if it did.
+  /// Returns true if a message was withdrawn.
   private static boolean removeUnsent(Chat chat, String name) {
     return chat.outbox.removeLast(
         name, chat.newest(false).map(OkPayload.HistoryMessage::time).orElse(0L));

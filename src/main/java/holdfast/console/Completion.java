@@ -34,7 +34,7 @@ record Completion(
   /// Maximum number of candidates.
   private static final int CANDIDATES_MAX = 24;
 
-  /// Maximum number of command candidates that are shown with a description.
+  /// Commands are listed with their descriptions only if at most this many of them match.
   private static final int DESCRIBED_MAX = 6;
 
   @Override
@@ -106,7 +106,8 @@ record Completion(
     };
   }
 
-  /// Returns the rooms in which the name, or any word of the title, starts with `sought`.
+  /// Returns the rooms whose name starts with `sought`, or whose title has a word that starts with
+  /// it.
   private List<Candidate> rooms(String sought) {
     return rooms.stream()
         .filter(room ->

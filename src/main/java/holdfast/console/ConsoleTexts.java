@@ -74,7 +74,7 @@ public final class ConsoleTexts {
                 + " may or may not have taken effect");
   }
 
-  /// Formats a duration like `0.2 s`, rounding up to at least 0.1 s.
+  /// Formats a duration like `0.2 s`. A duration below 0.1 s is shown as `0.1 s`.
   static String seconds(Duration duration) {
     double seconds = Math.max(0.1, duration.toMillis() / 1000.0);
     return String.format(Locale.ROOT, "%.1f s", seconds);
@@ -84,8 +84,9 @@ public final class ConsoleTexts {
     return "server " + server.serverId() + " (" + server.host() + ":" + server.clientPort() + ")";
   }
 
-  /// Describes a room event. Returns empty for the user's own actions, because their commands
-  /// already print a confirmation.
+  /// Describes a room event. Returns empty for the user's own actions, because the user's command
+  /// has already printed a confirmation. Pinning and unpinning print no confirmation, so they are
+  /// always described.
   public static Optional<String> room(ServerEvent.Room event, String me) {
     boolean isPin = event.seq().isPresent();
     if (event.by().equals(me) && !isPin) {

@@ -17,8 +17,8 @@ final class Conversation {
   /// The messages printed or received, by seq.
   final NavigableMap<Long, HistoryMessage> messages = new TreeMap<>();
 
-  /// The messages that replies refer to, fetched only so that they can be quoted, by seq. A future
-  /// completes with empty if the fetch failed.
+  /// The parents of replies, by seq. These messages are fetched only so that they can be quoted
+  /// above the replies. A future completes with empty if the fetch failed.
   final NavigableMap<Long, CompletableFuture<Optional<HistoryMessage>>> parents = new TreeMap<>();
 
   /// Whether a page of history has arrived.
@@ -31,9 +31,10 @@ final class Conversation {
   /// it.
   boolean loading;
 
-  /// The seq of the newest message, and of the newest message that this account has read.
+  /// The seq of the newest message.
   long lastSeq;
 
+  /// The seq of the newest message that this account has read.
   long readSeq;
 
   /// Number of unread messages that mention the user.
@@ -117,7 +118,7 @@ final class Conversation {
         .findFirst();
   }
 
-  /// Returns the root of the thread that had the newest activity.
+  /// Returns the seq of the first message of the most recently active thread.
   Optional<Long> newestThread() {
     return messages.descendingMap().values().stream()
         .flatMap(one -> one.root().or(() -> one.thread().map(_ -> one.seq())).stream())
@@ -154,7 +155,7 @@ final class Conversation {
         : message.text() + (message.edited().isPresent() ? " (edited)" : "");
   }
 
-  /// Returns the seq of the message that a terminal quotes above the reply `message`, or empty if
+  /// Returns the seq of the message to quote above the reply `message` on a terminal, or empty if
   /// nothing is quoted.
   ///
   /// @param inThread see `decoratedText`
@@ -165,12 +166,12 @@ final class Conversation {
         .filter(seq -> seq > 0 && !message.deleted() && !(inThread && answersRoot));
   }
 
-  /// Returns the text to show on a terminal: an action is marked, a reply quotes its parent, and a
-  /// thread's root shows its reply count.
+  /// Returns the text to show on a terminal. A `/me` action is put between asterisks, a reply
+  /// quotes its parent, and a thread's root shows its reply count.
   ///
   /// @param parent the message that `quotedSeq` refers to, if it could be read
-  /// @param inThread whether the whole thread is being printed, so that root and replies need not
-  ///   refer to each other
+  /// @param inThread whether the whole thread is being printed. If so, the reply count is omitted,
+  ///   and replies do not quote the root.
   static String decoratedText(
       HistoryMessage message, Optional<HistoryMessage> parent, boolean inThread) {
     String text = text(message);

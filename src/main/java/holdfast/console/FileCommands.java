@@ -57,8 +57,8 @@ final class FileCommands {
     if (files.isEmpty()) {
       return;
     }
-    // A script's output shows only rows and may not show the message itself, so each row states
-    // which message its file belongs to.
+    // For a script, start each row with the sender and number of the file's message, because the
+    // script's output may not include the message itself.
     Output.Kind kind = chat.isScript() ? Output.Kind.ROW : Output.Kind.INFO;
     String prefix = chat.isScript() ? message.sender() + ", message " + message.seq() + ": " : "  ";
     List<String> withoutLinks =

@@ -37,10 +37,10 @@ final class NameLookups {
 
   private NameLookups() {}
 
-  /// Runs the action for a line of the form `NAME TEXT`, unless the recipient is ambiguous. It is
-  /// ambiguous if NAME and the first words of TEXT together form the real name of another account
-  /// or the title of another room. Without this check, `Anna Schmidt hello` would send "Schmidt
-  /// hello" to the account `anna`.
+  /// Runs the action for a line of the form `NAME TEXT`, unless the recipient is ambiguous. The
+  /// recipient is ambiguous if NAME and the first words of TEXT together form the real name of
+  /// another account or the title of another room. Without this check, `Anna Schmidt hello` would
+  /// send "Schmidt hello" to the account `anna`.
   static void unlessAmbiguous(Chat chat, String line, Runnable action) {
     Words words = Words.of(line);
     String name = NameSyntax.fold(words.first());

@@ -235,7 +235,7 @@ final class Outbox {
     again.forEach(this::post);
   }
 
-  /// Returns the messages to that conversation that were not sent.
+  /// Returns the messages to `conversation` that were rejected or timed out.
   List<Unsent> failedIn(String conversation) {
     synchronized (chat) {
       return failed.stream().filter(one -> one.conversation().equals(conversation)).toList();
@@ -287,8 +287,9 @@ final class Outbox {
     failed.removeIf(one -> one.requestId().equals(requestId));
   }
 
-  /// Discards the rejected messages to `conversation`, and returns true. If any message to it still
-  /// has an unknown outcome, discards nothing and returns false.
+  /// Discards the rejected messages to `conversation`, and returns true. However, if the outcome of
+  /// any message to that conversation is still unknown, this method discards nothing and returns
+  /// false.
   boolean forget(String conversation) {
     boolean waits = all().stream().anyMatch(message -> message.conversation().equals(conversation));
     if (!waits) {

@@ -14,10 +14,11 @@ final class Search {
   /// Number of results shown by `/search` and by each following `/more`.
   static final int RESULTS = 20;
 
-  /// The number of messages that `/show` prints before a search result. In total, it prints twice
-  /// this number on a terminal, and `AROUND` messages otherwise.
+  /// The number of messages that `/show` prints before a search result. On a terminal, about as
+  /// many are printed after the result.
   private static final int BEFORE = 20;
 
+  /// The total number of messages that `/show` prints without a terminal.
   private static final int AROUND = 100;
 
   private record Location(String conversation, long seq) {}
@@ -38,7 +39,7 @@ final class Search {
     return next.isPresent();
   }
 
-  /// Ends the search, so that `/more` shows earlier messages again.
+  /// Ends the search, so that `/more` goes back to printing the conversation's earlier messages.
   void leave() {
     next = Optional.empty();
   }

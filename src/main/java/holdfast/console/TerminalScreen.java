@@ -52,10 +52,10 @@ final class TerminalScreen implements Screen {
   /// Maximum width of a notification, in columns.
   private static final int ALERT_MAX = 200;
 
-  /// The highest number that xterm uses for a function key in its escape sequences. `MODIFIERS_MAX`
-  /// is the highest number for a combination of modifier keys.
+  /// The highest number that xterm uses for a function key in its escape sequences.
   private static final int FUNCTION_KEY_MAX = 34;
 
+  /// The highest number that xterm uses for a combination of modifier keys.
   private static final int MODIFIERS_MAX = 16;
 
   private static final String CLEAR_BELOW = "\r\u001b[J";
@@ -241,7 +241,7 @@ final class TerminalScreen implements Screen {
     private Runnable onKey = () -> {};
     private volatile boolean ended;
 
-    /// The command of the shortcut key that ended the line, or an empty string if Enter did.
+    /// If a shortcut key ended the line, the command bound to that key. Otherwise an empty string.
     private String pressed = "";
 
     private String draft = "";
@@ -327,7 +327,8 @@ final class TerminalScreen implements Screen {
       }
     }
 
-    /// Inserts pasted text. JLine would turn each CR LF into two line breaks.
+    /// Inserts pasted text. This override is needed because JLine would turn each CR LF into two
+    /// line breaks.
     @Override
     public boolean beginPaste() {
       buf.write(TerminalSanitizer.typed(doReadStringUntil(BRACKETED_PASTE_END)));

@@ -20,8 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The commands that show and mute threads and list the user's mentions. This class also fetches
-/// the messages that replies quote, and tells the user if someone they mentioned was not notified.
+/// The commands for showing threads, muting threads and listing the user's mentions. This class
+/// also fetches the parent message that is quoted above a reply, and tells the user if someone they
+/// mentioned was not notified.
 final class ThreadCommands {
   /// How long to wait while fetching the message to be quoted above a reply. The reply and all
   /// later output are held back meanwhile.
@@ -82,8 +83,9 @@ final class ThreadCommands {
         });
   }
 
-  /// Returns the message that a reply quotes, fetching it from a server if necessary. The future
-  /// never fails, and completes within `PARENT_TIMEOUT`. The caller must hold the chat's lock.
+  /// Returns the parent message to quote above a reply, fetching it from a server if necessary. The
+  /// future never fails, and completes within `PARENT_TIMEOUT`. The caller must hold the monitor of
+  /// `chat`.
   static CompletableFuture<Optional<HistoryMessage>> parent(Chat chat, String name, long seq) {
     Conversation in = chat.conversation(name);
     if (in.messages.containsKey(seq)) {
@@ -109,7 +111,8 @@ final class ThreadCommands {
   /// release 1.2 or later.
   static void reportUnreached(Chat chat, Unsent message, long seq) {
     String name = message.conversation();
-    // If several direct messages are sent in a row, check only the last one.
+    // In a room, check only replies and messages that may contain a mention. If several direct
+    // messages are sent in a row, check only the last of them.
     boolean mayMiss =
         name.startsWith("#")
             ? message.replyTo() > 0 || message.text().contains("@")

@@ -87,9 +87,9 @@ public final class FaultProxy implements AutoCloseable {
     Thread.ofVirtual().name("proxy-" + target).start(() -> accept(open));
   }
 
-  /// Runs a simulated link for scripts, until the process is killed. The arguments are the listen
-  /// address and the target address (both HOST:PORT), the bandwidth in Mbit/s, the round-trip time
-  /// in ms, and the loss in percent.
+  /// Runs a proxy that simulates a network link, for use by shell scripts, until the process is
+  /// killed. The arguments are the listen address and the target address (both HOST:PORT), the
+  /// bandwidth in Mbit/s, the round-trip time in ms, and the loss in percent.
   public static void main(String[] arguments) throws IOException, InterruptedException {
     long rate = (long) (Double.parseDouble(arguments[2]) * BYTES_PER_MEGABIT);
     long delayMs = Long.parseLong(arguments[3]) / 2;

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 /// A cluster of real server processes on this machine, with a temporary directory and free ports.
 /// Closing it kills all servers and deletes the directory.
 public final class LocalCluster implements AutoCloseable {
-  /// The lowest port for servers. All server ports are below the ephemeral range. If they were
-  /// inside it, a client that connects to a stopped server could be assigned the server's port as
+  /// The lowest port for servers. All server ports are below the range of ephemeral ports.
+  /// Otherwise a client that connects to a stopped server could be assigned the server's port as
   /// its own source port, and would connect to itself.
   private static final int PORT_MIN = 20_000;
 

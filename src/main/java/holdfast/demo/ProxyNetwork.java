@@ -70,8 +70,8 @@ public final class ProxyNetwork implements AutoCloseable {
     cluster.start(id, file(id), routes);
   }
 
-  /// Kills a server, and makes its proxies refuse connections so that the other servers detect the
-  /// crash. Returns the System.nanoTime just before the kill.
+  /// Kills a server. The proxies that lead to it start refusing connections, so that the other
+  /// servers detect the crash. Returns the System.nanoTime just before the kill.
   public long kill(ServerId id) throws IOException {
     refuse(id, true);
     return cluster.kill(id);

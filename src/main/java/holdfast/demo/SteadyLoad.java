@@ -22,14 +22,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/// A steady load of several writers. Each has its own account and client, and sends numbered
-/// messages to one account, one at a time.
+/// A steady load from several writers. Each writer has its own account and client. All writers send
+/// numbered messages to the same recipient, and each waits for an acknowledgement before it sends
+/// its next message.
 public final class SteadyLoad implements AutoCloseable {
   /// How long to wait for the cluster to recover before the drill fails.
   static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
   /// The timeouts of the writers' clients. Requests are retried for a day, so that they outlast any
-  /// outage that a viewer of `demo --web` causes.
+  /// outage caused by a user of `demo --web`.
   private static final ClientTimeouts TIMEOUTS =
       ClientTimeouts.STANDARD.withRequestTimeout(Duration.ofDays(1));
 

@@ -76,8 +76,8 @@ public record ClusterStatus(
 
   private static final int RETRY_TIMEOUT_FACTOR = 3;
 
-  /// Shortens the timeout of the plain-text retry that follows when a TLS query to a local server
-  /// times out. The retry gets the original timeout divided by this number.
+  /// If a TLS query to a local server times out, the query is retried in plain text. The timeout of
+  /// the retry is the original timeout divided by this number.
   private static final int PLAIN_TIMEOUT_DIVISOR = 5;
 
   public ClusterStatus {
@@ -176,8 +176,8 @@ public record ClusterStatus(
             OperatorClient.trust(config), config.encryption().plainClients(), config::dialed);
     Failures failures = new Failures();
     ClusterStatus first = query(members, access, timeout, failures);
-    // If no server responded or refused the connection, the servers may just be far away. Try once
-    // more with a longer timeout.
+    // If every query failed without a refused connection or a key mismatch, the servers may just be
+    // far away. Try once more with a longer timeout.
     ClusterStatus status =
         first.responses().isEmpty()
                 && !failures.isConnectionRefused

@@ -83,7 +83,8 @@ public final class PidFile {
 
   /// Returns true if `process` is the server that this pid file belongs to. Two conditions must
   /// hold. The command line must contain the server's number. In addition, the process must hold
-  /// the lock on the data directory, or have been started with the same config file.
+  /// the lock on the data directory, or have been started with the same config file. If the command
+  /// line is unavailable, holding the lock is enough.
   private boolean isThisServer(ProcessHandle process) throws IOException {
     Optional<LockHolder> user = LockHolder.of(config.directory(id));
     boolean hasLock = user.isPresent() && user.get().isProcess(process.pid());

@@ -3,7 +3,8 @@ package holdfast.operate;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Polls until a condition holds. Used to wait for other processes, which cannot notify this one.
+/// Polls until a condition holds. Used to wait for other processes, which have no way to notify
+/// this process.
 public final class Poll {
   /// Time between two polls of servers on this machine.
   private static final Duration INTERVAL = Duration.ofMillis(20);

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// Decides which server can be stopped next without interrupting the cluster.
 public final class RestartOrder {
-  /// A cluster with at most this many voters accepts no writes while one of them restarts.
+  /// The largest number of voters with which a cluster loses its quorum while one voter restarts.
   private static final int SMALL_CLUSTER_VOTERS_MAX = 2;
 
   /// A server that lags by more than this is not in sync.
@@ -90,9 +90,9 @@ public final class RestartOrder {
         : Optional.empty();
   }
 
-  /// Returns the servers that know only the old secret, provided that this machine's configuration
-  /// has only the new secret. A server that is restarted on this machine could not link with those
-  /// servers.
+  /// Returns the servers that would be unable to link with a server restarted on this machine.
+  /// During a secret rotation, these are the servers that know only the old secret while this
+  /// machine's configuration has only the new secret.
   public static Set<ServerId> lockedOut(ClusterStatus status) {
     Set<ServerId> lockedOut = new TreeSet<>(status.outdated());
     lockedOut.retainAll(status.mismatched());

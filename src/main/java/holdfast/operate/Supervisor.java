@@ -238,8 +238,9 @@ public final class Supervisor {
       boolean isUp =
           primary.flatMap(view -> view.row(server.member)).filter(ServerStatus::up).isPresent();
       if (primary.isEmpty() || isUp) {
-        // Downtime counts only while a primary reports the server as down. Clear the timer if the
-        // server is up and not rejected; otherwise restart it.
+        // Downtime counts only while a primary reports the server as down. Clear the downtime timer
+        // if the server is up and its last exit was not a permanent failure. Otherwise start the
+        // timer again from zero.
         server.deadNanos =
             isUp && !server.isRejected ? Optional.empty() : Optional.of(System.nanoTime());
       } else if (System.nanoTime() - server.deadNanos.get() >= after.toNanos()) {

@@ -23,8 +23,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Diagnoses why servers are unreachable. A cause can be found if a server has a different secret
-/// or runs an incompatible release, or if it is on this machine.
+/// Diagnoses why servers are unreachable. For any server, this class can detect a different secret
+/// or an incompatible release. For a server on this machine, it also inspects the process and the
+/// log.
 ///
 /// A server can be unreachable although its process is running. After a restore, this may last for
 /// minutes, because the server opens its client port only when its data is ready.

@@ -21,9 +21,9 @@ public final class FrameWriter implements AutoCloseable {
   /// Small frames are joined into writes of about this size.
   private static final int WRITE_BYTES = 64 << 10;
 
-  /// How far a client's queue may exceed its limit, as a multiple of that limit. The extra room is
-  /// only for frames that pile up because this server is busy. A client that reads slowly does not
-  /// get it.
+  /// The hard limit of a client's queue, as a multiple of `unreadBytesMax`. The room beyond
+  /// `unreadBytesMax` is only for frames that pile up because this server is busy, not for frames
+  /// that pile up because the client reads slowly.
   private static final int BURST_FACTOR = 8;
 
   private final Sink sink;
@@ -254,8 +254,8 @@ public final class FrameWriter implements AutoCloseable {
     }
   }
 
-  /// Removes the frames for one write from the queue, and returns them. If there are none, the
-  /// writing task must end.
+  /// Removes the frames for one write from the queue, and returns them. If the queue is empty,
+  /// returns an empty list, and the writing task must then end.
   private synchronized List<byte[]> take() {
     List<byte[]> batch = new ArrayList<>();
     for (int size = 0; size < WRITE_BYTES && !queue.isEmpty(); size += batch.getLast().length) {

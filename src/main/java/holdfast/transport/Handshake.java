@@ -38,8 +38,8 @@ final class Handshake {
 
   /// A server that has dialed this server and authenticated itself.
   ///
-  /// @param join the dialer's request to become a member, if it sent such a request. The caller
-  ///   must then end the handshake by calling `respond`.
+  /// @param join the dialer's request to become a member, or empty if it only wants a link. If the
+  ///   request is present, the caller must end the handshake by calling `respond`.
   record Accepted(int peer, PeerIdentity identity, Optional<HandshakeFrame.Join> join) {}
 
   static final int FRAME_BYTES_MAX = 4_096;
@@ -299,7 +299,7 @@ final class Handshake {
   }
 
   /// Returns the reader for the frames that follow the handshake. The reader may already have
-  /// buffered some of them.
+  /// buffered some of those frames.
   LineReader frames() {
     lines.enlarge(settings.frameBytesMax());
     return lines;

@@ -36,10 +36,10 @@ final class InboundLink {
   private final BooleanSupplier expectsBytes;
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  /// When the last line of any kind arrived, including keepalives. The next field, `responseNanos`,
-  /// is when the last response frame arrived.
+  /// When the last line of any kind arrived, including keepalives.
   private volatile long lineNanos = System.nanoTime();
 
+  /// When the last response frame arrived.
   private volatile long responseNanos = lineNanos;
 
   /// Receives the frames of a link.
@@ -97,10 +97,10 @@ final class InboundLink {
 
   /// Returns when the peer last responded, for `ProbeTimer`.
   ///
-  /// In two cases a response may be on its way although this server has not read it yet: a frame is
-  /// still arriving and the response may be queued behind it, or this server is not reading from
-  /// the socket. In both cases the peer is treated as having just responded, so that a healthy link
-  /// is not reported as stalled.
+  /// A response may be on its way although this server has not read it yet. It may be queued behind
+  /// a frame that is still arriving, or this server may have stopped reading from the socket. In
+  /// both cases the peer is treated as having just responded, so that a healthy link is not
+  /// reported as stalled.
   long respondedNanos() {
     if (progress.waitedNanos() == 0 && !socket.isClosed()) {
       return System.nanoTime();

@@ -35,7 +35,8 @@ final class MeteredInput {
 
   private volatile long readingSinceNanos;
 
-  /// Whether the client must complete a line within `LINE_TIMEOUT` of `lineStartNanos`.
+  /// Whether a line deadline is running. If so, the client must complete a line no later than
+  /// `LINE_TIMEOUT` after `lineStartNanos`.
   private volatile boolean hasLineDeadline;
 
   private volatile long lineStartNanos;

@@ -13,9 +13,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// A link that this server dialed, and on which it only sends frames. The peer sends back only
-/// liveness signals (empty lines), so a dead link is detected long before TCP gives up. One thread
-/// reads those signals and queues keepalives; another one writes. Thread-safe.
+/// A link that this server dialed. Frames flow only from this server to the peer. The peer sends
+/// back only liveness signals (empty lines), so a dead link is detected long before TCP gives up.
+/// One thread reads those signals and queues keepalives; a second thread writes to the socket.
+/// Thread-safe.
 final class OutboundLink {
   private static final byte[] KEEPALIVE = {'\n'};
 

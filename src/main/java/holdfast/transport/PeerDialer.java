@@ -26,12 +26,13 @@ import org.slf4j.event.Level;
 final class PeerDialer {
   private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
 
-  /// The interval between attempts to replace a silent link. It is also the minimum connect timeout
-  /// of those attempts.
+  /// The interval between attempts to replace a silent link, which is a link on which liveness
+  /// signals have stopped arriving. It is also the minimum connect timeout of those attempts.
   private static final Duration REDIAL_INTERVAL = Duration.ofMillis(200);
 
   /// How long a peer may keep closing connections during the handshake before a warning is logged.
-  /// For a short time this is normal, because a server does so while it is starting.
+  /// The warning is delayed because a server normally closes connections in this way while it is
+  /// starting.
   private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(30);
 
   /// The connect timeout for replacing a silent link is `REDIAL_INTERVAL` plus this many round-trip
@@ -331,8 +332,8 @@ final class PeerDialer {
     }
   }
 
-  /// Returns the identity `other`, without its advertised address unless that address is verified.
-  /// The address is verified if this server has just reached the peer there.
+  /// Returns the peer's identity, with its advertised address removed unless that address is
+  /// verified. The address is verified if this server has just reached the peer there.
   private PeerIdentity withVerifiedAddress(PeerIdentity other) {
     PeerLinks.PeerAddress candidate = connector.address();
     boolean isThere =
@@ -376,8 +377,9 @@ final class PeerDialer {
   }
 
   /// Returns whether this server's frames may have stopped reaching the peer, although the peer's
-  /// liveness signals still arrive. Responses to probes arrive on the inbound link, so a missing
-  /// response is ignored while there is no inbound link.
+  /// liveness signals still arrive. That is the case just after a network outage, or if a response
+  /// to a probe is overdue. Responses to probes arrive on the inbound link, so a missing response
+  /// is ignored while there is no inbound link.
   private boolean mayBeStalled(OutboundLink open) {
     return open.mayBeBackedOff()
         || open.isProbeOverdue(

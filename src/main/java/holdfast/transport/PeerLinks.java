@@ -96,8 +96,9 @@ public final class PeerLinks implements AutoCloseable {
       return percentOfSilenceMax(KEEPALIVE_PERCENT);
     }
 
-    /// Returns how long a link must have been silent for TCP to have backed off so far that a new
-    /// connection is faster than the next retransmission. The default is 2 s.
+    /// Returns the length of silence after which a new connection recovers faster than the existing
+    /// one. By then, TCP's exponential back-off has put the next retransmission far in the future.
+    /// The default is 2 s.
     Duration backedOffAfter() {
       return percentOfSilenceMax(BACKED_OFF_PERCENT);
     }
@@ -164,7 +165,8 @@ public final class PeerLinks implements AutoCloseable {
   /// The reason why there is no link to a server.
   ///
   /// @param answers whether a process responded at the peer port, even if the handshake then
-  ///   failed. If one did, advising the operator to start the server would not help.
+  ///   failed. If true, the server is already running, so the operator should not be advised to
+  ///   start it.
   /// @param text the explanation and what to do, worded to follow the server's name, such as "is
   ///   starting"
   public record NoLink(boolean answers, String text) {}
@@ -187,7 +189,7 @@ public final class PeerLinks implements AutoCloseable {
     /// called again without a call to `onLinkDown` in between.
     void onLinkUp(int peer, PeerIdentity identity);
 
-    /// Called when `send` stops working, until the next `onLinkUp`.
+    /// Called when the link to `peer` is lost. `send` then fails until the next `onLinkUp`.
     void onLinkDown(int peer);
 
     /// Called when the peer's process is known to have exited: its link ended, and then a new
@@ -221,9 +223,9 @@ public final class PeerLinks implements AutoCloseable {
   /// Estimated memory of an unauthenticated connection, including TLS.
   private static final int HANDSHAKE_BYTES = 64 << 10;
 
-  /// Limits the memory of unauthenticated connections to the heap size divided by this number.
-  /// Their number is also limited, to `HANDSHAKES_MAX`. When either limit is reached, existing
-  /// unauthenticated connections are evicted to admit new ones.
+  /// Limits the memory of unauthenticated connections to the heap size divided by this value. In
+  /// addition, there may be at most `HANDSHAKES_MAX` unauthenticated connections. When either limit
+  /// is reached, existing unauthenticated connections are evicted to admit new ones.
   private static final int HANDSHAKE_HEAP_DIVISOR = 16;
 
   private static final int HANDSHAKES_MAX = CONNECTIONS_MAX / 4 * 3;
@@ -475,9 +477,9 @@ public final class PeerLinks implements AutoCloseable {
   }
 
   /// Returns whether a peer is expected to send something in every keepalive interval. This is
-  /// always true for a peer that supports keepalives. An older peer may send nothing except
-  /// responses to probes, so for it the result is true only while this server has an outbound link
-  /// on which to send probes.
+  /// always true for a peer that supports keepalives. A peer that runs an older release may send
+  /// nothing except responses to probes. It is therefore expected to send only while this server
+  /// has an outbound link on which to send probes.
   private boolean expectsBytes(Handshake.Accepted from) {
     return from.identity().usesKeepalives() || frameVersion(from.peer()) > 0;
   }

@@ -77,8 +77,8 @@ public final class ServerSockets {
         : name + " cannot be opened: " + cause.getMessage();
   }
 
-  /// Returns a warning if a host name unexpectedly resolves to a loopback address. Debian maps the
-  /// machine's own name to 127.0.1.1.
+  /// Returns a warning if a host name unexpectedly resolves to a loopback address. This is common
+  /// on Debian, which maps the machine's own name to 127.0.1.1.
   static Optional<String> loopbackWarning(String host, InetAddress address) {
     boolean isIntended =
         host.equalsIgnoreCase("localhost") || host.equals(address.getHostAddress());

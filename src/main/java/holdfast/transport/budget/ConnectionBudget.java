@@ -52,9 +52,10 @@ public final class ConnectionBudget {
   /// The memory of a queue's reference to a frame that is shared with other queues.
   private static final int REFERENCE_BYTES = 16;
 
-  /// Sets the size of one round of evictions. At the memory limit, a round frees 1/n of the budget.
-  /// At the connection limit, it evicts 1/n of the eligible connections. Evicting in bulk keeps
-  /// rounds rare, which matters because each round scans all reservations.
+  /// Sets the size of one round of evictions, as the n in a fraction 1/n. At the memory limit, a
+  /// round frees 1/n of the budget. At the connection limit, it evicts 1/n of the eligible
+  /// connections. Evicting in bulk keeps rounds rare, which matters because each round scans all
+  /// reservations.
   private static final int EVICTION_DIVISOR = 8;
 
   /// The fraction (1/n) of `unauthenticatedBytesMax` that stays reserved for unauthenticated
@@ -78,8 +79,8 @@ public final class ConnectionBudget {
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong usedByUnauthenticated = new AtomicLong();
 
-  /// The number of queues that hold each frame, keyed by the frame's identity. Maintained only
-  /// while more than half of the budget is used, so that it usually costs nothing.
+  /// The number of queues that hold each frame, keyed by the frame's identity. Frames are entered
+  /// only while more than half of the budget is used, so the bookkeeping usually costs nothing.
   @SuppressWarnings("ArrayAsKeyOfSetOrMap")
   private final Map<byte[], Integer> queuesByFrame = new ConcurrentHashMap<>();
 
@@ -127,8 +128,8 @@ public final class ConnectionBudget {
   /// connection can be evicted.
   ///
   /// This method evicts an eighth of the unauthenticated connections that are eligible (see
-  /// `SIGN_IN_GRACE_NANOS`). If there are no eligible ones, it picks the user with the most
-  /// connections and evicts an eighth of them, provided that the user has more than
+  /// `SIGN_IN_GRACE_NANOS`). If no unauthenticated connection is eligible, it evicts an eighth of
+  /// the connections of the user who has the most, provided that this user has more than
   /// `USER_CONNECTIONS`.
   public boolean makeRoom(String origin) {
     if (!evicting.tryLock()) {
@@ -223,7 +224,7 @@ public final class ConnectionBudget {
     }
   }
 
-  /// Returns the connections that hold memory because their clients do not read, largest first.
+  /// Returns the connections that hold memory because their clients read too slowly, largest first.
   private List<Candidate> slowReaders() {
     return candidates(
         reservation -> reservation.hasBacklog(SLOW_WRITE_NANOS), reservation -> reservation);
@@ -268,8 +269,8 @@ public final class ConnectionBudget {
     /// The bytes held for requests and frames, as opposed to the fixed `overhead`.
     private final AtomicLong held = new AtomicLong();
 
-    /// The queued frames that count in `queuesByFrame`, oldest first. Guarded by this object's
-    /// lock.
+    /// This connection's queued frames that are counted in `queuesByFrame`, oldest first. Guarded
+    /// by this object's lock.
     private final ArrayDeque<byte[]> trackedFrames = new ArrayDeque<>(0);
 
     // Written under this object's lock.
@@ -321,9 +322,9 @@ public final class ConnectionBudget {
     }
 
     /// Registers a frame that this connection is about to queue, so that a frame shared by several
-    /// connections is charged to the budget only once. Without this, the single array that holds an
-    /// event would be charged once per receiver. Call this before queuing the frame and passing its
-    /// size to `add`.
+    /// connections is charged to the budget only once. An event for many clients is encoded as one
+    /// byte array, which would otherwise be charged once per client. Call this before queuing the
+    /// frame and passing its size to `add`.
     public void onQueued(byte[] frame) {
       if (used.get() <= bytesMax / 2 || !isTrusted) {
         return;

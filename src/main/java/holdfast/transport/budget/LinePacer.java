@@ -28,8 +28,9 @@ public final class LinePacer {
   /// of a turn.
   static final long WORK_NANOS_MAX = 5_000_000;
 
-  /// The state of the shared rate limit. The turns granted to unauthenticated clients so far have
-  /// used up the allowance until this time.
+  /// The state of the shared rate limit: the `System.nanoTime` at which the next turn of an
+  /// unauthenticated client may start. Each completed turn moves this time forward by the cost of
+  /// its lines.
   private final AtomicLong reservedNanos = new AtomicLong(System.nanoTime());
 
   /// Creates the pacing state for a new connection.

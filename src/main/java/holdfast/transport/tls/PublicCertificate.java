@@ -36,8 +36,8 @@ import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 ///
 /// @param certificate the file with the server's certificate, followed by the rest of its chain
 public record PublicCertificate(Path certificate, Path key) {
-  /// How long before the certificate expires the server starts to warn. The certificate should have
-  /// been renewed by then.
+  /// How long before the certificate's expiry the server starts to log a warning. The certificate
+  /// should have been renewed by then.
   private static final Duration EXPIRY_WARNING = Duration.ofDays(21);
 
   /// Limits the expiry warning to the last 1/n of a certificate's lifetime, so that a short-lived

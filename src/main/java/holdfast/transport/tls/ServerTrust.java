@@ -46,8 +46,9 @@ public final class ServerTrust {
   /// The newest key that each address has presented.
   private final Map<String, String> newest = new ConcurrentHashMap<>();
 
-  /// The authority keys that a secret rotation has replaced. A key is added when a server presents
-  /// its successor, or when this client has the new secret.
+  /// The authority keys that have been replaced in a secret rotation. A key is known to be replaced
+  /// once a server presents a new key that the old key has cross-signed, or once this client has
+  /// the new secret.
   private final Set<String> replaced = ConcurrentHashMap.newKeySet();
 
   /// Local addresses that are forwarded to a remote server, as with a container's published port or
