@@ -260,9 +260,9 @@ final class RequestDispatcher implements ChatService {
   private void write(Responder responder, ClientRequest.Write write) {
     ClientConnection connection = responder.connection();
     if (gate.isStalled()) {
-      // Normally, the replica thread records a rejected write and holds back the connection's later
-      // writes until the client has retried it. A stalled replica thread cannot do that. Close the
-      // connection, so that no later write is applied before this write.
+      // Close the connection, so that none of its later writes can be applied before this rejected
+      // write. Closing is not normally needed, because the replica thread holds back later writes
+      // until the client has retried the rejected write. A stalled replica thread cannot do that.
       responder.reject(RequestGate.diskStalled());
       connection.closeWith(
           ErrorCode.SHUTTING_DOWN, "the disk of this server does not respond; use another server");

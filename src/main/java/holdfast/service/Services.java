@@ -157,8 +157,7 @@ public final class Services {
     files.close();
   }
 
-  /// Stops the threads that serve requests. If a thread uses the data directory, waits for it to
-  /// finish.
+  /// Stops the threads that serve requests. Waits for those that use the data directory to finish.
   public void close(Duration timeout) {
     admin.close(timeout);
     hasher.close();

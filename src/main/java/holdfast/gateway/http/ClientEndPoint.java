@@ -33,10 +33,12 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   /// The memory charged for a connection until its first byte is read.
   static final int SILENT_BYTES = 4 << 10;
 
-  /// The memory charged for a connection after its first byte, doubled for TLS. An attacker can
-  /// make Jetty hold up to about twice the charged amount. That is safe: unauthenticated clients
-  /// may be charged at most a quarter of the heap in total, so they can occupy at most about half
-  /// of it.
+  /// The memory charged for a connection once its first byte has been read. A TLS connection is
+  /// charged twice as much.
+  ///
+  /// An attacker can make Jetty use up to about twice the charged amount. That is safe, because the
+  /// charges of all unauthenticated clients are limited to a quarter of the heap, so those clients
+  /// can occupy at most about half of it.
   static final int ACTIVE_BYTES = 64 << 10;
 
   /// The memory charged for a signed-in WebSocket, which holds no request headers and is idle most
@@ -284,7 +286,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     deadlineNanos = System.nanoTime() + time.toNanos();
   }
 
-  /// Removes the deadline while the client waits for the server.
+  /// Suspends the deadline. Call this before handling a client's message, because the time that the
+  /// client spends waiting for the server must not count as silence.
   public void suspendDeadline() {
     setDeadline(FOREVER);
   }

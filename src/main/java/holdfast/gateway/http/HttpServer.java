@@ -133,8 +133,8 @@ public final class HttpServer implements AutoCloseable {
         .or(() -> startFailure);
   }
 
-  /// Restarts Jetty if there is a `failure`, which closes all its connections. The caller must
-  /// close the ports first.
+  /// If `failure()` reports a problem, restarts Jetty. The restart closes all of Jetty's
+  /// connections. The caller must close the ports first.
   public synchronized void recover() throws IOException {
     if (failure().isPresent()) {
       jetty.ifPresent(JettyServer::stop);

@@ -87,7 +87,8 @@ final class JettyServer {
   private final Semaphore handOvers = new Semaphore(HAND_OVERS_MAX);
   private final Set<ClientEndPoint> connections = ConcurrentHashMap.newKeySet();
 
-  /// The sockets that hold a permit of `handOvers`.
+  /// The sockets that have been handed to Jetty, but that Jetty has not registered yet. Each holds
+  /// a permit from `handOvers`.
   private final Map<SocketChannel, ConnectionLimit.Ticket> handedOver = new ConcurrentHashMap<>();
 
   private JettyServer(HttpServer.Settings settings, HttpServer.Handler handler) {
@@ -103,7 +104,8 @@ final class JettyServer {
           case VIRTUAL -> task -> virtual.newThread(task).start();
           case DEDICATED -> pool;
         };
-    // Jetty would otherwise start a platform thread for each malformed request and failed stream.
+    // Give Jetty an executor for blocking tasks. Without it, Jetty would start a platform thread
+    // for each malformed request and each failed stream.
     pool.setVirtualThreadsExecutor(handlers);
     webSockets =
         new WebSocketComponents(null, null, server.getByteBufferPool(), null, null, handlers);
@@ -308,7 +310,8 @@ final class JettyServer {
     return handlers;
   }
 
-  /// Returns the scheduler for signed-in WebSockets, or the one for all other connections.
+  /// Returns the scheduler for signed-in WebSockets if `isSignedIn` is true, and otherwise the
+  /// scheduler for all other connections.
   ReadScheduler reads(boolean isSignedIn) {
     return isSignedIn ? signedInReads : otherReads;
   }

@@ -34,7 +34,8 @@ final class ReadScheduler implements AutoCloseable {
   private long turns;
   private int busyThreads;
 
-  /// @param backPressure waits for the work that turns have handed to other threads
+  /// @param backPressure is called after every `TASKS_PER_BATCH` tasks. It blocks until other
+  ///   threads have caught up with the work that the turns have passed to them.
   ReadScheduler(String threadName, int threadsMax, Runnable backPressure) {
     this.backPressure = backPressure;
     this.threadsMax = threadsMax;

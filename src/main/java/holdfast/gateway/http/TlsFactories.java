@@ -26,8 +26,8 @@ final class TlsFactories {
 
   private TlsFactories() {}
 
-  /// Creates the factory that starts TLS if the client does, and otherwise uses the connector's
-  /// next protocol.
+  /// Creates the factory that detects whether a client begins with a TLS handshake. If it does, the
+  /// factory starts TLS. Otherwise, it passes the connection to the connector's next protocol.
   static ConnectionFactory detector(Supplier<SSLEngine> engines) {
     SslContextFactory.Server contexts =
         new SslContextFactory.Server() {

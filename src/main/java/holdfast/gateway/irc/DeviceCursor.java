@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Thread-safe.
 final class DeviceCursor {
-  /// Minimum interval between PINGs. irssi waits 2.2 s after each line that it sends, including a
-  /// PONG, before it sends the user's input. More frequent PINGs would keep delaying that input.
+  /// Minimum interval between PINGs. After irssi has sent a line, even a PONG, it holds back the
+  /// user's input for 2.2 s. More frequent PINGs would keep delaying that input.
   private static final long PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   /// Minimum interval between writes of the cursor. The stored cursor can therefore lag by this
@@ -48,8 +48,8 @@ final class DeviceCursor {
     return Optional.ofNullable(preferences.get(PREFERENCE + device));
   }
 
-  /// Records that everything up to `cursor` was written. Returns the PING to send next, or empty if
-  /// the PING is deferred or not needed.
+  /// Records that all events up to `cursor` have been written to the connection. Returns the PING
+  /// that the caller must send next, or empty if the PING is deferred or not needed.
   Optional<ServerLine> onWritten(String cursor) {
     if (client.isGuest()) {
       // A guest never signs in again, so there is no cursor to store.

@@ -54,9 +54,14 @@ record EventLines(
     return new EventLines(shared, "", capabilities, Optional.empty());
   }
 
-  /// Returns a format for `message` that as many receivers as possible can share. A message with
-  /// files is encoded per session, because file links are signed per session. A direct message, or
-  /// one that notifies the receiver, is encoded per nick.
+  /// Returns the format in which to encode `message` for this client. The format is chosen so that
+  /// as many clients as possible can reuse the same encoded bytes:
+  ///
+  /// - A long room message is encoded once for all clients; see `personalLines`.
+  /// - Any other message with files is encoded per session, because file links are signed per
+  ///   session.
+  /// - A direct message, or a message that notifies the receiver, is encoded per nick.
+  /// - All remaining messages are encoded once for all clients.
   EventLines sharedFor(ServerEvent.Message message) {
     if (isLong(message)) {
       return forAllClients();
@@ -73,8 +78,9 @@ record EventLines(
     return message.conversation().startsWith("#") && message.text().length() > PERSONAL_CHARS_MAX;
   }
 
-  /// Returns the receiver-specific lines that follow a long message: file links, and the receiver's
-  /// nick if the message should alert them.
+  /// Returns the extra lines that this receiver gets after a long room message, which is encoded
+  /// identically for all receivers. The lines contain the file links and, if the message should
+  /// alert the receiver, the receiver's nick.
   List<ServerLine> personalLines(ServerEvent.Message message) {
     if (!isLong(message) || (message.files().isEmpty() && !message.isFor(nick))) {
       return List.of();
@@ -287,8 +293,9 @@ record EventLines(
     return lines;
   }
 
-  /// Returns the text of a reply to a message by `other`. If the client cannot show the original
-  /// message, the text is prefixed with `other`'s nick, as is customary on IRC.
+  /// Returns the text of `message`, which replies to a message from the user `other`. If the client
+  /// cannot show the original message, the text is prefixed with that user's nick, as is customary
+  /// on IRC.
   private String addressed(Message message, String other) {
     String text = message.text();
     boolean isClear =

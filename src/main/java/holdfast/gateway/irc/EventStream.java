@@ -16,8 +16,8 @@ import java.util.function.Function;
 /// only the messages that it missed are replayed. Other missed events are skipped, because the
 /// client is sent the current state of its rooms at sign-in.
 final class EventStream {
-  /// The notice about a deleted message gives the message's age in minutes below this value, and in
-  /// hours otherwise.
+  /// The age, in minutes, from which the notice about a deleted message states the message's age in
+  /// hours rather than minutes.
   private static final int MINUTES_MAX = 120;
 
   private static final byte[] NOTHING = {};
@@ -31,7 +31,8 @@ final class EventStream {
   /// Identifies the last QUIT that was sent: the user, and the log entry that caused it.
   private volatile String lastQuit = "";
 
-  /// Events up to this cursor happened before the client received its list of rooms.
+  /// The cursor of the last event that happened before the client received its list of rooms.
+  /// Events up to this cursor are the events that the client missed while it was offline.
   private volatile String missedUntil = "";
 
   EventStream(IrcClient client) {
@@ -259,8 +260,9 @@ final class EventStream {
     return NOTHING;
   }
 
-  /// Returns the lines that report a deletion. If a line needs a message to be looked up first, it
-  /// is not returned, but sent later in the background.
+  /// Returns the lines that report a deletion. Some lines can only be built after the deleted
+  /// message has been looked up. Those lines are not returned, but are sent later by a background
+  /// task.
   private List<ServerLine> deleted(ServerEvent.MessageDeleted event) {
     String source = client.shared().source(event.by());
     String target = EventLines.of(client).target(event.conversation(), event.by());
@@ -294,8 +296,9 @@ final class EventStream {
             event.reason().map(": "::concat).orElse(""));
   }
 
-  /// Returns the line for a reaction, if it can be sent now. A client without `echo-message` gets
-  /// no line for its own reaction, which it has already displayed.
+  /// Returns the line that reports a reaction. The list is empty if the line is sent later in the
+  /// background (see `withId`), or if the client gets no line. For example, a client without
+  /// `echo-message` gets no line for its own reaction, which it has already displayed.
   private List<ServerLine> reaction(ServerEvent.Reaction event) {
     boolean isOwn = event.username().equals(client.nick());
     if (!client.has(Capability.MESSAGE_TAGS) || (isOwn && !client.has(Capability.ECHO_MESSAGE))) {
@@ -333,8 +336,8 @@ final class EventStream {
     return known.map(shown -> List.of(line.apply(shown.id().toString()))).orElse(List.of());
   }
 
-  /// Looks up a message in the background, and then sends the lines that `lines` builds from it.
-  /// `lines` is called even if the message is marked as deleted.
+  /// Looks up a message in the background, passes it to the function `lines`, and sends the result
+  /// to the client. The function is called even if the message is marked as deleted.
   private void lookUp(
       String conversation, long seq, Function<OkPayload.HistoryMessage, List<ServerLine>> lines) {
     client.sendUnsolicited(reply -> {

@@ -22,7 +22,8 @@ final class History {
   /// Maximum number of messages per reply, as advertised in ISUPPORT (005).
   private static final int MESSAGES_MAX = 200;
 
-  /// A reply ends early once its messages have this many characters.
+  /// Maximum total number of characters in the messages of one reply. The reply ends early once it
+  /// reaches this limit.
   private static final int TEXT_MAX = 256 << 10;
 
   private static final String COMMAND = "CHATHISTORY";
@@ -74,8 +75,9 @@ final class History {
       reply.fail(COMMAND, "INVALID_PARAMS", what.isEmpty() ? "*" : what, "Unknown command");
       return;
     }
-    // `first` is the index of the first reference. It follows the target parameter, which TARGETS
-    // does not have. `last` is the index of the limit.
+    // Compute two parameter indexes. `first` is the index of the first `msgid=` or `timestamp=`
+    // parameter, and `last` is the index of the limit. `first` is lower for TARGETS, because that
+    // subcommand has no target parameter.
     int first = what.equals("TARGETS") ? 1 : 2;
     int last = what.equals("BETWEEN") ? 4 : 3;
     if (line.params().size() <= last) {
@@ -135,8 +137,8 @@ final class History {
         all.addAll(since(seq, limit - all.size()));
         yield all;
       }
-      // This is BETWEEN. It excludes both ends, and counts the limit starting at the first
-      // reference.
+      // Handle BETWEEN. Both references are excluded from the result. If there are more messages
+      // than the limit allows, those closest to the first reference are returned.
       default -> {
         long one = firstFrom(first);
         long two = firstFrom(from.get(1));
@@ -182,8 +184,9 @@ final class History {
                     ServerLine.time(time.applyAsLong(row)))));
   }
 
-  /// Passes the account's conversations to `each`, newest first. Stops after the page in which
-  /// `each` returns false.
+  /// Passes the account's conversations to the callback `each`, newest first. If the callback
+  /// returns false, the rest of the current page is still passed to it, but no further page is
+  /// fetched.
   static void conversations(Reply reply, Predicate<OkPayload.Conversation> each)
       throws RejectedException {
     Optional<String> after = Optional.empty();
@@ -276,10 +279,10 @@ final class History {
     return found;
   }
 
-  /// Adds a message to `found`, unless the message is deleted. Returns false, and adds nothing, if
-  /// `found` is full. As an exception, a full list still accepts a message with the same timestamp
-  /// as its last message. A client may request the next page by timestamp, and would otherwise miss
-  /// the remaining messages of that millisecond.
+  /// Adds the message `next` to `found`, unless it is deleted. Returns false, and adds nothing, if
+  /// `found` has already reached its size limit. The limit is ignored for a message with the same
+  /// timestamp as the last message in `found`. Otherwise, a client that requests the next page by
+  /// timestamp would miss the remaining messages of that millisecond.
   private static boolean add(List<HistoryMessage> found, int limit, HistoryMessage next) {
     int text = found.stream().mapToInt(message -> message.text().length()).sum();
     if ((found.size() >= limit || text >= TEXT_MAX) && found.getLast().time() != next.time()) {

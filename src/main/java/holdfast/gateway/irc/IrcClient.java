@@ -46,7 +46,8 @@ final class IrcClient {
   private final AtomicLong requests = new AtomicLong();
   private final AtomicLong batches = new AtomicLong();
 
-  /// The rooms that the client has been sent a JOIN for.
+  /// The rooms that the client knows it is in, because this server has sent it a JOIN line for
+  /// each.
   private final Set<String> rooms = ConcurrentHashMap.newKeySet();
 
   /// The nicks that the client watches with MONITOR.
@@ -251,7 +252,8 @@ final class IrcClient {
     }
   }
 
-  /// Queues a task to run after the earlier ones. The task may block; this method never does.
+  /// Queues a task to run after the tasks that are already queued. The task may block, but this
+  /// method never blocks.
   private void execute(Runnable task) {
     boolean isFull;
     synchronized (tasks) {
@@ -271,8 +273,8 @@ final class IrcClient {
     }
   }
 
-  /// Queues a task that makes requests and sends the resulting lines, although the client has not
-  /// asked for them. Never blocks.
+  /// Queues a task that sends lines to the client other than in reply to a command. The task may
+  /// make blocking requests to build those lines. This method never blocks.
   void sendUnsolicited(Consumer<Reply> work) {
     execute(() -> new Reply(this, 0).run(work));
   }

@@ -18,8 +18,9 @@ record MessageId(long conversation, long seq, long time) {
   /// A message that was delivered to a client.
   record Shown(MessageId id, String sender) {}
 
-  /// A cache of the messages most recently delivered to this server's clients. It supplies the
-  /// msgid for events, which carry only a message's `seq` and not its time. Thread-safe.
+  /// A cache of the messages most recently delivered to this server's clients. It is used to find
+  /// the msgid of the message that an event refers to. The msgid cannot be computed from the event,
+  /// because the event contains the message's `seq` but not its time. Thread-safe.
   static final class Recent {
     private static final int MESSAGES_MAX = 16_384;
 

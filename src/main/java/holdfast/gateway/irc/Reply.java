@@ -43,7 +43,8 @@ final class Reply {
 
   private static final long LOGIN_DELAY_MAX_MS = 5_000;
 
-  /// A partial reply is sent once it has this many lines.
+  /// Maximum number of lines that are held back while a reply is being built. If more lines have
+  /// been collected, they are sent before the next request is made.
   private static final int PART_LINES = 200;
 
   /// Time allowed for delivering the last line of a connection.
@@ -281,7 +282,8 @@ final class Reply {
                 }));
   }
 
-  /// Makes a labeled reply collect the events of its write, which follow the write's OK.
+  /// If the reply is labeled and `payload` is the OK of a write, arranges for the write's events to
+  /// be added to this reply. Those events arrive after the OK.
   private void expectEvents(OkPayload payload) {
     Optional<String> written =
         switch (payload) {

@@ -112,8 +112,9 @@ final class RoomCommands {
       }
     } catch (RejectedException e) {
       switch (e.code()) {
-        // Non-members cannot see a private room. So if this room is visible, it is public, and the
-        // client must be banned from it.
+        // Report a ban if the client can see the room. Non-members cannot see a private room, so a
+        // visible room is public, and only a ban can keep the client out of it. Otherwise, report
+        // that the room is invite-only.
         case FORBIDDEN ->
             reply.numeric(roomInfo(room).isPresent() ? Numeric.BANNED : Numeric.INVITE_ONLY, room);
         case LIMIT -> reply.numeric(Numeric.TOO_MANY_CHANNELS, room, e.getMessage());
@@ -182,7 +183,8 @@ final class RoomCommands {
         .flatMap(page -> page.rooms().stream().findFirst());
   }
 
-  /// Passes the members of a room to `each`. Passes none if the room is hidden from the client.
+  /// Passes each member of a room to the callback `each`. Does nothing if the room is hidden from
+  /// the client.
   void members(String room, Consumer<OkPayload.MemberInfo> each) {
     Optional<String> after = Optional.empty();
     do {

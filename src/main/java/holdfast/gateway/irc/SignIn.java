@@ -36,7 +36,8 @@ final class SignIn {
   /// Maximum length of PASS: an account, a device and a password.
   private static final int PASS_MAX = 400;
 
-  /// A longer nick is rejected immediately. Account names have at most 32 characters.
+  /// Maximum length of the nick in a NICK command. A longer nick is rejected immediately. It could
+  /// never be valid, because account names have at most 32 characters.
   private static final int NICK_MAX = 64;
 
   /// The highest number that is appended to a guest's name in search of a free name.
@@ -45,7 +46,7 @@ final class SignIn {
   /// The user name from USER is truncated to this length.
   private static final int USER_MAX = 32;
 
-  /// Numbers the connections that sign in at this server.
+  /// A counter that gives a unique number to each connection that signs in on this server.
   private static final AtomicLong connections = new AtomicLong(System.currentTimeMillis());
 
   /// Maximum number of unread messages per conversation that are sent to a new device.
@@ -434,8 +435,9 @@ final class SignIn {
       conversations.stream().filter(row -> row.unread() > 0).forEach(row -> unread(reply, row));
       events.deviceCursor().onWritten(own.cursor()).ifPresent(reply::line);
     }
-    // Log in again to resume the event stream after this cursor. No events have been delivered
-    // since the first LOGIN.
+    // Log in a second time, in order to restart the event stream after the cursor chosen here. This
+    // causes no duplicates, because no events have been delivered to the client since the first
+    // LOGIN.
     String cursor = tracksOwnCursor ? own.cursor() : storedCursor.orElse(own.cursor());
     reply.request(
         new ClientRequest.Login(

@@ -22,7 +22,7 @@ public final class HttpPort implements AutoCloseable {
   /// balancer's health check.
   static final int CONNECTIONS_MAX = 64;
 
-  /// The amount that each connection is charged in the budget.
+  /// The number of bytes that each connection is charged in the memory budget.
   private static final int CONNECTION_BYTES = 64 << 10;
 
   /// Time without input or output after which a connection is closed.

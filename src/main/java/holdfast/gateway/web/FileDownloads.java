@@ -22,7 +22,7 @@ import org.eclipse.jetty.http.DateGenerator;
 /// specify one byte range. Only images are shown inline, and no response can run a script.
 /// Thread-safe.
 public final class FileDownloads {
-  /// A download holds one chunk in memory.
+  /// The size of the chunks in which a file is sent. Each download holds one chunk in memory.
   private static final int CHUNK_BYTES = 32 << 10;
 
   /// Maximum number of concurrent downloads, including those of guests. Further requests get status

@@ -101,7 +101,8 @@ final class WebFiles implements AutoCloseable {
   private static final String EMOJI_LIST = "/emoji.json";
   private static final String WORKER = "/worker.js";
 
-  /// This script is inlined into the pages, because it must run even if every other request fails.
+  /// The path of the loader script. The script is inlined into the HTML pages, because it must run
+  /// even if every other request fails.
   private static final String LOADER = "/loader.js";
 
   /// The source file of each HTML page, by URL path.
@@ -215,8 +216,9 @@ final class WebFiles implements AutoCloseable {
     return bytes(ASSET_REFERENCE.matcher(page).replaceAll(assetPath(served.version(), "$0")));
   }
 
-  /// Returns the loader with normalized line endings, because browsers normalize them before
-  /// hashing an inline script.
+  /// Returns the loader script with normalized line endings. Browsers normalize line endings before
+  /// they hash an inline script, so the hash in the Content-Security-Policy must be computed from
+  /// the normalized text.
   private static String loader() throws IOException {
     return text(read(LOADER)).replace("\r\n", "\n");
   }

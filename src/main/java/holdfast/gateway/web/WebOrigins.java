@@ -41,9 +41,10 @@ public final class WebOrigins {
     return Stream.concat(servers.get().stream(), others.stream()).distinct();
   }
 
-  /// Returns all web addresses of the cluster, for a browser that reaches this server under the
-  /// name `host`. The result also includes `host` with the port of each server on this machine,
-  /// because the browser can reach those servers under the same name.
+  /// Returns all web addresses of the cluster, as seen by a browser that reaches this server under
+  /// the name `host`. The browser can reach other servers on this machine under the same name. For
+  /// each server on this machine, the result therefore also contains addresses that combine that
+  /// name with the server's port.
   private Stream<String> all(String host) {
     Optional<String> requested = HostCheck.name(host);
     Optional<String> here = own.get().map(URI::create).map(URI::getHost);

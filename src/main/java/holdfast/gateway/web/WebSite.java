@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /// Routes the requests on the web port: the web client's files, health checks, WebSockets,
 /// downloads and webhooks. Each request runs on its own virtual thread. Thread-safe.
 public final class WebSite implements HttpServer.Handler, AutoCloseable {
-  /// The header that tells the web client which certificate the server uses. Scripts cannot inspect
+  /// The response header that tells the web client that this server's certificate was issued by the
+  /// cluster rather than by a public CA. The header is needed because scripts cannot inspect
   /// certificates.
   private static final String CERTIFICATE = "Holdfast-Certificate";
 
@@ -39,7 +40,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   private static final Pattern WITH_POLICY =
       Pattern.compile("/|/cluster|.*\\.(?:html|svg)|/worker\\.js");
 
-  /// 16 bytes in base64 (RFC 6455, section 4.1).
+  /// Matches a valid `Sec-WebSocket-Key`, which is 16 bytes in base64 (RFC 6455, section 4.1).
   private static final Pattern WEBSOCKET_KEY = Pattern.compile("[A-Za-z0-9+/]{22}(?:==)?");
 
   private final ChatService chat;

@@ -135,8 +135,8 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     boolean isFinal = frame.isFin();
     byte[] payload = frame.hasPayload() ? BufferUtil.toArray(frame.getPayload()) : new byte[0];
     if (opcode == OpCode.CLOSE && !writer.isFinishing()) {
-      // Jetty echoes the close frame when the callback completes. Delay that until all responses
-      // are sent.
+      // Keep the callback for later instead of completing it now. Jetty echoes the close frame as
+      // soon as the callback completes, and all pending responses must be sent before that.
       closeCallback = Optional.of(callback);
     } else {
       callback.succeeded();
@@ -222,7 +222,8 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     json.onLine(text);
   }
 
-  /// Waits until the budget has room for more of the unfinished message.
+  /// Waits until the memory budget has room for the next frame of a message that has only partly
+  /// arrived.
   private void awaitMemory() throws InterruptedException {
     while (!connection.memory().allowsInput(message.size()) && !isClosed()) {
       renewDeadline();
@@ -343,9 +344,9 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   }
 
   /// Sends the close frame, and leaves the socket open until the client sends its own close frame.
-  /// Jetty is told that the status is normal even if it is not, because Jetty closes the socket at
-  /// once after an abnormal status. Closing a socket that has unread input makes the kernel discard
-  /// the last outgoing messages.
+  /// The socket must stay open because closing it with unread input makes the kernel discard the
+  /// last outgoing messages. Jetty closes the socket at once after an abnormal status, so this
+  /// method tells Jetty that the status is normal even if it is not.
   private void sendClose() {
     CloseStatus status =
         new CloseStatus(closeCode) {

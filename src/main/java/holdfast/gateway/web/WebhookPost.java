@@ -67,7 +67,8 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   private final RequestHeader header;
   private final CompletableFuture<Response> result = new CompletableFuture<>();
 
-  /// The HTTP status to send for BAD_REQUEST.
+  /// The HTTP status to send if the post is rejected with BAD_REQUEST. It is replaced by a more
+  /// specific status if the body cannot be read.
   private volatile int badRequestStatus = 400;
 
   /// The length of the body, once it has been read.

@@ -135,9 +135,9 @@ public final class AdminHandler {
         () -> dispatch(connection, login.account(), request));
   }
 
-  /// Checks that the connection is logged in as an administrator who may make this request now, and
-  /// returns the login. If the request is a change, the state machine checks the administrator role
-  /// again when it applies the command.
+  /// Checks that the connection is logged in as an administrator who is allowed to make this
+  /// request, and returns the login. If the request changes replicated state, the state machine
+  /// checks the administrator role again when it applies the command.
   private Login requireAdministrator(ClientConnection connection, ClientRequest.Operator request)
       throws RequestRejectedException, InterruptedException {
     Optional<Login> login = connection.login();
@@ -358,7 +358,8 @@ public final class AdminHandler {
             .call((driver, _) -> driver.digestAt(digestIndex))
             .map(HexFormat.of()::formatHex);
     DatabaseCheck.Result result = runCheck(logIndex);
-    // Start the scrubber early, so that any difference that this check reports is repaired soon.
+    // Start the scrubber ahead of schedule. If this check reports that the databases differ, the
+    // difference is then repaired soon.
     replicaExecutor.post((driver, _) -> driver.scrubNow());
     return new OkPayload.Checked(
         logIndex,
@@ -388,7 +389,7 @@ public final class AdminHandler {
     }
   }
 
-  /// Ends the backup that a closed connection was fetching, if any.
+  /// Handles a closed connection. If the connection was fetching a backup, ends that backup.
   public void onClosed(ClientConnection connection) {
     backups.onClosed(connection);
   }

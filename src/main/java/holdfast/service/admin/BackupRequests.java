@@ -26,9 +26,9 @@ final class BackupRequests {
   private final ClusterViews views;
   private final OperatorThread thread;
 
-  /// The open connections that have requested a part of a backup. When a connection closes, a
-  /// cleanup task is queued on the operator thread only if the connection is in this set. That
-  /// thread can be busy for minutes, so a task for every closed connection would pile up.
+  /// The open connections that have requested a part of a backup. Only these connections need a
+  /// cleanup task on the operator thread when they close. Queuing a task for every closed
+  /// connection would let tasks pile up, because the operator thread can be busy for minutes.
   /// Thread-safe.
   private final Set<ClientConnection> requesters = ConcurrentHashMap.newKeySet();
 
@@ -106,7 +106,7 @@ final class BackupRequests {
     current = Optional.of(new Backup(connection, store.snapshots().source(0, false)));
   }
 
-  /// Ends the backup that a closed connection was fetching, if any.
+  /// Handles a closed connection. If the connection was fetching a backup, ends that backup.
   void onClosed(ClientConnection connection) {
     if (!requesters.remove(connection)) {
       return;

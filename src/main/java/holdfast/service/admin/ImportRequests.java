@@ -106,8 +106,9 @@ final class ImportRequests {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     long fileBytes = files.bytesBelowLimit();
     long diskBytes = files.bytesOnDisk();
-    // Read the settings from the database too. `ClusterViews` is updated once per tick, so it may
-    // not show the operator's latest change yet.
+    // Read the registration mode and the command version from the database rather than from
+    // `ClusterViews`. `ClusterViews` is updated only once per tick, so it may not show the
+    // operator's latest change yet.
     return reads.imports(rows -> {
       List<OkPayload.ImportItem> items =
           rows.page(request.source(), request.after(), PAGE_ITEMS).stream()
@@ -409,8 +410,8 @@ final class ImportRequests {
         "no account is named ");
   }
 
-  /// Looks up all keys in one read. If a key is not found, throws `code` with the message `missing
-  /// + key`.
+  /// Looks up all keys in one database read. If a key is not found, rejects the request with the
+  /// error `code`. The error message is the text `missing` followed by the key.
   private <K, V> Map<K, V> findAll(
       Set<K> keys, BiFunction<ImportReads, K, Optional<V>> find, ErrorCode code, String missing)
       throws RequestRejectedException, InterruptedException {

@@ -54,8 +54,8 @@ final class UserRequests {
   /// the administrator's account id.
   static final long OPERATOR = 0;
 
-  /// The client address under which the requests of all operators and administrators are queued in
-  /// the password hasher, which serves addresses round-robin.
+  /// The placeholder client address under which operators' and administrators' passwords are
+  /// hashed. The password hasher needs an address because it serves addresses round-robin.
   private static final String HASHING_ORIGIN = "operator";
 
   private final ReplicaExecutor replicaExecutor;

@@ -76,7 +76,8 @@ final class BackupDirectory {
     return directory.resolve(prefix + "server-" + server + ".part");
   }
 
-  /// Throws if systemd hides the directory from this process, or replaces it with a private one.
+  /// Throws if systemd hides the backup directory from this process, or replaces it with a private
+  /// temporary directory.
   void checkVisible() throws IOException {
     Optional<String> problem = SystemdMounts.ofThisProcess().problem(directory);
     if (problem.isPresent()) {
@@ -156,8 +157,8 @@ final class BackupDirectory {
   }
 
   /// Returns all backups that may refer to files in `files/`, including manual backups and the
-  /// backups of other clusters. An unreadable backup is included too, unless it keeps its files in
-  /// a directory of its own.
+  /// backups of other clusters. An unreadable backup is assumed to refer to such files, unless it
+  /// has its own file directory.
   private List<Path> usersOfFiles() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files

@@ -53,7 +53,8 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
       List<ServerStatus> servers,
       List<ServerId> suspects) {
     List<ServerStatus> up = servers.stream().filter(ServerStatus::up).toList();
-    // Wait until every server has reported, because one of them may already have a backup.
+    // Do not start a backup until there is a primary and every running server has reported its
+    // statistics. One of those servers may already have made the backup.
     boolean isKnown = primary.isPresent() && up.stream().allMatch(row -> row.vitals().isPresent());
     long due = due(now);
     if (!isKnown || newest(last, servers) >= due) {

@@ -257,8 +257,9 @@ public final class ScheduledBackups {
       prune(backup);
     }
 
-    /// Adds this server's files to an incomplete backup. Warns if files are still missing, unless
-    /// some server has a newer complete backup.
+    /// If the newest backup is incomplete, copies its missing files from this server's data
+    /// directory. Warns if files are still missing afterwards, unless some server has a newer
+    /// complete backup.
     private void completeNewest() {
       long newestComplete = BackupSchedule.newest(last, views.current().servers());
       Optional<Condition> problem =

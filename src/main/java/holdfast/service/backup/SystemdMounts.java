@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/// Detects the directories that a systemd unit replaces for this process: `PrivateTmp` mounts
-/// temporary directories on `/tmp` and `/var/tmp`, and `ProtectHome` mounts an inaccessible one on
-/// `/home`.
+/// Detects the directories that a systemd unit replaces for this process. `PrivateTmp` mounts
+/// temporary directories on `/tmp` and `/var/tmp`, and `ProtectHome` mounts an inaccessible
+/// directory on `/home`.
 ///
 /// @param mountInfo the lines of `/proc/self/mountinfo`; see proc_pid_mountinfo(5)
 record SystemdMounts(List<String> mountInfo) {

@@ -177,9 +177,9 @@ final class FileKeeper implements Workers.Work {
     this.scrubbedSlot = settings.clock().millis() / SCRUB_SHARD_MS;
   }
 
-  /// Protects the local copy of `file` from deletion for an hour, even if no message refers to it.
-  /// That is long enough for a pending SEND to be either committed or lost. Returns true if there
-  /// is a copy, which is then also durable.
+  /// Leases the local copy of `file`, which protects the copy from deletion for an hour even if no
+  /// message refers to it. An hour is long enough for a pending SEND to be either committed or
+  /// lost. Returns false if this server has no copy. If it returns true, the copy is durable.
   boolean lease(StoredFile file) throws IOException {
     leases.lock();
     try {
@@ -366,8 +366,8 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// Reports to `FileCoverage` the log index up to which this server has all files. Files that are
-  /// lost on all servers are ignored, because a further server failure cannot make them any less
+  /// Reports to `FileCoverage` the log index up to which this server has all files. Files that no
+  /// server has any more are ignored, because a further server failure cannot make them any less
   /// available.
   private void publishCoverage() {
     if (!dirty.isEmpty()) {
@@ -503,8 +503,9 @@ final class FileKeeper implements Workers.Work {
   }
 
   /// Deletes files that were uploaded more than a day ago and never sent. A file may have been sent
-  /// even though the local database has no message for it: the SEND may be in log entries that this
-  /// server has not received yet, or in another timeline. This method rules out both cases first.
+  /// even though the local database has no message for it. The SEND may be in log entries that this
+  /// server has not received yet, or it may come from another timeline and still be replayed. This
+  /// method deletes nothing until it has ruled out both cases.
   private void deleteExpired() throws IOException, InterruptedException {
     List<StoredFile> expired = unsent().stream().filter(this::isExpired).toList();
     if (expired.isEmpty()) {
@@ -634,8 +635,8 @@ final class FileKeeper implements Workers.Work {
   ///
   /// @param withoutCopy the members that have just reported that they have no intact copy
   private void markIfLost(StoredFile file, Set<ServerId> withoutCopy) {
-    // An urgent file may just have been offered by another server, before its message was
-    // committed. No message refers to such a file yet, so it does not count as lost.
+    // Do not record an urgent file as lost. Another server may have offered the file before its
+    // message was committed, in which case no message refers to it yet.
     if (withoutCopy.containsAll(peers.others()) && !urgent.containsKey(file)) {
       lost.add(file);
     }

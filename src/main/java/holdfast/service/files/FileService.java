@@ -47,7 +47,8 @@ public final class FileService {
   private static final Pattern PADDING =
       Pattern.compile("[\\p{Z}\\p{Cf}\\u115f\\u1160\\u2800\\u3164\\uffa0]{2,}");
 
-  /// How long UPLOAD waits for a majority before it reports its progress.
+  /// How long UPLOAD waits for a majority of the voters to store a complete file. After that time,
+  /// it responds with the number of copies made so far.
   private static final Duration UPLOAD_WAIT = Duration.ofSeconds(1);
 
   /// How long SEND waits for a majority of the voters to have its files. Later writes on the same
@@ -145,7 +146,8 @@ public final class FileService {
 
   /// The pending response to an UPLOAD whose piece has been stored.
   public interface Receipt {
-    /// Returns the response. For a complete file, waits up to a second for a majority.
+    /// Returns the response. If the file is complete, first waits up to a second for a majority of
+    /// the voters to store it.
     OkPayload.Uploaded await() throws InterruptedException;
   }
 
@@ -198,7 +200,7 @@ public final class FileService {
     return upload(account, request, true);
   }
 
-  /// Returns the bytes that `files.limit` still allows.
+  /// Returns the number of bytes that can still be stored before `files.limit` is reached.
   public long bytesBelowLimit() {
     return Math.max(0, settings.limitBytes() - keeper.sentBytes());
   }
@@ -428,9 +430,10 @@ public final class FileService {
     }
   }
 
-  /// Returns true if any message has a file. Confirms a read index first if there is a primary.
-  /// Without a primary, the result may be stale, but that is harmless. The caller is about to
-  /// remove a member, which fails without a primary anyway, and with a more useful error.
+  /// Returns true if any message has a file. If there is a primary, confirms a read index first.
+  /// Without a primary, the result may be stale. That is harmless, because the caller is about to
+  /// remove a member, and the removal will then fail anyway with an error about the missing
+  /// primary.
   private boolean hasFiles() throws InterruptedException {
     if (views.current().primary().isPresent()) {
       try {
@@ -444,8 +447,9 @@ public final class FileService {
     return !reads.files(FileRows::prefixes).isEmpty();
   }
 
-  /// Checks whether `server` has the files of all commands up to the id `asOf`. Returns empty if it
-  /// has them all. Otherwise, returns the reason why that could not be confirmed.
+  /// Checks whether `server` has the files of all commands whose id is at most `asOf`. Returns
+  /// empty if it has them all. Otherwise, returns a description of the problem for an error
+  /// message.
   private Optional<String> gapOf(ServerId server, long asOf) throws InterruptedException {
     Optional<PeerFrame.FileReport> report =
         server.equals(settings.self()) ? Optional.of(keeper.report()) : peers.report(server);

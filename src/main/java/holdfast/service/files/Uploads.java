@@ -36,7 +36,8 @@ final class Uploads {
   /// longest-idle upload.
   private static final int ACCOUNT_UPLOADS_MAX = 4;
 
-  /// Maximum number of files that one account may upload within a day without sending them.
+  /// Maximum number of unsent files per account. Only uploads in progress and files uploaded within
+  /// the last day are counted.
   private static final int ACCOUNT_UNSENT_MAX = 200;
 
   /// The total number of uploads and unsent files at which this server counts as crowded. On a
@@ -92,8 +93,8 @@ final class Uploads {
     this.keeper = keeper;
   }
 
-  /// Appends `piece` to an upload if exactly `at` bytes have arrived so far. Otherwise ignores the
-  /// piece, which makes retries idempotent.
+  /// Appends `piece` to an upload if the piece's offset `at` equals the number of bytes received so
+  /// far. Otherwise ignores the piece, which makes retries idempotent.
   Progress append(long account, String id, long size, long at, byte[] piece, boolean isImported)
       throws RequestRejectedException, IOException {
     Key key = new Key(account, id);
@@ -268,7 +269,8 @@ final class Uploads {
         "you have reached the limit for uploads in one day; try again tomorrow");
   }
 
-  /// Throws unless `bytes` more fit within the limit and on the disks.
+  /// Throws unless there is room for `bytes` more bytes, both within `files.limit` and on the
+  /// servers' disks.
   private void checkSpace(Account account, long bytes) throws RequestRejectedException {
     rejectIf(settings.limitBytes() == 0, "file uploads are disabled on this server");
     rejectIf(

@@ -59,7 +59,8 @@ public final class AccountWrites {
 
   /// Runs a request that changes an account, and sends the response.
   ///
-  /// @param login the connection's login; may be `Login.NONE` only for requests that need none
+  /// @param login the connection's login; may be `Login.NONE` only if the request is allowed
+  ///   without a login
   public void write(Responder responder, ClientRequest.AccountWrite write, Login login)
       throws RequestRejectedException, InterruptedException {
     switch (write) {
@@ -252,8 +253,8 @@ public final class AccountWrites {
     gate.checkAvailable();
     RequestKey key = writeHandler.key(register, 0, Optional.of(register.username()));
     boolean isOwnName = login.username().equals(register.username()) && isGuest(login);
-    // If the local database already has an account with this name, reject the request. The
-    // exception is a duplicate of the request that created the account.
+    // If the local database already has an account with this name, reject the request, unless it is
+    // a duplicate of the request that created that account.
     if (!isOwnName && reads.accountNamed(register.username()).isPresent()) {
       Optional<ChatMachine.EarlierRequest> remembered =
           replicaExecutor.call((driver, _) -> driver.pendingWrites().duplicates().findEarlier(key));

@@ -137,8 +137,8 @@ public final class KnownAddresses {
     }
   }
 
-  /// Appends pairs to the file. If the file has grown to more than twice `PAIRS_MAX` lines,
-  /// rewrites it without the evicted pairs instead.
+  /// Appends pairs to the file. If that would make the file longer than `2 * PAIRS_MAX` lines,
+  /// rewrites the whole file instead, which drops the evicted pairs.
   private void write(List<Long> added) throws IOException {
     List<Long> all = List.of();
     synchronized (this) {

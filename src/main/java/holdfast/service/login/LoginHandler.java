@@ -45,9 +45,9 @@ public final class LoginHandler {
   private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(4);
 
   /// Maximum delay between the end of a connection and the update of the account's `last_seen`.
-  /// Because `last_seen` can be late by this much, LOGIN also returns the announcements made up to
-  /// this long before `last_seen`. An announcement may therefore be shown twice, but is never
-  /// missed.
+  /// Because of this delay, `last_seen` may be later than the time at which the client
+  /// disconnected. LOGIN therefore also returns the announcements made within this period before
+  /// `last_seen`. As a result, an announcement may be shown twice, but is never missed.
   private static final long SEEN_LATE_MS_MAX = TimeUnit.SECONDS.toMillis(5);
 
   /// Maximum age of an announcement in the LOGIN response.
@@ -177,8 +177,8 @@ public final class LoginHandler {
     }
   }
 
-  /// Converts a login with an app password into a login by token, because an app password is a
-  /// token.
+  /// If the request's password is an app password, converts the request into a login by token,
+  /// because an app password is a token. Otherwise, returns the request unchanged.
   private ClientRequest.Login resolveAppPassword(ClientRequest.Login request)
       throws RequestRejectedException {
     Optional<String> password = request.password();
@@ -296,8 +296,8 @@ public final class LoginHandler {
             resets.getFirst().time()));
   }
 
-  /// Returns the announcements made since the account was last connected, up to the command with
-  /// the id `until`. Later announcements arrive as events.
+  /// Returns the announcements made since the account was last connected. `until` is the id of the
+  /// last command to include. The client receives later announcements as events.
   private List<OkPayload.Announcement> announcements(Account account, long until) {
     long since = Math.max(account.lastSeen() - SEEN_LATE_MS_MAX, views.time() - ANNOUNCED_MS_MAX);
     return reads.announcementsSince(since, ANNOUNCEMENTS_MAX).stream()
@@ -328,7 +328,8 @@ public final class LoginHandler {
       throws RequestRejectedException, InterruptedException {
     Optional<Account> seen = accountNamed(request);
     Optional<Account> account = attempt(request, seen, origin);
-    // A disabled account is checked again too, because it may have been enabled since.
+    // Check again if the credentials did not match. Also check again if the account is disabled,
+    // because it may have been enabled by a command that this server has not applied yet.
     if (account.map(Account::isDisabled).orElse(true)) {
       // This server's copy of the account may be missing or outdated, so confirm a read index and
       // check again. If the stored hash is unchanged, the password need not be hashed again.

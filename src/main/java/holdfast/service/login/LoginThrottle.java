@@ -16,12 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Limits password guessing. After several wrong passwords for an account, further attempts are
-/// rejected for a minute. Failures are counted per address, and also in one shared counter for all
-/// addresses from which the account has never logged in. The owner's usual addresses are exempt
-/// from the shared counter, so an attacker cannot lock the owner out. Thread-safe.
+/// rejected for a minute. Each account has one failure counter per address. It also has one counter
+/// that is shared by all addresses from which the account has never logged in. The owner's usual
+/// addresses are exempt from the shared counter, so an attacker cannot lock the owner out.
+/// Thread-safe.
 ///
-/// Attempts in flight count as potential failures. If there are enough of them to reach the limit,
-/// a new attempt first waits for their results.
+/// Attempts in flight count as potential failures. If they could reach the limit by failing, a new
+/// attempt first waits for their results.
 final class LoginThrottle {
   /// Length of the window in which failures are counted.
   private static final long WINDOW_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -122,7 +123,7 @@ final class LoginThrottle {
   }
 
   /// A login attempt in flight. If it is closed without a call to `failed` or `succeeded`, it
-  /// counts as neither.
+  /// counts as neither a failure nor a success.
   final class Attempt implements AutoCloseable {
     /// The counters affected by this attempt. The first counter belongs to the client's address. A
     /// password attempt from an unknown address also has a second counter, which is shared by all

@@ -84,10 +84,10 @@ public final class LoginWrites {
 
   /// Creates a guest account and returns its id.
   ///
-  /// The write always gets a new random request_id. An attacker could guess an id chosen by the
-  /// client, and take over the account by sending a duplicate request. The drawback is that a
-  /// client cannot recover the account by retrying after a lost response. That account has no
-  /// connection, however, so its name is soon free again.
+  /// The write always gets a new random request_id. If the client chose the id, an attacker could
+  /// guess it and take over the account by sending a duplicate request. The drawback is that a
+  /// client whose response was lost cannot recover the account by retrying. The abandoned account
+  /// has no connection, however, so its name soon becomes free again.
   private long enter(ClientConnection connection, ClientRequest.Login request)
       throws RequestRejectedException, InterruptedException {
     String username = request.username().orElseThrow();
@@ -126,8 +126,9 @@ public final class LoginWrites {
     return account.isGuest() && !presence.isOnline(account.id());
   }
 
-  /// Waits until the offline guest who holds the name is deleted. The primary deletes that guest in
-  /// response to the command that was just rejected.
+  /// Waits until the offline guest who holds the name is deleted. The primary deletes an offline
+  /// guest when another client's attempt to take the guest's name is rejected, which has just
+  /// happened.
   private void awaitDeletion(Account holder, long deadline, Outcome.Rejected rejected)
       throws RequestRejectedException, InterruptedException {
     while (reads.account(holder.id()).filter(this::isOfflineGuest).isPresent()) {

@@ -87,8 +87,9 @@ public final class PasswordVerifier {
     Account check(Login login) throws RequestRejectedException, InterruptedException;
   }
 
-  /// Creates a check like `attempt`, except that an account with single sign-on needs a recent
-  /// sign-in instead of a password.
+  /// Creates a check that a logged-in user is the account's owner. For an account with a password,
+  /// the check is the same as in `attempt`. For an account with single sign-on, the user must have
+  /// signed in recently.
   public Confirmation confirmation(Optional<String> password, String origin) {
     Optional<Attempt> attempt = password.map(given -> attempt(given, origin));
     return login -> {

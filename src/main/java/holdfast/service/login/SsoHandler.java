@@ -103,8 +103,8 @@ public final class SsoHandler {
   /// if the provider reused an old session without asking for credentials.
   private long begin(Person person) {
     long now = views.time();
-    // Limit the backdating to twice `RECENT_MS`. That is far enough back that an old sign-in does
-    // not count as recent, even on a server whose cluster time lags slightly.
+    // Backdate the start time by at most twice `RECENT_MS`. That is enough to keep an old sign-in
+    // from counting as recent, even on a server whose cluster time lags slightly.
     return Math.clamp(person.authenticatedAt().orElse(now), now - 2 * Login.RECENT_MS, now);
   }
 

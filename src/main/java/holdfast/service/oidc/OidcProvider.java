@@ -36,11 +36,11 @@ import org.slf4j.LoggerFactory;
 /// (RFC 7636).
 ///
 /// A sign-in in progress needs no state on the server: the browser holds the code verifier, and the
-/// challenge and the nonce are derived from it. Any server can therefore finish a sign-in that
-/// another server began.
+/// challenge and the nonce are derived from the verifier. Any server can therefore finish a sign-in
+/// that another server began.
 ///
-/// This class also polls the provider in the background, so that STATUS warns before a sign-in
-/// fails. Thread-safe; blocks the calling virtual thread.
+/// This class also polls the provider in the background, so that STATUS can report a failing
+/// provider before a user tries to sign in. Thread-safe; blocks the calling virtual thread.
 public final class OidcProvider implements Workers.Work {
   private static final Duration METADATA_LIFETIME = Duration.ofMinutes(5);
 
@@ -191,7 +191,8 @@ public final class OidcProvider implements Workers.Work {
     throw new ProviderException(endpoint + " did not return an ID token and an access token");
   }
 
-  /// Returns the `Authorization` header with the client secret (RFC 6749, §2.3.1), if there is one.
+  /// Returns the `Authorization` header with the client secret (RFC 6749, §2.3.1), or empty if no
+  /// secret is configured.
   private Optional<String> clientAuthorization() throws ProviderException, InterruptedException {
     if (config.secretFile().isEmpty()) {
       return Optional.empty();

@@ -35,9 +35,9 @@ public final class MessagePurge implements Workers.Work {
   private static final int CHECKS = 144;
 
   /// Maximum number of times that the same batch is proposed before it is postponed to the next
-  /// check. The limit is needed because a proposal may have no effect. For example, a server that
-  /// has lost its vote may still return with writes that refer to these messages, and the state
-  /// machine ignores purges for as long as that is possible.
+  /// check. The limit is needed because a proposal may have no effect. For example, the state
+  /// machine ignores purges while a former voter could still rejoin the cluster with writes that
+  /// refer to the purged messages.
   private static final int PROPOSALS_MAX = 10;
 
   private final Reads reads;

@@ -20,9 +20,9 @@ import java.util.function.LongPredicate;
 /// when each notification is due. It also reports its progress (`PushProgress`), so that the next
 /// primary knows where to continue. Uses no clock or I/O. Owned by one thread.
 final class PushQueue {
-  /// Maximum number of queued notifications per account. Beyond that, one of the same account's
-  /// notifications is dropped, so a flood of messages to one account does not affect other
-  /// accounts.
+  /// Maximum number of queued notifications per account. If an account exceeds the limit, one of
+  /// its own notifications is dropped. A flood of messages to one account therefore does not affect
+  /// other accounts.
   static final int PER_ACCOUNT_MAX = 32;
 
   /// Maximum number of accounts with queued notifications. Beyond that, notifications for further
@@ -32,9 +32,10 @@ final class PushQueue {
   /// Maximum number of deliveries in flight. Each account has at most one delivery in flight.
   private static final int DELIVERIES_MAX = 64;
 
-  /// Maximum number of accounts for which a heartbeat reports the oldest unsent notification. If
-  /// more accounts have unsent notifications, the heartbeat reports an earlier position for all
-  /// remaining accounts, so the next primary sends more duplicates.
+  /// Maximum number of accounts for which a heartbeat reports the oldest unsent notification
+  /// individually. All other accounts share one reported position, which precedes the oldest unsent
+  /// notification of any of them. The next primary resumes from there, so it may send more
+  /// duplicates.
   static final int BACKLOGS_MAX = 32;
 
   private final long unreadDelayMs;
@@ -48,10 +49,11 @@ final class PushQueue {
   /// The deliveries in progress, by account.
   private final Map<Long, Delivery> deliveries = new HashMap<>();
 
-  /// The id up to which messages have been scanned and their notifications queued.
+  /// The id of the last command that has been scanned. The notifications for all messages up to
+  /// this id have been queued.
   private long cursor;
 
-  /// The notification of one account about one message.
+  /// A pending notification to one account about one message.
   ///
   /// @param failures the number of failed attempts
   /// @param notBefore the earliest time of the next attempt, in ms since the epoch
@@ -79,7 +81,8 @@ final class PushQueue {
     return cursor;
   }
 
-  /// Adds the receivers of the messages after `cursor`, except those that were notified already.
+  /// Queues a notification for each receiver in `slice`, which covers the next messages after
+  /// `cursor`. Skips the receivers that an earlier primary has already notified.
   void add(Slice slice) {
     for (Receiver receiver : slice.receivers()) {
       long from = inheritedFrom.getOrDefault(receiver.account(), inherited.upTo() + 1);

@@ -51,8 +51,8 @@ import org.slf4j.LoggerFactory;
 public final class PushSender implements Workers.Work {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-  /// How far back a new primary starts if it knows of no earlier progress, as after a restart of
-  /// all servers.
+  /// How far back a new primary looks for messages to send notifications about, if it does not know
+  /// the previous primary's progress. That is the case after all servers have restarted.
   private static final Duration LOOK_BACK = Duration.ofMinutes(2);
 
   /// The back-off after each failed attempt, unless the push service sends `Retry-After`.
@@ -200,8 +200,10 @@ public final class PushSender implements Workers.Work {
     }
   }
 
-  /// Builds the payload for the service worker. Returns empty if the message is read, deleted,
-  /// muted, from a blocked or ignored account, or in a room that the receiver has left.
+  /// Builds the payload for the service worker. Returns empty if the notification is no longer
+  /// needed. That is the case if the message is too old, has been read or deleted, or comes from a
+  /// blocked or ignored account. It is also the case if the receiver has muted the conversation or
+  /// left the room.
   private Optional<byte[]> payload(Receiver receiver) {
     long account = receiver.account();
     ConversationId conversation = receiver.conversation();
@@ -297,8 +299,8 @@ public final class PushSender implements Workers.Work {
         hasFailed = true;
         logFailure(device, e.getMessage());
         if (notification.failures() == RETRY_DELAYS.size()) {
-          // For some services, users can choose the first label of the host. Mask it, so that they
-          // cannot inject text into an operator's warning.
+          // Mask the first label of the host name. With some push services, users can choose that
+          // label, so they could use it to inject text into an operator's warning.
           String service = host(device).replaceFirst("^[^.]+(?=\\.(push|notify)\\.)", "*");
           outage = Optional.of(new Outage(service, views.time()));
         }
@@ -307,7 +309,8 @@ public final class PushSender implements Workers.Work {
     return hasFailed ? retry(notification, served, retryAfter) : Optional.empty();
   }
 
-  /// Handles the response of a push service. Returns false if a retry may succeed.
+  /// Handles the HTTP status from a push service. Returns true if the result is final, and false if
+  /// the notification should be retried.
   private boolean isFinal(int status, long account, Subscription device) {
     outage = Optional.empty();
     if (GONE.contains(status)) {

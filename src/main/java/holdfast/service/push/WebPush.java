@@ -67,8 +67,8 @@ public final class WebPush implements AutoCloseable {
               "fcm\\.googleapis\\.com|jmt17\\.google\\.com"
                   + "|[a-z0-9-]+\\.(push\\.services\\.mozilla|push\\.apple|notify\\.windows)\\.com"));
 
-  /// Matches a URL that can serve as the contact address in a VAPID token. Apple rejects a token
-  /// whose contact is missing or is a local host name.
+  /// Matches a URL that can serve as the contact address in a VAPID token. The contact must be a
+  /// public URL, because Apple rejects a token whose contact is missing or has a local host name.
   private static final Pattern PUBLIC_URL =
       Pattern.compile("https://([a-z0-9-]+\\.)+(?!(local|localhost)$)[a-z][a-z0-9-]*");
 

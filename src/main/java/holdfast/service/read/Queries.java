@@ -61,11 +61,13 @@ import java.util.stream.Collectors;
 /// Serves reads from the local database. If a rejection may be due to replication lag, the caller
 /// must confirm a read index and run the query again. Thread-safe; blocks on the read pool.
 public final class Queries {
-  /// Maximum length of the last message in a CONVERSATIONS response.
+  /// Maximum length of the excerpt from each conversation's last message in a CONVERSATIONS
+  /// response.
   private static final int EXCERPT_CODE_POINTS = 200;
 
-  /// After this time, a SEARCH returns the results found so far, so that the first results appear
-  /// within 100 ms. A search runs in steps of 5 ms, and other reads run between the steps.
+  /// The time limit for one SEARCH. When it is reached, the SEARCH returns the results found so
+  /// far, so that the first results appear within 100 ms. A search runs in steps of 5 ms, and other
+  /// reads run between the steps.
   private static final long SEARCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(80);
 
   /// Maximum number of saved messages that one SAVED request examines.
@@ -321,8 +323,8 @@ public final class Queries {
         page.unseen().size());
   }
 
-  /// Trims a page of messages in ascending order, so that it fits into a frame that already holds
-  /// `usedBytes`.
+  /// Trims a page of messages, so that it fits into a frame in which `usedBytes` bytes are already
+  /// used. The messages in the page and in the result are ordered oldest first.
   private OkPayload.History trimToFrame(
       Page<ShownMessage> page, boolean forward, long usedBytes, Login login) {
     List<OkPayload.HistoryMessage> messages = new ArrayList<>();
@@ -403,8 +405,9 @@ public final class Queries {
         unfinished);
   }
 
-  /// Lists a room's pinned messages, newest first. The page starts after the message `before`, or
-  /// at the beginning if that message is no longer pinned.
+  /// Lists a room's pinned messages, newest first. The request's `before` field identifies the last
+  /// message of the previous page. If that message is no longer pinned, the list restarts from the
+  /// beginning.
   private OkPayload pins(ClientRequest.Pins request, Login login) throws RequestRejectedException {
     ConversationId conversation = names.conversation(request.room(), login);
     List<Long> pins =
@@ -581,7 +584,7 @@ public final class Queries {
       throws RequestRejectedException {
     long room = names.room(request.room(), login);
     Page<MemberRow> page = reads.members(room, request.after(), request.limit());
-    // An account that may join may also list the members.
+    // Any account that is allowed to join the room may also list its members.
     boolean mayJoin =
         !reads.room(room).map(Room::isPrivate).orElse(false)
             && !reads.isBanned(room, login.account());

@@ -75,9 +75,10 @@ public final class AuditLog {
     }
   }
 
-  /// Returns the suffix of the request's log line, or empty if the line is throttled. Without
-  /// throttling, an administrator could hide earlier actions by flooding the log with reads until
-  /// the old log files are rotated out.
+  /// Returns the text to append to the request's log line, or empty if the line must be dropped
+  /// because of throttling. Only administrators' reads are throttled here. Without throttling, an
+  /// administrator could hide earlier actions by flooding the log with reads until the old log
+  /// files are rotated out.
   private static Optional<String> lineSuffix(
       ClientConnection connection, String actor, ClientRequest.Operator request) {
     return request instanceof UserAdmin.Change || connection.operatorAuth().isAuthenticated()

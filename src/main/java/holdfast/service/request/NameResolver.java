@@ -149,8 +149,8 @@ public final class NameResolver {
         ErrorCode.NO_SUCH_MESSAGE, "the conversation has no message with seq " + seq);
   }
 
-  /// Returns the login's membership of `room`, or throws NOT_A_MEMBER. See `requireParty` for when
-  /// to call this.
+  /// Returns the login's membership of `room`, or throws NOT_A_MEMBER. Call this after reading the
+  /// data for the response; `requireParty` explains why.
   public RoomMember requireMember(long room, String name, Login login)
       throws RequestRejectedException {
     Optional<RoomMember> member = reads.member(room, login.account());

@@ -18,7 +18,8 @@ public final class UnreadPreferences {
     return names.isEmpty() ? List.of() : List.of(names.split(" +", -1));
   }
 
-  /// Maps each conversation name to the seq from which the user marked it as unread.
+  /// Returns the conversations that the user has marked as unread. Maps each conversation's name to
+  /// the seq of the first message so marked.
   public static Map<String, Long> marks(Map<String, String> preferences) {
     Map<String, Long> marks = new HashMap<>();
     preferences.forEach((name, value) -> {

@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 /// Signed links to files, valid on every server. A link is `/f/` + base64url(account id,
 /// generation, week, file id, session, begin, HMAC-SHA-256), signed like `LoginTokens`.
 ///
-/// A link identifies its requester but grants no access by itself: each download checks that the
-/// login session is still valid and may read the file. Signing a link therefore needs no database
-/// lookup. Thread-safe.
+/// A link identifies its requester but grants no access by itself. At each download, the server
+/// checks that the requester's login session is still valid and that the account may read the file.
+/// Signing a link therefore needs no database lookup. Thread-safe.
 public final class FileLinks {
   public static final String PREFIX = "/f/";
 
@@ -37,7 +37,8 @@ public final class FileLinks {
   private static final int FIELDS_BYTES = FIELDS_BYTES_1_1 + Long.BYTES;
 
   /// The interval at which the link to a file changes. Browsers can cache the file for as long as
-  /// its link stays the same. An old link remains valid for one more week.
+  /// its link stays the same. After a link has changed, the previous link remains valid for one
+  /// more week.
   private static final long WEEK_MS = TimeUnit.DAYS.toMillis(7);
 
   private final LoginTokens tokens;
@@ -83,8 +84,8 @@ public final class FileLinks {
             .putLong(login.begin())
             .array();
 
-    // The token key is unknown only before the bootstrap entry is applied, and no client can be
-    // logged in then.
+    // The token key is always present here. It is missing only until the bootstrap entry is
+    // applied, and no client can log in before that.
     return PREFIX
         + tokens.sign(views.tokenKey().orElseThrow(), Arrays.copyOf(fields, issuedBytes()));
   }

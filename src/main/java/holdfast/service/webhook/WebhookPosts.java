@@ -107,7 +107,8 @@ public final class WebhookPosts {
     this.process = writeHandler.newRequestId();
   }
 
-  /// Checks the secret and the limits, and only then reads and posts the text.
+  /// Handles POST_WEBHOOK. Checks the secret and the limits first, and reads and posts the text
+  /// only if those checks pass.
   public OkPayload post(
       ClientConnection connection, RequestHeader header, String secret, ChatSession.PostText body)
       throws RequestRejectedException, InterruptedException {
@@ -142,9 +143,9 @@ public final class WebhookPosts {
     }
   }
 
-  /// Finds recent messages with this content whose sender may not have received a response, because
-  /// the server that handled them has since restarted, failed or lost its link. Returns their
-  /// request ids.
+  /// Returns the request ids of recent messages with this content for which the sender may not have
+  /// received a response. That is assumed if the server that handled the message has since
+  /// restarted or become unreachable.
   private List<String> orphans(Webhook webhook, Digest content) {
     long since = time.getAsLong() - RETRY_WINDOW_MS;
     if (webhook.used() < since) {
@@ -197,7 +198,8 @@ public final class WebhookPosts {
     return requestId;
   }
 
-  /// Records the end of an attempt, unless a retry on another connection has taken its place.
+  /// Records that an attempt has ended. Does nothing if a retry on another connection has taken
+  /// over its request id.
   private synchronized void end(
       String requestId, ClientConnection connection, boolean hasResponse) {
     attempts.computeIfPresent(

@@ -121,8 +121,9 @@ public final class WriteHandler {
       return false;
     }
     RequestKey key = key(write, login.account(), Optional.empty());
-    // Use a dummy future instead of calling `beginWrite`. Later requests wait for the future from
-    // `beginWrite`, which would never complete if the write is not a duplicate.
+    // Pass a dummy future instead of getting a future from `beginWrite`. The connection's later
+    // requests wait for any future that `beginWrite` returns. If this write is not a duplicate, no
+    // response is sent here, so that future would never complete.
     return respondIfDuplicate(
         write, key, replyTo(responder, write, key, new CompletableFuture<>()));
   }

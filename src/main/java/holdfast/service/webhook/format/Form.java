@@ -41,8 +41,8 @@ record Form(Map<String, String> fields, List<String> files) {
   /// because the parser may compare the whole boundary at each byte of the body.
   private static final int BOUNDARY_CHARACTERS_MAX = 70;
 
-  /// Matches a properly URL-encoded field. Used to distinguish a real form from plain text, because
-  /// `curl -d` labels both as a form.
+  /// Matches a properly URL-encoded field. This pattern distinguishes a real form from plain text.
+  /// The `Content-Type` header cannot do that, because `curl -d` labels both as a form.
   private static final Pattern ENCODED_FIELD = Pattern.compile("[\\w.%\\[\\]-]++=\\S*+");
 
   private static final Pattern REPLACEMENT_CHARACTER = Pattern.compile("(?i)%EF%BF%BD|\ufffd");

@@ -41,8 +41,8 @@ final class OtherJson {
             + "|job|branch|culprit|value|threshold"),
     /// A list of names and values.
     FACTS("facts|fields|evalmatches"),
-    /// A wrapper object around the actual event. Its fields are read as if they were at the top
-    /// level. If a field with another role holds an object, that object is usually unwrapped too.
+    /// A wrapper object around the actual event. The wrapper's fields are read as if they were at
+    /// the top level. Objects in fields with other roles are usually unwrapped in the same way.
     ENVELOPE(
         "data|payload|issue|incident|alerts?|alarm|check|build|notification|metricalert|sections"
             + "|events|messages");
@@ -62,8 +62,9 @@ final class OtherJson {
     }
   }
 
-  /// Maximum length of a field name that can have a role. The limit is needed because the message
-  /// repeats the name for each value in a list.
+  /// Maximum length of a field name. Fields with longer names get no role. The limit is needed
+  /// because a field may hold a list, and the message then repeats the field's name for each
+  /// element.
   private static final int NAME_CHARACTERS_MAX = 64;
 
   /// Maximum depth of nested objects that are read.
@@ -80,8 +81,8 @@ final class OtherJson {
 
   /// Formats a body as a message. Returns the empty string if the body does not say what happened.
   ///
-  /// @param slackText the text that [SlackFormat] extracted from the body, including the field
-  ///   `text`
+  /// @param slackText the text that [SlackFormat] extracted from the body. It already contains the
+  ///   body's top-level field `text`.
   static String read(Json body, String slackText) {
     OtherJson found = new OtherJson();
     found.collect(body, 0);
@@ -105,7 +106,8 @@ final class OtherJson {
             prose,
             status,
             context,
-            // In Slack's and Mattermost's formats, short values are options rather than outcomes.
+            // Omit the short values if the body is in Slack's or Mattermost's format. There, such
+            // values are options rather than outcomes.
             slackText.isEmpty() ? shortValues(body) : "",
             lines(found.values(Role.FACTS)),
             found.link()));

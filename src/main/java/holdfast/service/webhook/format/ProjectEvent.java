@@ -21,7 +21,7 @@ record ProjectEvent(String status, String summary, String details) {
     return new ProjectEvent(status, summary, lines(details));
   }
 
-  /// Reads a push, for which GitHub, Gitea and GitLab share most fields.
+  /// Reads a push event. GitHub, Gitea and GitLab use mostly the same fields for this event.
   static ProjectEvent push(Json body) {
     String ref = body.text("ref");
     String target =

@@ -7,7 +7,8 @@ import java.util.stream.Stream;
 
 /// Assembles a message from parts, any of which may be empty.
 final class Texts {
-  /// Maximum length of a comment or description. Readers follow the link for the rest.
+  /// Maximum length of the excerpt from a comment or description. Users can follow the message's
+  /// link to read the full text.
   private static final int EXCERPT_CHARACTERS_MAX = 1_000;
 
   /// Maximum length of a name that `containsName` searches for.

@@ -39,8 +39,8 @@ public final class WebhookBody {
   public static WebhookMessage read(WebhookHeaders headers, byte[] body)
       throws RequestRejectedException {
     String encoding = headers.contentEncoding();
-    // Reject only compressed bodies, and ignore any other value: some scripts put the charset in
-    // Content-Encoding.
+    // Reject the request only if Content-Encoding names a compression method. Other values are
+    // ignored, because some scripts mistakenly put the charset in this header.
     if (encoding.matches("(?i).*\\b(gzip|deflate|br|zstd|compress)\\b.*")) {
       throw new RequestRejectedException(
           ErrorCode.UNKNOWN_TYPE, "compressed bodies are not supported: omit Content-Encoding");
