@@ -84,9 +84,9 @@ public final class Scrubber {
   /// The last checksum request that this process has started to handle.
   private Optional<ScrubAsk> lastHandled = Optional.empty();
 
-  /// The number of this server's own request for a scrub round (`DatabaseTrust.pendingRequest`), as
-  /// of the start of the last round. A round satisfies only a request that was made before the
-  /// round began, so the number has to be saved at the start.
+  /// The value of `DatabaseTrust.pendingRequest` when the last scrub round began. A round satisfies
+  /// only requests made before it began, so this saved value is the one confirmed when the round
+  /// ends.
   private long coveredRequest;
 
   /// The last term in which this server was primary. The following fields belong to that term.

@@ -27,9 +27,9 @@ import java.util.concurrent.locks.ReentrantLock;
 final class Uploads {
   private static final long ACCOUNT_DAY_BYTES_MAX = 20 * StoredFile.BYTES_MAX;
 
-  /// The divisor for an account's quota. An account may store at most `files.limit / ACCOUNT_SHARE`
-  /// bytes, and no more than the space that is still free. The quota therefore shrinks as the space
-  /// fills up, so uploads are rejected first for the accounts that store the most.
+  /// The divisor for an account's quota. An account's total storage is limited to `files.limit /
+  /// ACCOUNT_SHARE` or the remaining free space, whichever is smaller. As free space runs out, this
+  /// quota shrinks, so the accounts that store the most reach it first.
   private static final int ACCOUNT_SHARE = 10;
 
   /// Maximum number of concurrent uploads per account. A further upload cancels the account's

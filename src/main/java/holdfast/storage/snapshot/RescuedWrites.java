@@ -44,13 +44,14 @@ public interface RescuedWrites {
 
   /// A client write from a lost timeline that must be resubmitted.
   ///
-  /// @param position its sequence number among this server's rescued writes
-  /// @param oldId its id in the lost timeline, which is also the id of the object that it created
+  /// @param position the write's sequence number among this server's rescued writes
+  /// @param oldId the write's id in the lost timeline. If the write created an object, the object
+  ///   had the same id
   /// @param firstPosition the position of the first write that was rescued in the same batch. To
   ///   translate an id used by this write, the rescued writes are searched from that position on
-  /// @param since the id of the last command that is common to both timelines. A duplicate of the
-  ///   write may have been applied after that command. If the deduplication table no longer reaches
-  ///   back far enough to rule that out, the write is rejected
+  /// @param since the id of the last command that both timelines share. The current timeline may
+  ///   have applied this write after that point, so the write is checked for duplicates. It is
+  ///   rejected if the deduplication table no longer goes back to `since`
   record RescuedCommand(
       long position, long oldId, long firstPosition, Command.Write command, long since) {}
 
