@@ -14,8 +14,8 @@ import holdfast.server.LeftoverDirectories;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Disks;
 import holdfast.util.FileOwner;
-import holdfast.util.OwnerOnly;
 import holdfast.util.StandardOutput;
 import holdfast.util.TextFile;
 import java.io.BufferedReader;
@@ -52,7 +52,8 @@ import picocli.CommandLine.Parameters;
 final class JoinCommand extends ConfiguredCommand {
   /// The settings that are carried over from this machine's previous config file, unless the
   /// cluster's config file defines them too.
-  private static final List<String> KEPT_KEYS = List.of("data.dir", "backup.dir");
+  private static final List<String> KEPT_KEYS =
+      List.of("data.dir", "backup.dir", "backup.keep", "backup.hour");
 
   @Parameters(
       paramLabel = "LINE",
@@ -69,7 +70,7 @@ final class JoinCommand extends ConfiguredCommand {
         && !enrollment.isMoved()
         && before.servers().stream().anyMatch(one -> one.id().equals(enrollment.id()))) {
       printLine("server %s is already a member".formatted(enrollment.id()));
-      return start(enrollment.id());
+      return start(enrollment.id(), before);
     }
     Path moved = before.dataDir().resolve("server-" + enrollment.id());
     if (enrollment.isMoved() && !DirectorySummary.hasData(moved)) {
@@ -99,17 +100,31 @@ final class JoinCommand extends ConfiguredCommand {
       DirectorySeeder.checkStopped(directory);
     }
     write(enrollment);
-    giveDirectoriesToServiceUser(before, enrollment.id());
+    if (enrollment.isMoved()) {
+      // Root may have copied the directory to this machine.
+      FileOwner.inherit(moved);
+    }
     for (Path directory : unused) {
       printLine(
           "renamed %s to %s: it held an unused cluster without accounts"
               .formatted(directory, LeftoverDirectories.rename(directory)));
     }
-    return start(enrollment.id());
+    return start(enrollment.id(), before);
   }
 
-  private int start(ServerId id) throws ConfigException, IOException, InterruptedException {
+  private int start(ServerId id, ServerConfig before)
+      throws ConfigException, IOException, InterruptedException {
     ServerConfig config = options.load();
+    Optional<String> serviceUser = serviceUser(config, before);
+    Path existing = Disks.nearestExisting(config.dataDir());
+    // Root must not create this directory unasked. The service user can edit the config file, and
+    // could name a directory whose content root executes.
+    if (serviceUser.isPresent() && !FileOwner.ownerForRoot(existing).equals(serviceUser)) {
+      printLine(
+          "the data directory must belong to %s: run `sudo install -d -m 700 -o %1$s %s`, then run this command again"
+              .formatted(serviceUser.get(), config.dataDir()));
+      return ExitStatus.REJECTED;
+    }
     if (!config.isLocal(config.server(id))) {
       printLine("start it: " + Systemd.startCommand(config, List.of(id)));
       printLine(config.natAdvice(id.toString()) + " first");
@@ -121,7 +136,6 @@ final class JoinCommand extends ConfiguredCommand {
       return 0;
     }
     String[] arguments = withOptions("up", id.toString());
-    Optional<String> serviceUser = FileOwner.ownerForRoot(config.dataDir());
     return serviceUser.isPresent()
         ? runAs(serviceUser.get(), arguments)
         : HoldfastCommand.commandLine(arguments).execute(arguments);
@@ -140,40 +154,17 @@ final class JoinCommand extends ConfiguredCommand {
     }
   }
 
-  /// Creates the directories named in the new configuration, and makes the service user their
-  /// owner. Does nothing unless root runs this command. The service user is assumed to be the owner
-  /// of the previous data directory. If that directory does not exist, the owner of the config
-  /// file's directory is used.
-  private void giveDirectoriesToServiceUser(ServerConfig before, ServerId id)
-      throws IOException, ConfigException {
-    Path reference =
-        Files.isDirectory(before.dataDir())
-            ? before.dataDir()
-            : options.file().toRealPath().getParent();
-    if (FileOwner.ownerForRoot(reference).isEmpty()) {
-      return;
-    }
-    ServerConfig config = options.loadForClient();
-    if (Files.notExists(config.dataDir())) {
-      Files.createDirectories(config.dataDir().toAbsolutePath().getParent());
-    }
-    List<Path> directories = new ArrayList<>(List.of(config.dataDir()));
-    config.backups().ifPresent(backups -> directories.add(backups.directory()));
-    for (Path directory : directories) {
-      // Do not create a missing parent directory, because it may belong on a disk that is not
-      // mounted.
-      if (Files.notExists(directory) && Files.isDirectory(directory.toAbsolutePath().getParent())) {
-        OwnerOnly.createDirectory(directory);
-        FileOwner.copyOwner(reference, directory);
+  /// Returns the user that runs servers on this machine, or empty unless root runs this command for
+  /// another user. The service user is the owner of the new data directory, of the previous one, or
+  /// of the config file's directory, whichever exists first.
+  private Optional<String> serviceUser(ServerConfig config, ServerConfig before)
+      throws IOException {
+    for (Path directory : List.of(config.dataDir(), before.dataDir())) {
+      if (Files.isDirectory(directory)) {
+        return FileOwner.ownerForRoot(directory);
       }
     }
-    // If the server was moved to this machine, root may have copied its data directory here, and
-    // would then own the copy.
-    for (Path path : List.of(config.directory(id), config.secretFile())) {
-      if (Files.exists(path)) {
-        FileOwner.copyOwner(reference, path);
-      }
-    }
+    return FileOwner.ownerForRoot(options.file().toRealPath().getParent());
   }
 
   private String read() throws IOException, ConfigException {

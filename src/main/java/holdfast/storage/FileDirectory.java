@@ -198,21 +198,44 @@ public final class FileDirectory {
     if (!source.isIntact(file)) {
       return false;
     }
+    if (link(source, file)) {
+      return true;
+    }
+    PartialFile partial = createPartial();
+    try {
+      for (long at = 0; at < file.size(); at += COPY_BYTES) {
+        partial.append(source.read(file, at, COPY_BYTES));
+      }
+      return partial.complete(file);
+    } finally {
+      partial.discard();
+    }
+  }
+
+  /// Adds as many of `files` as possible by hard links to `source`, which take no space. Returns
+  /// the bytes needed to copy the others. Files that `source` lacks are not counted.
+  public long linkAll(FileDirectory source, List<StoredFile> files) throws IOException {
+    long bytesToCopy = 0;
+    boolean canLink = true;
+    for (StoredFile file : files) {
+      if (!has(file) && source.has(file)) {
+        if (canLink && source.isIntact(file)) {
+          canLink = link(source, file);
+        }
+        bytesToCopy += canLink ? 0 : file.size();
+      }
+    }
+    return bytesToCopy;
+  }
+
+  /// Returns false if `source` is on another mount, or hard links are not supported.
+  private boolean link(FileDirectory source, StoredFile file) throws IOException {
     OwnerOnly.createDirectories(path(file).getParent());
     try {
       Files.createLink(path(file), source.path(file));
       return true;
     } catch (UnsupportedOperationException | IOException e) {
-      // The source is on another file system, or hard links are not supported.
-      PartialFile partial = createPartial();
-      try {
-        for (long at = 0; at < file.size(); at += COPY_BYTES) {
-          partial.append(source.read(file, at, COPY_BYTES));
-        }
-        return partial.complete(file);
-      } finally {
-        partial.discard();
-      }
+      return false;
     }
   }
 

@@ -105,9 +105,8 @@ public final class FileOwner {
   }
 
   /// Changes the owner and group of `target`, and of everything in it, to those of `reference`.
-  /// Symbolic links in `target` are not followed, so that root cannot be tricked into changing the
-  /// owner of other files.
-  public static void copyOwner(Path reference, Path target) throws IOException {
+  /// Symbolic links in `target` are not followed.
+  private static void copyOwner(Path reference, Path target) throws IOException {
     PosixFileAttributes wanted = Files.readAttributes(reference, PosixFileAttributes.class);
     try (Stream<Path> files = Files.walk(target)) {
       for (Path file : files.toList()) {

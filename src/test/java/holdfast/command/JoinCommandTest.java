@@ -88,21 +88,24 @@ final class JoinCommandTest {
   }
 
   @Test
-  void rootKeepsThePackagesDirectoriesAndGivesThemToTheServiceUser() throws Exception {
+  void rootKeepsThePackagesSettingsAndCreatesNoDirectoryThatTheServiceCannotUse() throws Exception {
     assumeTrue(System.getProperty("user.name").equals("root"));
     UserPrincipal service =
         directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
     Files.setOwner(Files.createDirectory(directory.resolve("lib")), service);
-    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\ndata.dir=lib\nbackup.dir=backups\n");
-    String cluster = "server.4=10.0.0.4:8091:8081\ndata.dir=srv/holdfast\n";
+    String backups = "backup.dir=backups\nbackup.keep=30\n";
+    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\ndata.dir=lib\n" + backups);
+    String cluster = "server.4=10.0.0.4:8091:8081\ndata.dir=srv\n";
     Enrollment enrollment = new Enrollment(new ServerId(4), false, GIVEN.secret(), cluster);
+    Path data = directory.resolve("srv");
 
+    assertEquals(4, join(enrollment.line()), printed::toString);
+    assertEquals(cluster + backups, Files.readString(file()));
+    assertTrue(printed.toString().contains("-o nobody " + data), printed::toString);
+    assertFalse(Files.exists(data));
+
+    Files.setOwner(Files.createDirectory(data), service);
     assertEquals(0, join(enrollment.line()), printed::toString);
-
-    assertEquals(cluster + "backup.dir=backups\n", Files.readString(file()));
-    for (String name : List.of("srv/holdfast", "backups", "cluster.secret")) {
-      assertEquals(service, Files.getOwner(directory.resolve(name)), name);
-    }
   }
 
   /// Uses the line that `move` prints.

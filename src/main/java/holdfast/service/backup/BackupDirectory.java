@@ -115,9 +115,15 @@ final class BackupDirectory {
   /// missing.
   int complete(Backup backup, FileDirectory uploads, long reserveBytes) throws IOException {
     List<StoredFile> named = BackupFiles.referencedBy(backup.file());
-    int missing =
-        BackupFiles.collect(named, List.of(uploads), FileDirectory.in(directory), reserveBytes)
-            .size();
+    FileDirectory target = FileDirectory.in(directory);
+    long bytesToCopy = target.linkAll(uploads, named);
+    // A partial copy would use up the space without completing the backup.
+    if (bytesToCopy > 0 && bytesToCopy + reserveBytes > directory.toFile().getUsableSpace()) {
+      throw new IOException(
+          "no space left for %d MiB of files in %s, which must keep %d MiB free"
+              .formatted(Math.ceilDiv(bytesToCopy, 1 << 20), directory, reserveBytes >> 20));
+    }
+    int missing = BackupFiles.collect(named, List.of(uploads), target, reserveBytes).size();
     if (missing == 0) {
       Files.move(backup.file(), completePath(backup), StandardCopyOption.ATOMIC_MOVE);
       DataDirectory.sync(directory);

@@ -196,6 +196,7 @@ public final class ScheduledBackups {
       if (System.nanoTime() - scanDueNanos >= 0 || !currentClusterId.equals(clusterId)) {
         clusterId = currentClusterId;
         scan(backups);
+        recheckSpace();
         completeNewest();
         scanDueNanos = System.nanoTime() + SCAN_INTERVAL.toNanos();
       }
@@ -225,10 +226,29 @@ public final class ScheduledBackups {
 
     /// Warns that there is no space for a backup. No old backup is deleted to make room.
     private void skip(BackupSpace space) {
-      warn(
-          failure,
+      Condition skipped =
           new Condition.BackupSkipped(
-              self, backups.path(), space.requiredBytes(), space.freeBytes()));
+              self, backups.path(), space.requiredBytes(), space.freeBytes());
+      if (!wasSkipped()) {
+        log.warn(skipped.text());
+      }
+      failure.set(Optional.of(skipped));
+    }
+
+    private boolean wasSkipped() {
+      return failure.get().filter(Condition.BackupSkipped.class::isInstance).isPresent();
+    }
+
+    /// Clears the warning about a skipped backup once there is enough space. A later backup would
+    /// clear it too, but another server may be making the backups by then.
+    private void recheckSpace() {
+      try {
+        if (wasSkipped() && backups.space(dataDirectory).isSufficient()) {
+          failure.set(Optional.empty());
+        }
+      } catch (IOException e) {
+        onFailure(e);
+      }
     }
 
     private boolean isOurTurn() {
