@@ -32,7 +32,9 @@ final class MembershipChangesIT {
 
   @Test
   void fiveServersBecomeSevenAndFiveAgainUnderLoad() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createWithSpares(5, 9, "log.keep=64MiB")) {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithSpares(
+            5, 9, "log.keep=64MiB", ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       fill(servers.clientPort(servers.awaitPrimary()), FILL_MIB);
       List<Integer> members = new ArrayList<>(List.of(1, 2, 3, 4, 5));
