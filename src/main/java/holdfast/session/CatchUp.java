@@ -76,7 +76,7 @@ final class CatchUp {
             case MissedEvents.TooOld() -> {
               connection.closeWith(
                   ErrorCode.INTERNAL,
-                  "the position to resume from no longer exists; LOGIN without a cursor");
+                  "this server cannot resume from the cursor; send LOGIN without a cursor");
               return;
             }
             case MissedEvents.Page page -> {

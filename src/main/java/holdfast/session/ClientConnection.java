@@ -422,7 +422,7 @@ public final class ClientConnection {
       heldEvents.add(frame);
     } else {
       closeSlow(
-          "too many events while a write with ack=all was waiting; reconnect and resume with the cursor");
+          "too many events accumulated while a write with ack=all was waiting for the other servers; reconnect and resume with the cursor");
     }
   }
 

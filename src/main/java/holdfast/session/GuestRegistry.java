@@ -27,9 +27,9 @@ final class GuestRegistry {
   /// their token, for example after a page reload or a server failure.
   static final long AWAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-  /// Replaces `AWAY_NANOS_MAX` when a client tries to enter under the name of a disconnected guest.
-  /// The timeout is short because that client often belongs to the same user: an IRC client cannot
-  /// keep a token, so after a reconnect it has to enter as a new guest.
+  /// The timeout that applies instead of `AWAY_NANOS_MAX` when a client tries to enter under the
+  /// name of a disconnected guest. It is short because that client often belongs to the same user:
+  /// an IRC client cannot keep a token, so after a reconnect it has to enter as a new guest.
   static final long AWAY_NANOS_MAX_IF_WANTED = TimeUnit.SECONDS.toNanos(1);
 
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -23,8 +23,8 @@ public final class NameCache {
   private final ConcurrentHashMap<String, Long> roomIds = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Long, String> roomNames = new ConcurrentHashMap<>();
 
-  /// Whether each account is deleted. Entries with the value `true` are never evicted. If they
-  /// were, a database read that began before the deletion could finish later and cache a stale
+  /// Whether each account is deleted. Entries with the value `true` are never evicted. After an
+  /// eviction, a slow database read that began before the account's deletion could cache a stale
   /// `false`.
   private final ConcurrentHashMap<Long, Boolean> deleted = new ConcurrentHashMap<>();
 

@@ -328,8 +328,9 @@ public final class SessionRegistry implements LocalClients {
       case Command.ResetPassword _ ->
           "an administrator or operator has reset the password of this account;"
               + " sign in with the one-time password";
-      case Command.SetPassword _ -> "your password was changed; sign in with the new one";
-      case Command.SsoLink _ -> "this account now uses single sign-on; use that to sign in";
+      case Command.SetPassword _ -> "your password was changed; sign in with the new password";
+      case Command.SsoLink _ ->
+          "this account now uses single sign-on; sign in again with single sign-on";
       case Command.Write _ -> "this account was signed out everywhere; sign in with your password";
     };
   }

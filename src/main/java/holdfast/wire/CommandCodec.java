@@ -120,7 +120,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// Returns a copy of `body` with the timestamp `time`, in milliseconds since the epoch.
   public static byte[] stamp(byte[] body, long time) {
-    Check.that(versionOf(body) > 0, "an encoded command must begin with its command version");
+    Check.that(versionOf(body) > 0, "the encoded command does not begin with a command version");
     Check.that(!startsWith(body, PREFIX_BYTES, TIME), "the command already has a timestamp");
     Check.that(time >= 0 && time <= Json.INTEGER_MAX, "timestamp %d is out of range", time);
     byte[] digits = ascii(Long.toString(time));

@@ -75,7 +75,7 @@ final class RequestPayloads {
 
     ClientRequest request(RequestHeader header) throws FrameException {
       if (seq.isPresent() == seqs.isPresent()) {
-        throw FrameException.badRequest("give either `seq` or `seqs`");
+        throw FrameException.badRequest("give either `seq` or `seqs`, but not both");
       }
       if (seq.equals(Optional.of(0L))) {
         throw FrameException.badRequest("`seq` must be an integer from 1 to " + Json.INTEGER_MAX);

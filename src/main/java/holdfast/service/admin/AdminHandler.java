@@ -143,7 +143,7 @@ public final class AdminHandler {
     Optional<Login> login = connection.login();
     if (login.isEmpty() || !(request instanceof UserAdmin.Delegated)) {
       throw new RequestRejectedException(
-          ErrorCode.FORBIDDEN, "only for operators; authenticate with ADMIN first");
+          ErrorCode.FORBIDDEN, "this request is only for operators; authenticate with ADMIN first");
     }
     // This server may not yet have applied a recent grant or revocation of the role.
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
@@ -195,7 +195,7 @@ public final class AdminHandler {
     if (certificates.isEmpty()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "server %s does not order certificates: that requires web.address on port 443, a DNS name in web.url, and no tls.certificate. Restart the server after changing these settings"
+          "server %s does not order certificates; to enable ordering, put web.address on port 443, use a DNS name in web.url, remove tls.certificate, and restart the server"
               .formatted(self));
     }
     certificates.get().orderNow();
@@ -227,8 +227,8 @@ public final class AdminHandler {
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN,
           isChallenged
-              ? "invalid proof: wrong secret, wrong server, or expired nonce"
-              : "request a nonce first: ADMIN without `proof`");
+              ? "the `proof` is invalid: it was computed with the wrong secret, for the wrong server, or from an expired nonce"
+              : "this connection has no unused nonce; request a nonce first by sending ADMIN without `proof`");
     }
     connection.markOperator();
     log.info("client {}: authenticated as operator", connection.number());
@@ -243,13 +243,13 @@ public final class AdminHandler {
     if (!mayHaveLostEntries.holds()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "nothing to accept: server %s is not missing any log entries".formatted(self));
+          "there is no loss to accept: server %s is not missing any log entries".formatted(self));
     }
     Optional<ServerId> primary = views.current().primary();
     if (primary.isPresent()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "nothing to accept: server %s is primary, and server %s will catch up from it without losing data"
+          "there is no loss to accept: the primary, server %s, will send server %s its missing log entries"
               .formatted(primary.get(), self));
     }
     replicaExecutor.run((driver, _) -> driver.acceptLoss());
@@ -358,8 +358,8 @@ public final class AdminHandler {
             .call((driver, _) -> driver.digestAt(digestIndex))
             .map(HexFormat.of()::formatHex);
     DatabaseCheck.Result result = runCheck(logIndex);
-    // Start the scrubber ahead of schedule. If this check reports that the databases differ, the
-    // difference is then repaired soon.
+    // Start a scrub now, ahead of schedule, so that any difference that this check finds between
+    // the databases is repaired soon.
     replicaExecutor.post((driver, _) -> driver.scrubNow());
     return new OkPayload.Checked(
         logIndex,
@@ -375,7 +375,7 @@ public final class AdminHandler {
       throws RequestRejectedException, InterruptedException {
     if (!checkSlot.tryAcquire()) {
       throw new RequestRejectedException(
-          ErrorCode.BUSY, "busy with another check; try again later");
+          ErrorCode.BUSY, "this server is busy with another check; try again later");
     }
     try {
       return operatorThread.run(() -> {

@@ -65,7 +65,7 @@ final class BackupRequests {
       if (!isOwnedBy(connection)) {
         throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST,
-            "no backup to continue; send BACKUP_DATABASE without `after` first");
+            "this connection has no backup to continue; send BACKUP_DATABASE without `after` first");
       }
       String reached = after.orElse("");
       SnapshotPart part =

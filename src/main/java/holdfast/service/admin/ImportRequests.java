@@ -47,10 +47,10 @@ import java.util.stream.Stream;
 
 /// Handles the requests of an import. Thread-safe; blocks the calling virtual thread.
 ///
-/// Every command gets a new request id. If ids were reused, a command that was rejected once would
-/// count as a duplicate when the import is run again, and would get the same rejection. Request ids
-/// are not needed for deduplication, because the state machine recognizes items that were already
-/// imported.
+/// Every command gets a new request id. If a second run of the import reused the ids, a command
+/// that was rejected in the first run would count as a duplicate, and would be rejected again. New
+/// ids cannot cause anything to be imported twice, because the state machine recognizes items that
+/// were already imported.
 final class ImportRequests {
   private static final int PAGE_ITEMS = 500;
   private static final int PAGE_MESSAGES = 2_000;
@@ -312,7 +312,9 @@ final class ImportRequests {
       throws RequestRejectedException, InterruptedException {
     ConversationId conversation = conversation(request.item());
     if (!conversation.isRoom()) {
-      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "only a room has members");
+      throw new RequestRejectedException(
+          ErrorCode.BAD_REQUEST,
+          "cannot import members: `item` is a direct conversation, not a room");
     }
     Map<String, Long> accounts = accounts(Set.copyOf(request.usernames()));
     return request.usernames().stream()

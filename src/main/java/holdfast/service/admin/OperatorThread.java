@@ -31,7 +31,7 @@ final class OperatorThread {
   <T> T run(Callable<T> work) throws RequestRejectedException, InterruptedException {
     if (!slots.tryAcquire()) {
       throw new RequestRejectedException(
-          ErrorCode.BUSY, "busy with other backups and checks; try again later");
+          ErrorCode.BUSY, "this server is busy with other backups and checks; try again later");
     }
     try {
       return thread.submit(work).get();

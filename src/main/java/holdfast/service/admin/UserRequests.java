@@ -304,7 +304,7 @@ final class UserRequests {
         .orElseThrow(() ->
             new RequestRejectedException(
                 ErrorCode.BAD_REQUEST,
-                "`after` is no longer valid because the cluster was restored; restart the export without it"));
+                "`after` is no longer valid because the cluster was restored; restart the export without `after`"));
   }
 
   private OkPayload.ExportedAccount profile(Account account) {

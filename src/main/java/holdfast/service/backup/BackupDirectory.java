@@ -120,7 +120,7 @@ final class BackupDirectory {
     // A partial copy would use up the space without completing the backup.
     if (bytesToCopy > 0 && bytesToCopy + reserveBytes > directory.toFile().getUsableSpace()) {
       throw new IOException(
-          "no space left for %d MiB of files in %s, which must keep %d MiB free"
+          "no space left for %d MiB of attached files in %s: at least %d MiB must remain free on that disk"
               .formatted(Math.ceilDiv(bytesToCopy, 1 << 20), directory, reserveBytes >> 20));
     }
     int missing = BackupFiles.collect(named, List.of(uploads), target, reserveBytes).size();

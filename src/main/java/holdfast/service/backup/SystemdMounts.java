@@ -36,12 +36,12 @@ record SystemdMounts(List<String> mountInfo) {
     String root = mountedRoot(Disks.nearestExisting(directory).toRealPath());
     if (root.contains("/systemd-private-")) {
       return Optional.of(
-          "systemd deletes %s when the service stops (PrivateTmp): %s"
+          "systemd deletes %s when the service stops (PrivateTmp); %s"
               .formatted(directory, ADVICE));
     }
     if (root.contains("/systemd/inaccessible/")) {
       return Optional.of(
-          "systemd hides %s from the service (ProtectHome): %s".formatted(directory, ADVICE));
+          "systemd hides %s from the service (ProtectHome); %s".formatted(directory, ADVICE));
     }
     return Optional.empty();
   }

@@ -64,8 +64,8 @@ final class FileKeeper implements Workers.Work {
   private static final long MISSING_WARNING_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// How many times all shards are compared with the database during the retention period of unsent
-  /// files. For a period of one day, that is once an hour. A lease on a file (see `lease`) lasts as
-  /// long as one interval between comparisons.
+  /// files. For a period of one day, that is once an hour. The interval between two comparisons is
+  /// also the duration of a lease on a file (see `lease`).
   private static final int SWEEPS = 24;
 
   private static final int SHARDS = 256;
@@ -366,9 +366,9 @@ final class FileKeeper implements Workers.Work {
     }
   }
 
-  /// Reports to `FileCoverage` the log index up to which this server has all files. Files that no
-  /// server has any more are ignored, because a further server failure cannot make them any less
-  /// available.
+  /// Reports to `FileCoverage` the log index up to which this server has all files. Lost files are
+  /// ignored: no server has a copy of them, so they do not affect how many server failures the
+  /// cluster tolerates.
   private void publishCoverage() {
     if (!dirty.isEmpty()) {
       views.files().onFileSeen();
@@ -486,7 +486,7 @@ final class FileKeeper implements Workers.Work {
   private void quarantine(StoredFile file) {
     if (quarantined.add(file)) {
       log.warn(
-          "{} does not match its rows in the database, which may be corrupt: the file is kept, but not served",
+          "file {} does not match its database rows; the rows may be corrupt, so the file is kept but not served",
           directory.path(file));
     }
   }
@@ -635,8 +635,8 @@ final class FileKeeper implements Workers.Work {
   ///
   /// @param withoutCopy the members that have just reported that they have no intact copy
   private void markIfLost(StoredFile file, Set<ServerId> withoutCopy) {
-    // Do not record an urgent file as lost. Another server may have offered the file before its
-    // message was committed, in which case no message refers to it yet.
+    // Do not record an urgent file as lost. Servers offer a file before its message is committed,
+    // so an urgent file may not belong to any message yet.
     if (withoutCopy.containsAll(peers.others()) && !urgent.containsKey(file)) {
       lost.add(file);
     }

@@ -313,7 +313,8 @@ public final class FileService {
     if (file.isEmpty() || !keeper.lease(file.get())) {
       throw new RequestRejectedException(
           ErrorCode.FILE_MISSING,
-          "you have not completely uploaded file %s to this server; UPLOAD it here".formatted(id));
+          "you have not completely uploaded file %s to this server; UPLOAD the file to this server first"
+              .formatted(id));
     }
     return file.get();
   }
@@ -498,7 +499,7 @@ public final class FileService {
       }
     } catch (IOException e) {
       log.warn(
-          "cannot fsync {}, so this copy is not confirmed to the server that offered it: {}",
+          "cannot fsync {}, so this server does not acknowledge its copy of the file: {}",
           directory.path(file),
           FileOwner.describe(e));
     }

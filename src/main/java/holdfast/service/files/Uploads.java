@@ -28,8 +28,8 @@ final class Uploads {
   private static final long ACCOUNT_DAY_BYTES_MAX = 20 * StoredFile.BYTES_MAX;
 
   /// The divisor for an account's quota. An account's total storage is limited to `files.limit /
-  /// ACCOUNT_SHARE` or the remaining free space, whichever is smaller. As free space runs out, this
-  /// quota shrinks, so the accounts that store the most reach it first.
+  /// ACCOUNT_SHARE` or the remaining free space, whichever is smaller. The quota therefore shrinks
+  /// as free space runs out, and the accounts that store the most are the first to be rejected.
   private static final int ACCOUNT_SHARE = 10;
 
   /// Maximum number of concurrent uploads per account. A further upload cancels the account's
@@ -154,7 +154,7 @@ final class Uploads {
     if (known != size) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "the upload of this `file` was started with a `size` of %d; choose a new id"
+          "this `file` id is already in use for an upload with a different `size`, %d bytes; choose a new id"
               .formatted(known));
     }
   }
@@ -256,7 +256,7 @@ final class Uploads {
     long share = Math.min(settings.limitBytes() / ACCOUNT_SHARE, freeBytes(account));
     rejectIf(
         usage.stored() + older.bytes + own.bytes + bytes > share,
-        "your files would exceed your share of the space, which is %d MiB now; delete some of your messages with files"
+        "your files would exceed your share of the storage space, currently %d MiB; delete some of your messages with files"
             .formatted(share >> 20));
     rejectIf(
         account.uninvited()
@@ -279,7 +279,7 @@ final class Uploads {
     rejectIf(
         bytes > freeBytes(account),
         account.uninvited()
-            ? "the space for files is nearly full, and the rest is kept for invited accounts; ask an administrator"
+            ? "the space for files is nearly full, and the remaining space is reserved for invited accounts; ask an administrator"
             : "the space for files is full; ask an administrator");
     if (!keeper.hasSpace(bytes)) {
       throw new RequestRejectedException(

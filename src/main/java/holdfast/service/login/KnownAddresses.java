@@ -180,7 +180,7 @@ public final class KnownAddresses {
 
   private void warn(IOException e) {
     log.warn(
-        "cannot read or write {}; after a restart, an attacker who guesses passwords may lock users out of their accounts: {}",
+        "cannot read or write {}: {}; after a restart, this server may not recognize users' usual addresses, so an attacker's failed logins could lock those users out",
         file,
         e.toString());
   }

@@ -44,10 +44,10 @@ public final class LoginHandler {
   /// How long a login waits for a slot before it fails with BUSY.
   private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(4);
 
-  /// Maximum delay between the end of a connection and the update of the account's `last_seen`.
-  /// Because of this delay, `last_seen` may be later than the time at which the client
-  /// disconnected. LOGIN therefore also returns the announcements made within this period before
-  /// `last_seen`. As a result, an announcement may be shown twice, but is never missed.
+  /// Maximum delay between the end of a connection and the update of the account's `last_seen`. A
+  /// disconnected client misses any announcement made during this delay, although that announcement
+  /// is older than `last_seen`. LOGIN therefore also returns the announcements from this period
+  /// before `last_seen`. As a result, an announcement may be shown twice, but is never missed.
   private static final long SEEN_LATE_MS_MAX = TimeUnit.SECONDS.toMillis(5);
 
   /// Maximum age of an announcement in the LOGIN response.

@@ -126,9 +126,9 @@ public final class LoginWrites {
     return account.isGuest() && !presence.isOnline(account.id());
   }
 
-  /// Waits until the offline guest who holds the name is deleted. The primary deletes an offline
-  /// guest when another client's attempt to take the guest's name is rejected, which has just
-  /// happened.
+  /// Waits until the offline guest who holds the name is deleted. This client's attempt to take the
+  /// name has just been rejected, and that rejection prompts the primary to delete the offline
+  /// guest.
   private void awaitDeletion(Account holder, long deadline, Outcome.Rejected rejected)
       throws RequestRejectedException, InterruptedException {
     while (reads.account(holder.id()).filter(this::isOfflineGuest).isPresent()) {

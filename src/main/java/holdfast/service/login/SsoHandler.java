@@ -134,7 +134,8 @@ public final class SsoHandler {
             .password()
             .orElseThrow(() ->
                 new RequestRejectedException(
-                    ErrorCode.BAD_REQUEST, "`link` needs the account's `password`"));
+                    ErrorCode.BAD_REQUEST,
+                    "`password` is missing; it is required to link an existing account"));
     PasswordVerifier.Attempt attempt = logins.passwords().attempt(password, connection.origin());
     return consistency.confirmed(() -> attempt.check(login));
   }

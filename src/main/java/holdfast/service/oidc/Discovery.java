@@ -48,7 +48,7 @@ final class Discovery {
     } catch (ExecutionException e) {
       throw e.getCause() instanceof ProviderException failure
           ? failure
-          : new ProviderException("its metadata is unusable: " + e.getCause());
+          : new ProviderException("the provider's metadata is unusable: " + e.getCause());
     }
   }
 
@@ -77,7 +77,7 @@ final class Discovery {
     Map<String, Object> document = http.get(uri).json();
     if (!issuer.equals(document.get("issuer"))) {
       throw new ProviderException(
-          "its issuer is %s, which differs from oidc.issuer; the two must match exactly"
+          "the provider's issuer is %s, which differs from oidc.issuer; set oidc.issuer to exactly that value"
               .formatted(document.get("issuer")));
     }
     return new Metadata(
@@ -102,6 +102,7 @@ final class Discovery {
     if (document.get(name) instanceof String url && OidcConfig.isSecureUrl(url)) {
       return URI.create(url);
     }
-    throw new ProviderException("its %s is missing, or does not use HTTPS".formatted(name));
+    throw new ProviderException(
+        "the provider's %s is missing, or does not use HTTPS".formatted(name));
   }
 }

@@ -81,14 +81,15 @@ final class IdTokenVerifier {
       throw withoutToken(e);
     }
     if (!nonce.equals(claims.getClaimValue("nonce"))) {
-      throw new InvalidTokenException("its nonce belongs to another sign-in");
+      throw new InvalidTokenException("the token's nonce belongs to another sign-in");
     }
     if (claims.hasClaim("azp") && !config.clientId().equals(claims.getClaimValue("azp"))) {
-      throw new InvalidTokenException("its authorized party is not oidc.client");
+      throw new InvalidTokenException(
+          "the token's authorized party (azp) differs from oidc.client");
     }
     int length = claims.getClaimValueAsString("sub").length();
     if (length == 0 || length > SUBJECT_CHARACTERS_MAX) {
-      throw new InvalidTokenException("its subject is empty or too long");
+      throw new InvalidTokenException("the token's subject is empty or too long");
     }
     return claims.getClaimsMap();
   }
@@ -97,15 +98,17 @@ final class IdTokenVerifier {
     int code = e.getErrorDetails().stream().mapToInt(d -> d.getErrorCode()).findFirst().orElse(0);
     return switch (code) {
       case ErrorCodes.EXPIRED, ErrorCodes.NOT_YET_VALID ->
-          new InvalidTokenException("it has expired, or is not valid yet; check the clocks");
+          new InvalidTokenException(
+              "the token has expired, or is not valid yet; check the clocks of this server and the provider");
       case ErrorCodes.AUDIENCE_INVALID, ErrorCodes.AUDIENCE_MISSING ->
-          new InvalidTokenException("its audience is not oidc.client");
+          new InvalidTokenException("the token's audience does not include oidc.client");
       case ErrorCodes.ISSUER_INVALID, ErrorCodes.ISSUER_MISSING ->
-          new InvalidTokenException("its issuer is not oidc.issuer");
+          new InvalidTokenException("the token's issuer differs from oidc.issuer");
       case ErrorCodes.EXPIRATION_MISSING, ErrorCodes.SUBJECT_MISSING, ErrorCodes.MALFORMED_CLAIM ->
           new InvalidTokenException("a required claim is missing or malformed");
       default ->
-          new InvalidTokenException("its signature matches none of the provider's keys", true);
+          new InvalidTokenException(
+              "the token's signature matches none of the provider's keys", true);
     };
   }
 }

@@ -173,14 +173,15 @@ public final class OidcProvider implements Workers.Work {
     ProviderHttp.Response response =
         http.send(post.POST(HttpRequest.BodyPublishers.ofString(encode(form))));
     if (response.isError("invalid_client") || response.isError("unauthorized_client")) {
-      throw new ProviderException("it rejects oidc.client, or the secret in oidc.secret.file");
+      throw new ProviderException(
+          "the provider rejects this server's credentials; check oidc.client and the secret in oidc.secret.file");
     }
     // Report these errors as the client's fault, not the provider's. Otherwise, anyone could
     // trigger the STATUS warning by sending a malformed code.
     if (response.isError("invalid_grant") || response.isError("invalid_request")) {
       throw new RequestRejectedException(
           ErrorCode.BAD_CREDENTIALS,
-          "the provider's code is invalid or was already used; sign in again");
+          "the provider's authorization code is invalid or was already used; sign in again");
     }
     Map<String, Object> json = response.json();
     if (json.get("id_token") instanceof String id
@@ -234,14 +235,15 @@ public final class OidcProvider implements Workers.Work {
       HttpRequest.Builder get = HttpRequest.newBuilder(metadata.userinfo().get());
       claims.putAll(http.send(get.header("Authorization", "Bearer " + accessToken)).json());
       if (!idClaims.get("sub").equals(claims.get("sub"))) {
-        throw new ProviderException("its UserInfo and its ID token have different subjects");
+        throw new ProviderException(
+            "the provider's UserInfo response and ID token have different subjects");
       }
       isAllowed |= config.allow().admits(claims);
     }
     claims.putAll(idClaims);
     if (!isAllowed) {
       logRejection(
-          "oidc.allow does not admit subject %s, who has the claims %s"
+          "oidc.allow does not admit subject %s; the provider sent the claims %s"
               .formatted(claims.get("sub"), claims.keySet()));
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN,

@@ -32,10 +32,10 @@ final class PushQueue {
   /// Maximum number of deliveries in flight. Each account has at most one delivery in flight.
   private static final int DELIVERIES_MAX = 64;
 
-  /// Maximum number of accounts for which a heartbeat reports the oldest unsent notification
-  /// individually. All other accounts share one reported position, which precedes the oldest unsent
-  /// notification of any of them. The next primary resumes from there, so it may send more
-  /// duplicates.
+  /// Maximum number of accounts that are listed individually in the progress report, each with its
+  /// oldest unsent notification. For all other accounts, the report has a single position, which
+  /// precedes all of their unsent notifications. The next primary resumes from that position, so it
+  /// may send those accounts more duplicates.
   static final int BACKLOGS_MAX = 32;
 
   private final long unreadDelayMs;

@@ -95,8 +95,9 @@ public final class PushSender implements Workers.Work {
 
   private long term;
 
-  /// The most recent loss of a notification because its push service was still unreachable on the
-  /// final attempt. It is cleared as soon as any push service responds.
+  /// The most recent outage of a push service. An outage is recorded when a notification is dropped
+  /// because the service was still unreachable on the final attempt. It is cleared as soon as any
+  /// push service responds.
   private volatile Optional<Outage> outage = Optional.empty();
 
   private record Outage(String host, long time) {}
@@ -345,7 +346,8 @@ public final class PushSender implements Workers.Work {
   private void logFailure(Subscription device, String why) {
     failures
         .next(System.nanoTime())
-        .ifPresent(more -> log.warn("push to {} failed: {}{}", host(device), why, more));
+        .ifPresent(more ->
+            log.warn("cannot send a push notification to {}: {}{}", host(device), why, more));
   }
 
   /// Logs a failure, except for rejected reads, which are normal while the server is busy or
@@ -354,7 +356,8 @@ public final class PushSender implements Workers.Work {
     if (!(failure instanceof RejectedReadException) && !Thread.currentThread().isInterrupted()) {
       failures
           .next(System.nanoTime())
-          .ifPresent(more -> log.warn("push notifications are delayed{}", more, failure));
+          .ifPresent(more ->
+              log.warn("push notifications are delayed by an unexpected error{}", more, failure));
     }
   }
 

@@ -157,7 +157,7 @@ public final class WebPush implements AutoCloseable {
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "`p256dh` must be an uncompressed P-256 point and `auth` 16 bytes, both in base64url");
+          "`p256dh` must be an uncompressed P-256 point, and `auth` must be 16 bytes, both in base64url");
     }
   }
 
@@ -175,7 +175,8 @@ public final class WebPush implements AutoCloseable {
   /// @param nowMs the current time, in ms since the epoch
   Response send(Subscription to, String topic, byte[] message, long nowMs)
       throws IOException, InterruptedException {
-    URI endpoint = endpoint(to).orElseThrow(() -> new IOException("not a known push service"));
+    URI endpoint =
+        endpoint(to).orElseThrow(() -> new IOException("the endpoint is not a known push service"));
     HttpRequest request;
     try {
       long expiry = Duration.ofMillis(nowMs).plus(TOKEN_LIFETIME).toSeconds();
@@ -217,7 +218,8 @@ public final class WebPush implements AutoCloseable {
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (TimeoutException e) {
-      throw new IOException("no response within " + REQUEST_TIMEOUT.toSeconds() + " s", e);
+      throw new IOException(
+          "the push service did not respond within " + REQUEST_TIMEOUT.toSeconds() + " s", e);
     } finally {
       exchange.cancel(true);
     }
@@ -339,7 +341,8 @@ public final class WebPush implements AutoCloseable {
   private static PublicKey publicKey(byte[] point, ECParameterSpec curve)
       throws GeneralSecurityException {
     if (point.length != POINT_BYTES || point[0] != UNCOMPRESSED) {
-      throw new InvalidKeyException("not an uncompressed point of P-256");
+      throw new InvalidKeyException(
+          "the device's public key is not an uncompressed point of P-256");
     }
     BigInteger x = new BigInteger(1, point, 1, COORDINATE_BYTES);
     BigInteger y = new BigInteger(1, point, 1 + COORDINATE_BYTES, COORDINATE_BYTES);

@@ -40,9 +40,10 @@ import java.util.regex.Pattern;
 ///
 /// Most senders provide no request id, so retries must be recognized by their text. However, a
 /// sender may also post the same text twice on purpose. A post therefore counts as a retry only if
-/// an earlier attempt with the same text may have gone unanswered: that attempt failed on this
-/// server, its connection was lost, or the server that handled it has since become unreachable or
-/// restarted. A retry is submitted under the request id of the earlier attempt.
+/// the sender may not have received a successful response to an earlier attempt with the same text.
+/// That is the case if the earlier attempt failed on this server, if its connection was lost, or if
+/// the server that handled it has since restarted or become unreachable. A retry is submitted under
+/// the request id of the earlier attempt.
 public final class WebhookPosts {
   /// Maximum time after an attempt in which a post with the same text can count as its retry.
   private static final long RETRY_WINDOW_MS = 60_000;

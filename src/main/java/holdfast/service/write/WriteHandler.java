@@ -121,9 +121,9 @@ public final class WriteHandler {
       return false;
     }
     RequestKey key = key(write, login.account(), Optional.empty());
-    // Pass a dummy future instead of getting a future from `beginWrite`. The connection's later
-    // requests wait for any future that `beginWrite` returns. If this write is not a duplicate, no
-    // response is sent here, so that future would never complete.
+    // Pass a dummy future rather than calling `beginWrite`. If this write is not a duplicate, no
+    // response is sent here, so the future is never completed. A future from `beginWrite` would
+    // then block the connection's later requests, which wait for it.
     return respondIfDuplicate(
         write, key, replyTo(responder, write, key, new CompletableFuture<>()));
   }

@@ -122,8 +122,8 @@ public final class DiskBudget {
     }
     own.bucket().add(bytes, now);
     // When an uninvited account is created, charge the shared budget with that account's whole
-    // hourly budget. Nothing else limits the number of uninvited accounts. Guests are not charged
-    // this way, because their number has its own limit.
+    // hourly budget. This charge is the only limit on the number of uninvited accounts. Guests are
+    // not charged this way, because their number has its own limit.
     shared.bucket().add(isNew && !account.isGuest() ? shared.ownHour() : bytes, now);
   }
 

@@ -61,7 +61,7 @@ public final class WorkerPool {
     } catch (CancellationException e) {
       throw busy("the %s queue is full".formatted(name));
     } catch (TimeoutException e) {
-      throw busy("%s timed out after %d s".formatted(name, timeout.toSeconds()));
+      throw busy("the %s task timed out after %d s".formatted(name, timeout.toSeconds()));
     } catch (ExecutionException e) {
       throw checked(task, e.getCause());
     } finally {

@@ -92,7 +92,8 @@ public final class HandshakeCodec {
         yield join;
       }
       case "JOIN_REPLY" -> frame.payload(JoinReply.class).frame();
-      default -> throw new FrameException(ErrorCode.UNKNOWN_TYPE, "not a handshake frame");
+      default ->
+          throw new FrameException(ErrorCode.UNKNOWN_TYPE, "the frame is not a handshake frame");
     };
   }
 }

@@ -64,7 +64,7 @@ public final class PeerCodec {
       case PeerFrame.ScrubFrame f -> bound(self, f.term(), f);
       case PeerFrame.FileFrame f -> bound(self, 0, f);
       case PeerFrame.Obsolete _ ->
-          throw new IllegalArgumentException("obsolete frames are never sent");
+          throw new IllegalArgumentException("cannot encode an obsolete frame");
     };
   }
 
@@ -122,7 +122,9 @@ public final class PeerCodec {
           streamed(self, "COMMIT", m.term(), json -> ReplicationCodecs.write(m, json));
       case PeerMessage.TakeOver _, PeerMessage.TakeMeIn _ -> bound(self, message.term(), message);
       case PeerMessage.Heartbeat _, PeerMessage.HeartbeatAck _, PeerMessage.VoteResponse _ -> {
-        Check.that(false, "heartbeats and votes must be sent as their own frame types");
+        Check.that(
+            false,
+            "cannot encode a heartbeat or vote response as PeerFrame.Core; use its own frame type");
         yield new byte[0];
       }
     };

@@ -151,12 +151,11 @@ public sealed interface PeerFrame {
   /// The primary's offer to send a snapshot to a member.
   ///
   /// @param logIndex together with `logTerm`, identifies a log entry. A member that already has
-  ///   this entry needs no snapshot. For a member on an earlier timeline, the entry is the last one
+  ///   this entry needs no snapshot. For a member on an earlier timeline, this is the last entry
   ///   before the start of the current timeline
-  /// @param replaces whether the snapshot is only meant to replace the member's lost or corrupt
-  ///   database, while the member's log is complete. In that case, `logIndex` is 0. A primary
-  ///   running release 1.0.0 instead sends the log index at which it decided to replace the
-  ///   database
+  /// @param replaces true if the member's log is complete, and the snapshot only replaces its lost
+  ///   or corrupt database. `logIndex` is then 0, except that a primary running release 1.0.0 sends
+  ///   the log index at which it decided to replace the database
   record SnapshotOffer(
       @JacksonInject("term") long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}

@@ -101,7 +101,7 @@ final class PeerReader {
 
   private static PeerFrame bound(String type, long term, JsonParser payload) throws FrameException {
     if (!BOUND.containsKey(type)) {
-      throw new FrameException(ErrorCode.UNKNOWN_TYPE, "unknown `type`");
+      throw new FrameException(ErrorCode.UNKNOWN_TYPE, "the frame has an unknown `type`");
     }
     PeerFrame frame = bind(BOUND.get(type), term, payload);
     if (frame instanceof PeerFrame.Heartbeat heartbeat && heartbeat.report().isPresent()) {

@@ -85,7 +85,7 @@ record ContentType(Kind kind, Charset charset, String boundary) {
   RequestRejectedException invalidText() {
     return new RequestRejectedException(
         ErrorCode.BAD_REQUEST,
-        "the body is not valid %s: send text, and name its charset in Content-Type"
+        "the body is not valid %s: send the body as text, and specify its charset in Content-Type"
             .formatted(charset.name()));
   }
 }

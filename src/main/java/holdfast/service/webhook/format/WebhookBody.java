@@ -113,7 +113,7 @@ public final class WebhookBody {
       if (looksLikeJson && kind != Kind.TEXT) {
         throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST,
-            "the body is not valid JSON, or is too complex; send plain text as text/plain");
+            "the body is not valid JSON, or is too complex; if the body is plain text, send it as text/plain");
       }
       return WebhookMessage.of(content);
     }
