@@ -68,7 +68,7 @@ final class AcceptLossCommand implements Callable<Integer> {
     for (Member member : config.servers()) {
       if (status.of(member).isEmpty()) {
         check.printLine(
-            "Server %s does not answer. If you can, start it instead: if it has those writes and returns later, it must be replaced."
+            "Server %s does not answer. If you can, cancel this command and start that server, because it may have the lost writes. If it has them and returns only after this command, you will have to replace it."
                 .formatted(member.id()));
       }
     }

@@ -100,7 +100,7 @@ final class BackupCommand extends ConfiguredCommand {
       ask(
           new UserAdmin.SetReadOnly(OperatorClient.idempotentHeader(), false),
           OkPayload.Written.class);
-      printLine("the cluster accepts writes again: earlier backups will not contain them");
+      printLine("the cluster accepts writes again; new writes are not in the backups made so far");
       return 0;
     }
     Path file = target.get();
@@ -142,8 +142,9 @@ final class BackupCommand extends ConfiguredCommand {
       return ExitStatus.FAILED;
     }
     if (dailyDirectory.isPresent() && isIn(dailyDirectory.get(), file)) {
-      // Make the directory's owner the owner of the backup. The servers must be able to read each
-      // backup in this directory, to find out which attached files are still needed.
+      // Give the backup file the same owner as the directory of the daily backups. The servers must
+      // be able to read each backup in this directory, to find out which attached files are still
+      // needed.
       FileOwner.inherit(file);
     }
     return downloadFiles(config, sources, file);
@@ -159,7 +160,7 @@ final class BackupCommand extends ConfiguredCommand {
       String owner = Files.getOwner(dailyDirectory).getName();
       if (!owner.equals(System.getProperty("user.name"))) {
         throw new IOException(
-            "%s holds the files of the daily backups, which belong to %s: omit --files, or run the command with `sudo -u %2$s`"
+            "%s is used by the daily backups and belongs to the user %s; omit --files, or run the command with `sudo -u %2$s`"
                 .formatted(filesDirectory.get(), owner));
       }
     }
@@ -181,7 +182,7 @@ final class BackupCommand extends ConfiguredCommand {
           PART_TIMEOUT);
     } catch (ChatException.Rejected | IOException e) {
       printLine(
-          "no backup was written: run the command again. Writes may be stopped: `backup --resume` allows them");
+          "no backup was written, and the cluster may be read-only now; run the command again, or run `backup --resume` to allow writes");
       throw e;
     }
     printLine(
@@ -319,7 +320,9 @@ final class BackupCommand extends ConfiguredCommand {
         switch (e.getCause()) {
           case IOException failure -> throw failure;
           case RuntimeException failure -> throw failure;
-          default -> throw new IllegalStateException("a download failed", e);
+          default ->
+              throw new IllegalStateException(
+                  "downloading a part of the backup failed unexpectedly", e);
         }
       }
     }

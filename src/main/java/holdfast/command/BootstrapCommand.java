@@ -94,6 +94,6 @@ class BootstrapCommand extends ConfiguredCommand {
                 + silent.stream()
                     .map(member -> "server " + member.id())
                     .collect(Collectors.joining(", "))
-                + ". If one of them has data, its cluster and the new one will reject each other");
+                + ". An unreachable server that has data from an existing cluster will not be able to join the new cluster");
   }
 }

@@ -142,8 +142,9 @@ final class CheckCommand extends ConfiguredCommand {
       printLine("no server answers");
       return ExitStatus.FAILED;
     }
-    // Check up to the lowest applied index, because all servers have reached it. A server without a
-    // database reports 0 and is left out of the minimum; its own check fails later.
+    // Check up to the lowest applied index, because all servers have reached that index. A server
+    // without a database reports an applied index of 0, which is ignored here. That server is
+    // reported below, when its check fails.
     long logIndex =
         status.responses().stream()
             .flatMap(response -> response.own().stream())
@@ -167,7 +168,7 @@ final class CheckCommand extends ConfiguredCommand {
     boolean areRowsEqual = compareRows(config, reachable, comparison);
     boolean isHealthy =
         failures.isEmpty() && differences.isEmpty() && areRowsEqual && comparison.faults() == 0;
-    String whole = skipped.isEmpty() ? "all servers" : "the others";
+    String whole = skipped.isEmpty() ? "all servers" : "the servers that answered";
     printLine(
         isHealthy ? whole + " are intact and equal" : "problems found; see docs/OPERATING.md");
     return isHealthy && skipped.isEmpty() ? 0 : ExitStatus.FAILED;
@@ -212,8 +213,8 @@ final class CheckCommand extends ConfiguredCommand {
       tables.forEach(table -> all.addAll(print(rows.differences(table))));
       if (!all.isEmpty()) {
         printLine(
-            (show ? "" : "`check --show` prints each server's version. ")
-                + "If `status` reports that there is no majority for either version, run `check --accept N` to keep the rows of server N");
+            (show ? "" : "`check --show` prints these rows as each server has them. ")
+                + "If `status` reports that no majority of the servers agrees on these rows, run `check --accept N` to keep the rows of server N");
       }
       return all.isEmpty();
     } finally {

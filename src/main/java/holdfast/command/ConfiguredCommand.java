@@ -34,7 +34,7 @@ abstract class ConfiguredCommand implements Callable<Integer> {
         spec.commandLine(),
         isUnknown
             ? "unknown operation %s; expected one of: %s".formatted(arguments.getFirst(), known)
-            : "operation missing: " + known);
+            : "no operation was given; expected one of: " + known);
   }
 
   /// Prints a line, expanding commands in backquotes so that they can be pasted into a shell.

@@ -133,7 +133,7 @@ final class ImportCommand extends ConfiguredCommand {
     List<String> duplicates = importer.compare();
     if (!duplicates.isEmpty() && !allowDuplicates) {
       printError(
-          "another export of this workspace was imported before: the cluster has %d of its conversations (%s). An import cannot be updated. If that was a trial, import this export into a new cluster. To import a second copy of every account, room and message, or if this is a different workspace, add --allow-duplicates"
+          "another export of this workspace was imported before, and an import cannot be updated: the cluster already has %d of these conversations (%s). If the earlier import was a trial, import this export into a new cluster. If this is a different workspace, or you want a second copy of every account, room and message, add --allow-duplicates"
               .formatted(
                   duplicates.size(),
                   String.join(", ", duplicates.stream().limit(EXAMPLES_MAX).toList())));
@@ -143,7 +143,8 @@ final class ImportCommand extends ConfiguredCommand {
       printLine("downloading files");
       for (String origin : importer.fetchFiles(origins)) {
         printLine(
-            "not downloaded from %s: if you trust it, add --fetch-from %<s".formatted(origin));
+            "files were not downloaded from %s; if you trust that server, add --fetch-from %<s"
+                .formatted(origin));
       }
     }
     importer.plan(owner.orElseThrow());
@@ -191,7 +192,7 @@ final class ImportCommand extends ConfiguredCommand {
     List<String> errors = new ArrayList<>(importer.lackOfSpace().stream().toList());
     if (fetchFiles && !skipFiles && importer.filesTooLate() > 0) {
       errors.add(
-          "it is too late for %d files: their messages were imported without them, and cannot be changed. If that import is unfinished, run `import --abandon` and then this command again; otherwise import into a new cluster. To continue without these files, add --skip-files"
+          "it is too late for %d files: an earlier import stored their messages without attachments, and imported messages cannot be changed. If the earlier import is unfinished, run `import --abandon` and then this command again; otherwise import into a new cluster. To continue without these files, add --skip-files"
               .formatted(importer.filesTooLate()));
     }
     return errors;
@@ -209,13 +210,10 @@ final class ImportCommand extends ConfiguredCommand {
     }
     if (importer.filesNotDownloaded() > 0 && !skipFiles) {
       risks.add(
-          "%d linked files %s, and cannot be added after the import. %s, or add --skip-files to import without them"
-              .formatted(
-                  importer.filesNotDownloaded(),
-                  fetchFiles ? "could not be downloaded" : "are not downloaded",
-                  fetchFiles
-                      ? "Run the command again (with a new export if the links have expired)"
-                      : "Add --fetch-files"));
+          (fetchFiles
+                  ? "%d linked files could not be downloaded, and cannot be added after the import. Run the command again (with a new export if the links have expired), or add --skip-files to import without these files"
+                  : "%d linked files are not downloaded, and cannot be added after the import. Add --fetch-files to download them, or --skip-files to import without them")
+              .formatted(importer.filesNotDownloaded()));
     }
     return risks;
   }

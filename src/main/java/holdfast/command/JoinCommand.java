@@ -117,8 +117,9 @@ final class JoinCommand extends ConfiguredCommand {
     ServerConfig config = options.load();
     Optional<String> serviceUser = serviceUser(config, before);
     Path existing = Disks.nearestExisting(config.dataDir());
-    // Root must not create this directory unasked. The service user can edit the config file, and
-    // could name a directory whose content root executes.
+    // Do not create the data directory as root, but ask the operator to create it. Its path comes
+    // from the config file, which the service user can edit. That user could otherwise gain
+    // ownership of a directory from which root runs programs.
     if (serviceUser.isPresent() && !FileOwner.ownerForRoot(existing).equals(serviceUser)) {
       printLine(
           "the data directory must belong to %s: run `sudo install -d -m 700 -o %1$s %s`, then run this command again"
@@ -174,7 +175,8 @@ final class JoinCommand extends ConfiguredCommand {
     String line =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
     if (line == null) {
-      throw new ConfigException("standard input is empty: see `join --help`");
+      throw new ConfigException(
+          "standard input is empty; pass the line that `add` printed, and see `join --help`");
     }
     return line;
   }

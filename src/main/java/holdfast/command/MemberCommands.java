@@ -157,7 +157,7 @@ final class MemberCommands {
       spec.commandLine()
           .getErr()
           .printf(
-              "holdfast: %s was not changed: %s. On all machines it should have %s%n",
+              "holdfast: %s was not changed: %s. Edit the config file by hand on all machines, and write %s%n",
               config.file(), why, change);
     }
   }

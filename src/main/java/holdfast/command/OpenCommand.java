@@ -51,8 +51,8 @@ final class OpenCommand extends ConfiguredCommand {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-  /// The offset from the lowest client port to the web port shared by all servers. The value puts
-  /// the shared port just below the web ports of the individual servers.
+  /// The web port shared by all servers is the lowest client port plus this offset. Each server's
+  /// own web port is its client port plus 100, so the shared port lies just below those ports.
   private static final int SHARED_PORT_OFFSET = 99;
 
   /// Width of the quiet zone around a QR code, in modules.

@@ -43,8 +43,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class RestartCommand extends ConfiguredCommand {
 
-  /// The timeout of both waits in a server's restart: for the other servers to catch up before it
-  /// is stopped, and for the server to become ready afterwards.
+  /// How long to wait for the other servers to catch up before a server is stopped. The same
+  /// timeout applies to waiting for the restarted server to become ready.
   private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
   /// How long the command waits before it prints what it is waiting for.

@@ -176,7 +176,7 @@ final class RestoreCommand extends ConfiguredCommand {
       } catch (StoreException e) {
         isUsed = true;
         printLine(
-            "%s cannot be compared with the backup: it is corrupt or from another version"
+            "%s cannot be compared with the backup: its database is corrupt, or was written by another release"
                 .formatted(directory));
       }
     }
@@ -200,7 +200,7 @@ final class RestoreCommand extends ConfiguredCommand {
     recovery.survivors().forEach(survivor -> printLine(describe(recovery, survivor)));
     if (recovery.isQuorum()) {
       printLine(
-          "not done: these servers are a majority of the voters, and nothing is lost. Simply start them, each with its directory at data.dir/server-N");
+          "not done: these servers are a majority of the voters, so nothing is lost and no restore is needed. Start them, each with its directory at data.dir/server-N");
       return ExitStatus.FAILED;
     }
     printPossibleLosses(recovery, config.survivorTakeover().isPresent());
@@ -242,7 +242,7 @@ final class RestoreCommand extends ConfiguredCommand {
     }
     if (recovery.unconfirmed() > 0) {
       printLine(
-          "kept: the last %d entries of this log; it is unknown whether they were acknowledged"
+          "the last %d entries of the most up-to-date log are kept, although they may never have been acknowledged"
               .formatted(recovery.unconfirmed()));
     }
   }
@@ -257,13 +257,13 @@ final class RestoreCommand extends ConfiguredCommand {
       long waiting = SqliteRescuedWrites.waitingIn(directory);
       if (waiting > 0) {
         printLine(
-            "not in the new cluster: %d writes from a split of the cluster that had not been replayed yet; they remain in %s"
+            "%d writes are not in the new cluster: they were made while the old cluster was split, and had not been replayed yet. They remain in %s"
                 .formatted(waiting, directory));
       }
     }
     if (!created.elsewhere().isEmpty()) {
       printLine(
-          "then start %s on the other machines with empty data directories, to copy the database from here. A server that still has data from the old cluster is rejected, and `status` shows how much it has"
+          "then start %s on the other machines with empty data directories, to copy the database from here. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
               .formatted(serverList(created.elsewhere())));
     }
     printLine(

@@ -77,7 +77,7 @@ final class StartupMonitor {
                   primary.get(),
                   exitStatus == 0
                       ? "the cluster is ready"
-                      : "but some servers are not running, see above"));
+                      : "some servers are not running, for the reasons above"));
       settled
           .flatMap(ClusterStatus::view)
           .flatMap(view -> StatusTable.webUrlLine(config, view.status()))

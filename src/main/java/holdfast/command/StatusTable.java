@@ -126,7 +126,7 @@ final class StatusTable {
     }
     for (Member line : config.servers()) {
       if (members.stream().noneMatch(member -> member.id().equals(line.id()))) {
-        wrong.add("no server.%s (not a member)".formatted(line.id()));
+        wrong.add("no server.%s line (not a member)".formatted(line.id()));
       }
     }
     return wrong.isEmpty()

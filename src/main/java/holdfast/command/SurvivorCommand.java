@@ -92,7 +92,7 @@ final class SurvivorCommand extends ConfiguredCommand {
         "no answer from: "
             + (silent.isEmpty() ? "none; all configured servers are reachable" : silent));
     printLine(
-        "If one of them can be started, do that instead: a majority continues without any loss.");
+        "If you can start an unreachable server, do that instead: a majority of the servers continues without any loss.");
     printLine(
         "Writes acknowledged without server %s are not visible until the others are back. If their disks are lost, these writes are lost."
             .formatted(survivor));
@@ -147,7 +147,7 @@ final class SurvivorCommand extends ConfiguredCommand {
     } while (page.more());
     if (!json) {
       out.println(
-          "server %s: %d writes could not be replayed, %d are still waiting"
+          "server %s: %d writes could not be replayed, and %d are still waiting to be replayed"
               .formatted(server, page.count(), page.waiting()));
     }
     out.flush();

@@ -95,8 +95,9 @@ final class ConfigReader {
       if (ConfigKey.isLocal(value.key()) != isLocal) {
         throw value.invalidWithoutValue(
             isLocal
-                ? "only local.server and local.address belong here; move this line to the file that all machines share"
-                : "this file is the same on all machines; move the line to " + localFile(file));
+                ? "this key is not allowed in this file, which is only for local.server and local.address; move this line to the file that all machines share"
+                : "this key applies to one machine only, but all machines share this file; move the line to "
+                    + localFile(file));
       }
       if (value.value().endsWith("\\")) {
         throw value.invalidWithoutValue(

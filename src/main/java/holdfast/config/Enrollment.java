@@ -59,7 +59,7 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
     String text = line.strip();
     if (!text.startsWith(PREFIX)) {
       throw new ConfigException(
-          "this is not the line printed by `add`, which begins with " + PREFIX);
+          "the input is not the line printed by `add`; that line begins with " + PREFIX);
     }
     try (InputStream in =
         new GZIPInputStream(
@@ -80,7 +80,7 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
       // Reported below.
     }
     throw new ConfigException(
-        "the line is incomplete or corrupt: copy all of it, as `add` printed it, without line breaks");
+        "the line from `add` is incomplete or corrupt; copy the whole line, without line breaks");
   }
 
   @Override

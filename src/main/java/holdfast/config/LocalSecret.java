@@ -63,7 +63,8 @@ public final class LocalSecret {
           file
               + " does not exist: this command needs the secret that a server creates when it first starts; check data.dir, or start a server once");
     } catch (IOException e) {
-      throw new ConfigException("the command needs the cluster's secret: " + FileOwner.describe(e));
+      throw new ConfigException(
+          "cannot read the cluster's secret, which this command needs: " + FileOwner.describe(e));
     }
   }
 

@@ -71,9 +71,9 @@ public final class MemberReader {
       throws ConfigException {
     if (!hasSecret && !isLoopback(host)) {
       throw entry.invalid(
-          "not a loopback address, and there is no file cluster.secret next to the config file: servers on a"
-              + " network authenticate each other with a secret that is the same on every machine. Create one"
-              + " (openssl rand -hex 32 > cluster.secret), or use 127.0.0.1");
+          "the host is not a loopback address, so the servers need a shared secret, but there is no"
+              + " file cluster.secret next to the config file; create that file and copy it to every"
+              + " machine (openssl rand -hex 32 > cluster.secret), or use 127.0.0.1");
     }
   }
 

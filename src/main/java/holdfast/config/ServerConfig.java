@@ -311,7 +311,7 @@ public record ServerConfig(
           && address.filter(given -> !MemberReader.isLoopback(given.host())).isPresent()) {
         throw valueOf(ConfigKey.HTTP_ADDRESS)
             .invalid(
-                "not a loopback address, and there is no cluster.secret: without a secret, servers are allowed to listen only on loopback addresses");
+                "the host is not a loopback address, which is not allowed without a cluster.secret; create the secret, or use 127.0.0.1");
       }
       return address;
     }
@@ -544,7 +544,7 @@ public record ServerConfig(
       }
       if (SHELL_PREFIX.matcher(value).lookingAt()) {
         throw entry.invalid(
-            "only a shell expands ~, $ and quotes; write the full path, or ./"
+            "Holdfast, unlike a shell, does not expand ~, $ and quotes; write the full path, or ./"
                 + value
                 + " if the name really starts that way");
       }
@@ -588,7 +588,7 @@ public record ServerConfig(
       }
       if (min.compareTo(max) >= 0) {
         throw entry.invalid(
-            "the first duration must be shorter than the second: servers with equal timeouts split the vote");
+            "the first duration must be shorter than the second, because servers with equal election timeouts start elections at the same time and split the vote");
       }
       return new Duration[] {min, max};
     }

@@ -90,7 +90,7 @@ public final class ServersFile {
     } catch (ConfigException e) {
       // Report the real file name instead of the temporary one.
       throw new ConfigException(
-          "the result would be invalid: "
+          "the edited config file would be invalid: "
               + e.getMessage().replace(draft.toString(), file.toString()));
     } finally {
       Files.deleteIfExists(draft);

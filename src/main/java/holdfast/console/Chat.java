@@ -49,9 +49,9 @@ import java.util.stream.Collectors;
 ///
 /// This object's monitor guards its state. No thread waits for a server while holding it.
 final class Chat {
-  /// The number of messages that are printed when a conversation is opened without a terminal. On a
-  /// terminal, at least twice as many are printed, and up to `OPENED_MAX` if that is needed to show
-  /// all unread messages.
+  /// The number of messages that are printed when a conversation is opened, if there is no
+  /// terminal. A terminal shows twice this number, or more if there are more unread messages, up to
+  /// `OPENED_MAX`.
   private static final int OPENED_MIN = 10;
 
   private static final int OPENED_MAX = 100;
@@ -101,7 +101,8 @@ final class Chat {
   /// How long the console waits at exit for pending messages to be acknowledged.
   private static final long QUIT_TIMEOUT_MS = 10_000;
 
-  /// Replaces `QUIT_TIMEOUT_MS` if unacknowledged messages are saved for the next start.
+  /// How long the console waits at exit, in place of `QUIT_TIMEOUT_MS`, if it can save
+  /// unacknowledged messages for the next start.
   private static final long QUIT_TIMEOUT_SAVED_MS = 3_000;
 
   /// How long quitting waits for the last read marks to be acknowledged.
@@ -336,8 +337,9 @@ final class Chat {
     out.info(why);
   }
 
-  /// Returns true if the input comes from a program. A program has no prompt to show it which
-  /// conversation is open, so it may name the recipient at the start of any line.
+  /// Returns true if the input comes from a program. A program sees no prompt that shows which
+  /// conversation is open, so it is allowed to start any line with `@NAME` or `#ROOM` to choose the
+  /// recipient.
   boolean isScript() {
     return !screen.echoes();
   }
@@ -935,7 +937,7 @@ final class Chat {
   private void finish() {
     if (isTerminal() && !lastLookup.isDone()) {
       out.error(
-          "Some lines were not executed: they were still waiting for a server to check a name.");
+          "Some input lines were not executed: no server answered in time to look up the names in them.");
     }
     outbox.await(saver.keeps() ? QUIT_TIMEOUT_SAVED_MS : QUIT_TIMEOUT_MS);
     save();

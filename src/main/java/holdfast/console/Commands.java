@@ -716,7 +716,7 @@ final class Commands {
   private static void sendText(Chat chat, String text) {
     if (chat.current().isEmpty()) {
       throw new BadLineException(
-          "No recipient: write /msg NAME TEXT or /msg #ROOM TEXT."
+          "No conversation is open, so the text was not sent. Write /msg NAME TEXT or /msg #ROOM TEXT."
               + (chat.isTerminal() ? " Press Up to restore the text." : ""));
     }
     chat.outbox.send(chat.current(), text, 0);
@@ -778,7 +778,7 @@ final class Commands {
   private static void enter(Chat chat, String name) {
     if (!Words.of(name).rest().isEmpty()) {
       throw new BadLineException(
-          "Nothing was sent: a name has no spaces. /users and /rooms list the names;"
+          "Nothing was sent: the name of a user or room cannot contain spaces. /users and /rooms list the names;"
               + " /msg NAME TEXT sends a message.");
     }
     chat.enter(conversation(name));
@@ -822,11 +822,12 @@ final class Commands {
   }
 
   private static BadLineException noMessage() {
-    return new BadLineException("No matching recent message here. Alt-N shows message numbers.");
+    return new BadLineException(
+        "This conversation has no recent message for this command. Specify a message number; Alt-N lists the numbers.");
   }
 
-  /// Withdraws the user's newest message in a conversation if no server has acknowledged it.
-  /// Returns true if a message was withdrawn.
+  /// Withdraws the user's newest message in a conversation, provided that no server has
+  /// acknowledged the message. Returns true if a message was withdrawn.
   private static boolean removeUnsent(Chat chat, String name) {
     return chat.outbox.removeLast(
         name, chat.newest(false).map(OkPayload.HistoryMessage::time).orElse(0L));
@@ -862,7 +863,7 @@ final class Commands {
               + typed
               + CommandHelp.closest(known, Emoji.all().keySet())
                   .map(like -> ". Did you mean :" + like + ":?")
-                  .orElse(". Tab completes names, such as :he."));
+                  .orElse(". To see emoji names, type a colon and a few letters, then press Tab."));
     }
     String name = openConversation(chat);
     long seq = numbered ? number(words.first()) : newest(chat);
@@ -987,7 +988,8 @@ final class Commands {
     }
     String value = String.join(" ", words);
     if (value.length() > PREFERENCE_MAX) {
-      throw new BadLineException("The list is full: remove something first.");
+      throw new BadLineException(
+          "Your %s list is full. Remove an entry with /un%<s first.".formatted(preference));
     }
     chat.words(preference, words);
     chat.change(

@@ -106,8 +106,7 @@ record Completion(
     };
   }
 
-  /// Returns the rooms whose name starts with `sought`, or whose title has a word that starts with
-  /// it.
+  /// Returns the rooms in which the name, or any word of the title, starts with `sought`.
   private List<Candidate> rooms(String sought) {
     return rooms.stream()
         .filter(room ->

@@ -341,7 +341,7 @@ final class LoginDialog {
         output.error(
             "The password has "
                 + TextTable.count(length, "character")
-                + ". Try again, or press Enter to cancel.");
+                + ", but it must have 8 to 256. Try again, or press Enter to cancel.");
         continue;
       }
       Optional<String> again = screen.readSecret("repeat the password: ");

@@ -68,7 +68,7 @@ final class NameLookups {
               && wanted.size() <= typed.size()
               && typed.subList(0, wanted.size()).equals(wanted)) {
             throw new BadLineException(
-                "Nothing was sent: that is the title of %s. Use that name, or open %s with /room."
+                "Nothing was sent: the first words are the title of the room %s. Use that room's name, or open %s with /room if you meant that room."
                     .formatted(other, room));
           }
         });
@@ -90,7 +90,7 @@ final class NameLookups {
           if (other.isPresent()) {
             closeIfScript(chat);
             throw new BadLineException(
-                "Nothing was done: that is the real name of @%s. Use that username, or open @%s with /query."
+                "Nothing was done: the first words match the real name of @%s. Use that username, or open @%s with /query if you meant that user."
                     .formatted(other.get(), account));
           }
           action.run();
@@ -185,7 +185,7 @@ final class NameLookups {
 
   private static String suggestions(Chat chat, List<String> rooms) {
     return rooms.isEmpty()
-        ? "/rooms lists them."
+        ? "/rooms lists all rooms."
         : rooms.stream()
             .limit(LISTED_MAX)
             .map(chat::label)

@@ -80,7 +80,7 @@ final class Outbox {
     String expanded = sendable(text);
     if (sending() >= IN_FLIGHT_MAX) {
       throw new Arguments.BadLineException(
-          "Not sent: %d messages are waiting for a server. Press Up to restore the text."
+          "Not sent: %d earlier messages are still waiting for a server, which is the limit. Press Up to restore the text."
               .formatted(IN_FLIGHT_MAX));
     }
     post(new Unsent(to, expanded, replyTo, chat.now(), "", ""));
@@ -95,7 +95,8 @@ final class Outbox {
     synchronized (chat) {
       if (uploads.size() >= UPLOADS_MAX) {
         throw new Arguments.BadLineException(
-            "Not sent: %d files are still being sent.".formatted(UPLOADS_MAX));
+            "Not sent: %d other files are still being sent. Try again when they have arrived."
+                .formatted(UPLOADS_MAX));
       }
       uploads.add(upload);
     }
@@ -158,7 +159,7 @@ final class Outbox {
       throw new Arguments.BadLineException(
           String.format(
               Locale.ROOT,
-              "Not sent: the text has %,d characters, and a message has at most %,d.",
+              "Not sent: the text has %,d characters, but the limit for a message is %,d.",
               characters,
               ClientRequest.TEXT_CHARACTERS_MAX));
     }
@@ -213,7 +214,7 @@ final class Outbox {
     failed.add(unknown ? message : message.withRequestId("", ""));
     boolean kept = to.equals(chat.current()) || !chat.forgetIfEmpty(to);
     chat.error(
-        (unknown ? "No answer for " : "Not sent to ")
+        (unknown ? "Maybe not sent to " : "Not sent to ")
             + to
             + ": "
             + Chat.quoted(message.text())
@@ -230,7 +231,7 @@ final class Outbox {
       failed.removeAll(again);
     }
     if (again.isEmpty()) {
-      chat.out.info("Every message here was sent.");
+      chat.out.info("This conversation has no failed messages to resend.");
     }
     again.forEach(this::post);
   }
@@ -251,7 +252,7 @@ final class Outbox {
     synchronized (chat) {
       if (uploads.stream().anyMatch(upload -> upload.conversation().equals(conversation))) {
         throw new Arguments.BadLineException(
-            "A file is still being sent here. Try again when it has arrived.");
+            "A file is still being sent to this conversation. Try again when the file has arrived.");
       }
       Optional<String> waiting =
           sending.values().stream()

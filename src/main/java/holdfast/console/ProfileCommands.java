@@ -72,7 +72,9 @@ final class ProfileCommands {
           if (exact.size() == 1 && !found.more() && chat.current().isEmpty()) {
             chat.enter("@" + exact.getFirst().username());
           } else if (found.users().isEmpty()) {
-            chat.error("Nobody is named %s. /msg NAME TEXT sends a message.".formatted(name));
+            chat.error(
+                "No user has the real name %s. To send a message, use /msg NAME TEXT."
+                    .formatted(name));
           } else {
             chat.error("Use /query with an account name. Possible matches:");
             chat.rows(

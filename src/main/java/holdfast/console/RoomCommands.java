@@ -110,10 +110,9 @@ final class RoomCommands {
       int unsent = chat.outbox.failedIn(chat.current()).size();
       if (unsent > 0) {
         throw new BadLineException(
-            TextTable.count(unsent, "message")
-                + " here "
-                + (unsent == 1 ? "was" : "were")
-                + " not sent. /retry resends, /delete removes the last one.");
+            ("The conversation with %s was not closed, because it has %s."
+                    + " Use /retry to resend unsent messages, or /delete to discard the newest.")
+                .formatted(chat.current(), TextTable.count(unsent, "unsent message")));
       }
       chat.remove(chat.current());
       return;

@@ -32,7 +32,8 @@ record Script(
     PrintWriter err,
     boolean json,
     boolean follows) {
-  /// The error codes that mean that this name and password cannot sign in.
+  /// The error codes with which a server rejects a user's name or password, or denies the user
+  /// access.
   private static final Set<ErrorCode> LOGIN_ERRORS =
       Set.of(ErrorCode.BAD_CREDENTIALS, ErrorCode.PASSWORD_EXPIRED, ErrorCode.FORBIDDEN);
 

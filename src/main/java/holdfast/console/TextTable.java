@@ -158,8 +158,8 @@ public final class TextTable {
     return lines;
   }
 
-  /// Aligns cells in columns, two spaces apart. Cells are sanitized first, because that changes
-  /// their width.
+  /// Aligns cells in columns, two spaces apart. Cells are sanitized before they are measured,
+  /// because sanitizing can change their width.
   public static List<String> table(List<List<String>> rows) {
     List<List<String>> safe =
         rows.stream().map(row -> row.stream().map(TerminalSanitizer::line).toList()).toList();

@@ -178,7 +178,7 @@ final class ThreadCommands {
             chat.error(
                 why instanceof ChatException.Rejected rejected
                         && rejected.code() == ErrorCode.UNKNOWN_TYPE
-                    ? "This command works once all servers run version 1.1."
+                    ? "A server is too old for this command; all servers must run release 1.1 or later."
                     : ConsoleTexts.failure(why)));
   }
 }

@@ -11,9 +11,10 @@ public final class Wrapping {
   /// The narrowest width to which text is wrapped. With fewer columns, it is not wrapped at all.
   public static final int COLUMNS_MIN = 10;
 
-  /// Matches a word that is a link. A link is not split, so it can overflow into the next terminal
-  /// line. Only visible ASCII characters are allowed, because Unicode spaces in a link could make
-  /// the overflowing part look like a message from another sender.
+  /// Matches a word that is a link. A link is never split, so a long link overflows into the next
+  /// terminal line. The pattern accepts only visible ASCII characters. Otherwise a sender could pad
+  /// a link with Unicode spaces, so that the overflowing part looks like a message from another
+  /// user.
   private static final Pattern LINK = Pattern.compile("[(<]?https?://[!-~]++");
 
   private Wrapping() {}

@@ -136,7 +136,7 @@ public final class ClusterDrill implements AutoCloseable {
       return primary.get();
     }
     String why = status().view().flatMap(view -> view.status().why()).orElse("no reason known");
-    throw new DrillException("no primary within " + timeout.toSeconds() + " s: " + why);
+    throw new DrillException("no primary was elected within " + timeout.toSeconds() + " s: " + why);
   }
 
   /// Restarts killed servers.
@@ -157,7 +157,7 @@ public final class ClusterDrill implements AutoCloseable {
     Set<ServerId> missing = cluster.members().stream().map(Member::id).collect(Collectors.toSet());
     status.responses().forEach(response -> missing.remove(response.member().id()));
     throw new DrillException(
-        "not all servers are up and have caught up within "
+        "some servers did not start or catch up within "
             + START_TIMEOUT.toSeconds()
             + " s"
             + (missing.isEmpty() ? "" : "; no answer from " + missing));

@@ -133,8 +133,9 @@ public final class FaultProxy implements AutoCloseable {
     downstreamBlocked = downstream;
   }
 
-  /// Blocks all existing connections permanently, but not new ones. This simulates TCP's
-  /// retransmission back-off after an outage.
+  /// Blocks all existing connections permanently, but not new ones. This simulates the time after a
+  /// network outage, when new connections work but old connections are still stuck in TCP's
+  /// retransmission back-off.
   public void stall() {
     stalled.addAll(sockets);
   }

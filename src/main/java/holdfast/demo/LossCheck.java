@@ -202,7 +202,8 @@ public final class LossCheck {
     List<String> faults = new ArrayList<>();
     List<Long> applied = appliedIndexes(files);
     if (!agree(applied)) {
-      faults.add("the servers have not caught up: applied up to " + applied);
+      faults.add(
+          "the servers have not caught up with each other; their applied indexes are " + applied);
     }
     Map<ServerId, String> digests = new TreeMap<>();
     ServerId reference = files.firstKey();
@@ -301,11 +302,11 @@ public final class LossCheck {
         + one
         + " and "
         + other
-        + " differ: "
+        + " differ: they have "
         + first.size()
         + " and "
         + second.size()
-        + " messages, the first "
+        + " messages, and only the first "
         + same
         + " are equal";
   }
@@ -346,8 +347,8 @@ public final class LossCheck {
       long before = lastOfSender.getOrDefault(message.sender(), 0L);
       if ((seq != message.seq() || seq <= before) && reported++ < REPORTED_MAX) {
         faults.add(
-            "out of order: '%s' was acknowledged with seq %d after %d and is stored with %d"
-                .formatted(message.text(), message.seq(), before, seq));
+            "out of order: '%s' was acknowledged with seq %d and is stored with seq %d; the sender's previous message has seq %d"
+                .formatted(message.text(), message.seq(), seq, before));
       }
       lastOfSender.put(message.sender(), seq);
     }

@@ -122,7 +122,7 @@ public final class SteadyLoad implements AutoCloseable {
       throw new DrillException(failure + ": " + e.getCause().getMessage());
     } catch (TimeoutException e) {
       throw new DrillException(
-          failure + ": no reply within " + RECOVERY_TIMEOUT.toSeconds() + " s");
+          failure + ": no server responded within " + RECOVERY_TIMEOUT.toSeconds() + " s");
     }
   }
 
@@ -200,7 +200,7 @@ public final class SteadyLoad implements AutoCloseable {
   /// @throws DrillException if a write was rejected, which stops its writer
   synchronized void checkFailures() throws DrillException {
     if (failure.isPresent()) {
-      throw new DrillException("unexpected rejection: " + failure.get());
+      throw new DrillException("the cluster unexpectedly rejected a message from " + failure.get());
     }
   }
 

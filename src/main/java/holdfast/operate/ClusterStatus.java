@@ -36,9 +36,9 @@ import java.util.stream.Stream;
 
 /// The STATUS responses of the reachable servers.
 ///
-/// @param responses in the order of the members that were queried
-/// @param mismatched servers whose secret differs from the one in the config file, or that run an
-///   incompatible version
+/// @param responses the responses, in the order in which the members were listed in the query
+/// @param mismatched servers whose secret differs from the configured secret, or that run an
+///   incompatible release
 /// @param outdated servers that know only the old secret during a secret rotation
 /// @param key the fingerprint of the cluster's key, or empty if connections are not encrypted
 public record ClusterStatus(

@@ -47,7 +47,7 @@ public record Recovery(
       survivors.add(survivor);
       if (!survivor.clusterId().equals(survivors.getFirst().clusterId())) {
         throw new ConfigException(
-            "%s belongs to cluster %s, but %s to cluster %s: all directories must belong to the same cluster"
+            "%s belongs to cluster %s, but %s belongs to cluster %s; all directories must belong to the same cluster"
                 .formatted(
                     directory,
                     survivor.clusterId(),

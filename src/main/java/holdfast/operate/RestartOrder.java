@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// Decides which server can be stopped next without interrupting the cluster.
 public final class RestartOrder {
-  /// The largest number of voters with which a cluster loses its quorum while one voter restarts.
+  /// A cluster with at most this many voters loses its quorum whenever one voter restarts.
   private static final int SMALL_CLUSTER_VOTERS_MAX = 2;
 
   /// A server that lags by more than this is not in sync.
@@ -70,7 +70,7 @@ public final class RestartOrder {
     Set<ServerId> lockedOut = lockedOut(status);
     if (!lockedOut.isEmpty()) {
       return Optional.of(
-          "server %s knows only the old secret, and this machine's file has only the new one; see `status`"
+          "server %s knows only the old secret, and this machine's secret file has only the new secret; see `status`"
               .formatted(lockedOut.iterator().next()));
     }
     if (status.primary().isEmpty()) {

@@ -145,8 +145,9 @@ public final class Supervisor {
     }
   }
 
-  /// Moves the servers whose address belongs to this machine from `pending` to `servers`. This is
-  /// retried, because at boot the network may be down and host names may not resolve yet.
+  /// Moves the servers whose address belongs to this machine from `pending` to `servers`. This
+  /// method is called on every poll, because at boot the network may be down and host names may not
+  /// resolve yet.
   private void adoptLocalServers(List<Member> pending) {
     List<Member> here = pending.stream().filter(config::isLocal).toList();
     here.forEach(member -> servers.add(new Supervised(member, Optional.empty())));
@@ -156,7 +157,7 @@ public final class Supervisor {
           config.local().isPresent() ? List.of() : LocalAddresses.unresolvable(pending));
     } else if (!LocalAddresses.whyNotLocal(config, pending).equals(reason)) {
       reason = LocalAddresses.whyNotLocal(config, pending);
-      log.warn("waiting: {}", reason);
+      log.warn("no server can be started yet, because {}", reason);
     }
   }
 
@@ -207,7 +208,7 @@ public final class Supervisor {
         id,
         status,
         server.isRejected
-            ? "it needs operator attention"
+            ? "a restart would fail the same way, so check its log and fix the cause"
             : "restarting in " + backoff.toSeconds() + " s");
     if (server.started.isPresent()) {
       server.started.get().lastLines(LOG_LINES_SHOWN).forEach(line -> log.warn("  {}", line));

@@ -45,8 +45,8 @@ public final class Systemd {
         : "`up`";
   }
 
-  /// Returns the unit of a server on this machine: `holdfast` if it is the only one, and otherwise
-  /// `holdfast@N`.
+  /// Returns the systemd unit of a server on this machine: `holdfast` if the machine runs only one
+  /// server, and otherwise `holdfast@N`.
   private static String unit(ServerConfig config, ServerId id) {
     return LocalAddresses.localServers(config).size() <= 1 ? "holdfast" : "holdfast@" + id;
   }

@@ -138,11 +138,11 @@ public final class UnreachableServers {
   private static String secretMismatch(ServerConfig config, ClusterStatus status, ServerId id) {
     String advice =
         status.outdated().contains(id)
-            ? "it knows only the old secret. Copy the new secret there and restart it; until then, keep the `old:` line here"
+            ? "it knows only the old secret. Copy the new secret to that server and restart the server; until then, keep the `old:` line in this machine's secret file"
             : status.responses().isEmpty()
                 ? "correct cluster.secret (or cluster.name) in the config file, or stop the servers with `down` before starting them with a new secret"
-                : "restart it once its own config file is correct";
-    return "is running, but its secret differs from the one for %s: %s"
+                : "correct that server's own config file, then restart the server";
+    return "is running, but its secret differs from the secret configured for %s: %s"
         .formatted(config.file(), advice);
   }
 
@@ -154,9 +154,9 @@ public final class UnreachableServers {
     return servers.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "only the old secret is known to "
+            "the new secret is missing on "
                 + names(servers)
-                + ": copy the new secret into the secret file there, and restart it. Until then, keep the `old:` line on all machines");
+                + "; copy it into the secret file on each affected machine, and restart the servers there. Until then, keep the `old:` line on all machines");
   }
 
   private static String names(Collection<ServerId> servers) {

@@ -155,7 +155,7 @@ class ConsoleTest {
     List<String> asked =
         asked(List.of("short", "long enough", "long enough"), "/register dora", "/quit");
     assertEquals(List.of("password: ", "password: ", "repeat the password: "), asked);
-    assertTrue(out.toString().contains("The password has 5 characters."), out.toString());
+    assertTrue(out.toString().contains("The password has 5 characters"), out.toString());
     assertEquals("dora", server.next(ClientRequest.Register.class).username());
   }
 

@@ -105,7 +105,8 @@ final class LossCheckTest {
   void reorderedMessageIsDetected() throws SQLException {
     database(1, new Row(7, 1, "b"), new Row(8, 2, "a"));
     assertEquals(
-        List.of("out of order: 'b' was acknowledged with seq 1 after 2 and is stored with 1"),
+        List.of(
+            "out of order: 'b' was acknowledged with seq 1 and is stored with seq 1; the sender's previous message has seq 2"),
         faults(acknowledged("a", 2), acknowledged("b", 1)));
   }
 
@@ -113,7 +114,8 @@ final class LossCheckTest {
   void changedSeqIsDetected() throws SQLException {
     database(1, new Row(7, 1, "a"));
     assertEquals(
-        List.of("out of order: 'a' was acknowledged with seq 5 after 0 and is stored with 1"),
+        List.of(
+            "out of order: 'a' was acknowledged with seq 5 and is stored with seq 1; the sender's previous message has seq 0"),
         faults(acknowledged("a", 5)));
   }
 
@@ -128,7 +130,9 @@ final class LossCheckTest {
     database(1, new Row(7, 1, "a"), new Row(8, 2, "b"));
     database(2, new Row(7, 1, "a"));
     assertEquals(
-        List.of("servers 1 and 2 differ: 2 and 1 messages, the first 1 are equal"), faults());
+        List.of(
+            "servers 1 and 2 differ: they have 2 and 1 messages, and only the first 1 are equal"),
+        faults());
   }
 
   @Test
