@@ -188,8 +188,8 @@ public final class Node {
   /// time.
   public void stop() {
     if (!executor.stop(STOP_TIMEOUT)) {
-      // The store cannot be closed while the replica thread uses it. Halting is safe: the log has
-      // all writes.
+      // The store cannot be closed while the replica thread uses it. Halting is safe, because every
+      // acknowledged write is already in the log on disk.
       log.error(
           "the replica thread has not stopped within {} s, probably because the disk does not"
               + " respond: halting the process",

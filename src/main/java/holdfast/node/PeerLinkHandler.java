@@ -162,11 +162,11 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
             .filter(id -> !id.equals(peer) && inOtherCluster.contains(id))
             .findFirst();
     if (moved.isPresent()) {
-      return "Server %s belongs to another cluster, not to that of server %s. %s. Otherwise see `status`"
+      return "Server %s belongs to another cluster than server %s. %s. Otherwise see `status`"
           .formatted(moved.get(), self, restored);
     }
     return view.primary().isPresent()
-        ? "%s. If the disk is lost, replace it with `replace %s --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an unused id"
+        ? "%s. If the disk is lost, replace the server with `replace %s --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an unused id"
             .formatted(unmounted, peer)
         : "%s. %s. If nothing was restored and the disk is lost, see `replace --help`"
             .formatted(unmounted, restored);
@@ -205,7 +205,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     if (!received.from().equals(from)) {
       throw new FrameException(
           ErrorCode.BAD_REQUEST,
-          "the link belongs to server %s, but the frame names server %s"
+          "a frame arrived on the link from server %s, but names server %s as its sender"
               .formatted(from, received.from()));
     }
     return received;
@@ -284,7 +284,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
       return CompletableFuture.completedFuture(
           new HandshakeFrame.JoinRejected(
               NOT_BOOTSTRAPPED,
-              "server %s belongs to no cluster yet: join through a server that does (see `status`)"
+              "server %s belongs to no cluster yet; join through a server that is already a member (see `status`)"
                   .formatted(self)));
     }
     if (presented.isPresent() && !presented.equals(own)) {

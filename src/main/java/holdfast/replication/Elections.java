@@ -494,7 +494,7 @@ final class Elections {
     dead.remove(from);
     boolean another =
         term == hardState.term() && primary().map(known -> !known.equals(from)).orElse(false);
-    Check.that(!another, "two primaries in term %d: %s and %s", term, primary(), from);
+    Check.that(!another, "found two primaries in term %d: %s and %s", term, primary(), from);
     becomeBackup(term, new Backup(Optional.of(from), timer.now() + timeout.min()));
     timer.restart();
     timer.onPrimary();
@@ -535,7 +535,8 @@ final class Elections {
           case PreCandidate again -> again.before();
           case Candidate lost -> Backup.WITHOUT_PRIMARY;
           case Primary primary ->
-              throw new IllegalStateException("a primary must not request votes");
+              throw new IllegalStateException(
+                  "cannot start a pre-vote: this server is already primary");
         };
     timer.onAttempt();
     timer.restart();

@@ -202,7 +202,7 @@ final class Primary implements RoleState {
     }
     return new ChangeStep.Later(
         handingOver()
-            ? "the primary is handing over"
+            ? "the primary is handing over its role"
             : "the primary has not committed an entry in its term yet");
   }
 

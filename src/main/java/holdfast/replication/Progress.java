@@ -37,9 +37,10 @@ final class Progress {
   /// In REPLICATE state, the unacknowledged batches, identified by their last index.
   private final SendWindow inFlight;
 
-  /// The highest commit index announced to the member so far. A member cannot commit entries that
-  /// it lacks. Each announced index is therefore capped at the member's last known entry before it
-  /// is recorded here. Entries sent in the same message as the announcement count as known.
+  /// The highest commit index announced to the member so far, capped at the last entry that the
+  /// member is known to have. The cap is needed because a member cannot commit entries that it
+  /// lacks. Entries that are sent in the same message as the announcement count as entries that the
+  /// member has.
   private long sentCommit;
 
   /// The highest heartbeat round acknowledged in this term, and the tick when it was sent.
@@ -180,7 +181,8 @@ final class Progress {
           inFlight.onSent(next - 1, bytes, tick);
         }
       }
-      case SNAPSHOT -> Check.that(false, "sent REPLICATE to a member that needs a snapshot");
+      case SNAPSHOT ->
+          Check.that(false, "a REPLICATE was wrongly sent to a member that needs a snapshot");
     }
   }
 

@@ -299,7 +299,7 @@ public final class Replica {
     elections.checkInvariants();
     Check.that(
         log.commitIndex() >= lastCommitIndex,
-        "commit index fell to %d from %d",
+        "the commit index moved backwards: it is %d, but was %d",
         log.commitIndex(),
         lastCommitIndex);
     lastCommitIndex = log.commitIndex();

@@ -38,19 +38,21 @@ public record ReplicaSettings(
     long cacheBytesMax,
     int survivorTicks) {
   public ReplicaSettings {
-    Check.that(heartbeatTicks >= 1, "heartbeatTicks %d must be at least 1", heartbeatTicks);
+    Check.that(heartbeatTicks >= 1, "heartbeatTicks is %d, but must be at least 1", heartbeatTicks);
     Check.that(
         electionTicksMin > heartbeatTicks && electionTicksMax >= electionTicksMin,
-        "electionTicks %d..%d must be a non-empty range above heartbeatTicks %d",
+        "electionTicks is %d..%d, but must be a non-empty range above heartbeatTicks (%d)",
         electionTicksMin,
         electionTicksMax,
         heartbeatTicks);
-    Check.that(batchEntriesMax >= 1 && batchBytesMax >= 1, "batch limits must be positive");
+    Check.that(
+        batchEntriesMax >= 1 && batchBytesMax >= 1,
+        "batchEntriesMax and batchBytesMax must be positive");
     Check.that(
         windowEntriesMax >= batchEntriesMax, "windowEntriesMax must be at least batchEntriesMax");
     Check.that(
         survivorTicks == 0 || survivorTicks > electionTicksMax,
-        "survivorTicks %d must exceed electionTicksMax %d",
+        "survivorTicks is %d, but must be 0 or greater than electionTicksMax (%d)",
         survivorTicks,
         electionTicksMax);
   }

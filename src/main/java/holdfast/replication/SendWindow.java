@@ -18,9 +18,9 @@ public final class SendWindow {
   /// window is smaller.
   private static final long INITIAL_BYTES = 32 << 10;
 
-  /// The minimum window size. A larger window is filled by several messages, called parts. The size
-  /// limit of each part is also at least this value, as long as the window has that much free
-  /// space.
+  /// The minimum window size. A larger window is filled by several messages, called parts.
+  /// `available` allows each part at least this many bytes, as long as the window has that much
+  /// free space.
   private static final long PART_BYTES = 16 << 10;
 
   /// The number of messages (parts) that a full window is split into, so that the link stays busy
@@ -37,8 +37,8 @@ public final class SendWindow {
   /// default).
   private static final int ROUND_TRIP_QUEUE_TIMES = 100;
 
-  /// Replaces `ROUND_TRIP_QUEUE_TIMES` while the estimated window is small: the minimum round-trip
-  /// time then expires after this multiple of `queueTime` (1 s by default). It expires sooner
+  /// How long the minimum round-trip time stays valid while the estimated window is small, as a
+  /// multiple of `queueTime` (1 s by default). This is shorter than `ROUND_TRIP_QUEUE_TIMES`
   /// because an outdated round-trip time may be the reason for the small estimate, for example
   /// after a disk has slowed down or a route has changed.
   private static final int SMALL_WINDOW_QUEUE_TIMES = 10;
@@ -201,8 +201,8 @@ public final class SendWindow {
 
   /// Measures the minimum round-trip time again, because the route may have changed. On a saturated
   /// link, queueing would distort the measurement, so sending pauses until nothing is in flight. On
-  /// an unsaturated link, the last round's minimum is used directly. The window is then halved,
-  /// because the bandwidth estimate is stale.
+  /// an unsaturated link, the last round's minimum is used directly. In that case the window is
+  /// also halved, because the bandwidth estimate is stale.
   private void measureAgain(boolean saturated, long now) {
     if (saturated) {
       draining = true;

@@ -33,10 +33,9 @@ final class ClientPorts implements AutoCloseable {
   private static final int QUEUE_BYTES_MAX = 4 << 20;
 
   /// The total memory budget of all client connections, in eighths of the heap.
-  /// `EIGHTHS_UNAUTHENTICATED` is the total budget of the unauthenticated connections, in the same
-  /// unit.
   private static final int EIGHTHS_OF_HEAP = 3;
 
+  /// The total memory budget of the unauthenticated connections, in eighths of the heap.
   private static final int EIGHTHS_UNAUTHENTICATED = 2;
 
   /// The bytes of heap required for each allowed TLS connection. `HEAP_PER_PLAIN_CONNECTION` is the

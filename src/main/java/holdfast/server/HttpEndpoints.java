@@ -37,7 +37,7 @@ final class HttpEndpoints {
       onFault.accept(
           "metrics and health checks unavailable: port "
               + port
-              + " is a server's client or peer port; set http.address");
+              + " is already a server's client or peer port; set http.address to use another port");
       return Optional.empty();
     }
     try {
@@ -50,7 +50,9 @@ final class HttpEndpoints {
               () ->
                   isBusy.getAsBoolean()
                       ? new ServerHealth(
-                          false, "server %s is busy: its clients are waiting".formatted(own.id()))
+                          false,
+                          "server %s is busy: the threads that serve its clients are not getting CPU time"
+                              .formatted(own.id()))
                       : ServerHealth.of(own, Optional.of(sources.status().get()), false),
               new ServerMetrics(sources)::text);
       log.info("metrics at {}, health at /readyz and /healthz", http.address("/metrics"));

@@ -76,7 +76,7 @@ public final class LeftoverDirectories {
         && config.servers().stream().allMatch(config::isLocal)) {
       throw new StartException(
           StartException.REJECTED,
-          "server %s would run an empty cluster next to the data in %s, whose server is not listed in %s. If that file was overwritten, copy the cluster's config file from another machine. To start empty, move that data away"
+          "server %s will not start an empty cluster, because %s contains the data of a server that is not listed in %s. If that config file was overwritten, copy it from another machine of the cluster. To start an empty cluster anyway, move that data away"
               .formatted(
                   self,
                   ignored.stream().map(Path::toString).collect(Collectors.joining(", ")),

@@ -28,7 +28,7 @@ public final class OfflineLogReplay {
             directory, StoreSettings.defaults(), new CommandCodec(), new CommandCodec())) {
       if (!store.hasState()) {
         throw StoreException.rejected(
-            "the directory with the newest log has a corrupt database: retry without that directory");
+            "the directory with the newest log has a corrupt database; retry without that directory");
       }
       Applier applier = new Applier(store, ChatLimits.defaults());
       applier.applyRemaining();

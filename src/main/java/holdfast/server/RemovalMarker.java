@@ -33,7 +33,10 @@ final class RemovalMarker {
       }
       DataDirectory.sync(directory);
     } catch (IOException e) {
-      log.warn("cannot write {} ({}); do not restart this server", file, e.toString());
+      log.warn(
+          "cannot write {} ({}), which marks this server as removed from the cluster; do not restart this server",
+          file,
+          e.toString());
     }
   }
 

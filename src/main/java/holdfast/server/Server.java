@@ -70,9 +70,9 @@ public final class Server implements AutoCloseable {
   private static final Duration READER_STOP_TIMEOUT = Duration.ofSeconds(2);
 
   /// How long to wait for the store's reader threads to stop before this process reopens the data
-  /// directory. The wait is effectively unlimited. POSIX locks belong to the whole process, so a
-  /// reader that closed its file too late would release the locks of the reopened database. In
-  /// practice, readers stop soon after an interrupt, and the timeout is never reached.
+  /// directory. The wait is effectively unlimited, because closing a file releases all POSIX locks
+  /// that the process holds on it. A reader that closed its file too late would therefore release
+  /// the locks of the reopened database. In practice, readers stop soon after an interrupt.
   private static final Duration READER_STOP_TIMEOUT_ON_RESTART = Duration.ofDays(1);
 
   private static final Logger log = LoggerFactory.getLogger(Server.class);

@@ -131,7 +131,7 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
               .whenComplete((_, failure) -> {
                 if (failure != null) {
                   log.warn(
-                      "cannot update this server's address: clients still get the old one",
+                      "cannot update this server's address in the membership: clients are still given the old address",
                       failure);
                 }
               });

@@ -173,7 +173,9 @@ final class WebPort implements AutoCloseable {
     int port = address.portFor(own.clientPort(), isShared);
     if ((isShared || address.port().isEmpty()) && HttpEndpoints.isPortOfMember(config, port)) {
       onFault.accept(
-          "no web page: port " + port + " is a server's client or peer port; set web.address");
+          "no web page: port "
+              + port
+              + " is already a server's client or peer port; set web.address to use another port");
       return Optional.empty();
     }
     try {

@@ -100,7 +100,7 @@ final class AcmeIT {
       }
       for (int number : servers.all()) {
         awaitCertificate(number);
-        assertFalse(servers.logText(number).contains("no public certificate for some"));
+        assertFalse(servers.logText(number).contains("no public certificate was issued"));
       }
 
       X509Certificate first = presentedCertificate(2);

@@ -31,7 +31,7 @@ final class ManualBootstrapTest {
         client.error("NO_PRIMARY", "REGISTER", credentials);
         JsonNode status = client.ok("STATUS", "{}");
         String why = status.path("why").asString();
-        assertTrue(why.contains("server 1 waits for server 3"), why);
+        assertTrue(why.contains("server 1 cannot reach server 3"), why);
         operator.setTimeoutMs(30_000);
         operator.ok("FOUND_CLUSTER", "{}");
         operator.error("BAD_REQUEST", "FOUND_CLUSTER", "{}");

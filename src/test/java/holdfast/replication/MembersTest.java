@@ -96,7 +96,7 @@ final class MembersTest {
     propose(server, "1 2 3 4l");
     assertEquals("1 2 3", latest(server));
     assertEquals(
-        Optional.of(new ChangeStep.Later("the primary is handing over")),
+        Optional.of(new ChangeStep.Later("the primary is handing over its role")),
         server.replica().nextStep(new MemberChange.Remove(id(2))));
   }
 

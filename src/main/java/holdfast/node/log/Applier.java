@@ -145,8 +145,8 @@ public final class Applier {
     return stopped;
   }
 
-  /// Pauses applying at `index`, so that the state as of that index can be read. The limit holds
-  /// until this method is called again.
+  /// Makes the applier pause once it has applied the entry at `index`, so that the database can be
+  /// read as of that index. The limit stays in effect until this method is called again.
   public void stopAt(long index) {
     stopIndex = index;
   }

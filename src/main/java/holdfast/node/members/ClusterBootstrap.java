@@ -224,7 +224,7 @@ public final class ClusterBootstrap {
             .count();
     return voters < configured.quorum()
         ? Optional.of(
-            "server %s reaches %d of %d servers, but bootstrapping a cluster needs %d: start more of them"
+            "server %s reaches %d of %d servers, but bootstrapping a cluster needs %d; start more servers"
                 .formatted(self, voters, configured.voters().size(), configured.quorum()))
         : Optional.empty();
   }

@@ -77,7 +77,8 @@ public final class CommandVersions {
         boolean isKnown = reported.containsKey(member.id()) || member.id().equals(self);
         reasons.add(
             isKnown
-                ? "server %s runs an older version; upgrade it first".formatted(member.id())
+                ? "server %s runs an older version of Holdfast; upgrade it first"
+                    .formatted(member.id())
                 : "server %s has not been seen running this release; start it, or remove it"
                     .formatted(member.id()));
       }

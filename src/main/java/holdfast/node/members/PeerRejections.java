@@ -13,9 +13,9 @@ import java.util.TreeSet;
 /// single rejecting peer may be wrong, because its membership may be outdated or belong to a lost
 /// timeline. Owned by the replica thread.
 final class PeerRejections {
-  /// How long this server keeps running after a minority of its peers has begun to reject it. The
-  /// timeout normally does not apply while this server knows a primary; see `reasonToStop`. Nor
-  /// does it apply while this server has no data yet and an existing cluster accepts it.
+  /// How long this server keeps running after a minority of its peers has begun to reject it. In
+  /// two cases the server keeps running even after this timeout: if it knows a primary (see
+  /// `reasonToStop` for an exception), or if it has no data yet and an existing cluster accepts it.
   static final long STOP_TIMEOUT_NANOS = 10_000_000_000L;
 
   /// A rejection expires if it is not repeated for this long. Rejected links are retried every

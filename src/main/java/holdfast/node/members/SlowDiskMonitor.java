@@ -60,7 +60,7 @@ final class SlowDiskMonitor {
     }
     attemptNanos = Optional.of(nowNanos);
     log.warn(
-        "slow disk: fsync takes {} ms here and {} ms on server {}; transferring the primary role to it",
+        "slow disk: fsync takes {} ms here and {} ms on server {}; transferring the primary role to that server",
         own,
         syncMs.applyAsLong(fastest.get()),
         fastest.get());

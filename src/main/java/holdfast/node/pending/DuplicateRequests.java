@@ -51,7 +51,7 @@ public final class DuplicateRequests {
             reply.failed(
                 new RequestRejectedException(
                     ErrorCode.BAD_REQUEST,
-                    "request_id %s was already used for another request; use a new one"
+                    "request_id %s was already used for another request; use a new request_id"
                         .formatted(key.requestId())));
       }
     });

@@ -59,8 +59,8 @@ final class ForwardFlowControl {
   }
 
   /// Clears the send window if nothing was sent or acknowledged for a whole resend timeout. Without
-  /// this the window could stay full forever, because a write is never recorded as acknowledged if
-  /// its client has disconnected.
+  /// this the window could stay full forever: when a client disconnects, its writes are dropped,
+  /// and `onResponse` is never called for them.
   void onTime(long nowNanos) {
     if (!window.isEmpty() && nowNanos - lastActivityNanos >= resendNanos) {
       window.clear();

@@ -41,9 +41,10 @@ public final class PendingWrites {
   /// version is checked a second time; see `beginVersionCheck`.
   private static final long VERSION_CHECK_NANOS = 2_000_000_000L;
 
-  /// Maximum total size of the pending commands of all sessions. A write gets BUSY if its session
-  /// would hold more bytes than are still free under this limit. As the limit is approached, the
-  /// sessions with the most pending bytes are therefore rejected first.
+  /// Maximum total size of the pending commands of all sessions. A write is rejected with BUSY if
+  /// its session's pending bytes, including the write, exceed the space that is still free under
+  /// this limit. As the free space shrinks, the sessions with the most pending bytes are therefore
+  /// rejected first.
   private static final long PENDING_BYTES_MAX = 24L << 20;
 
   private final Supplier<ChatMachine> machine;
@@ -606,7 +607,7 @@ public final class PendingWrites {
     return new RequestRejectedException(
         ErrorCode.NO_PRIMARY,
         write.retryable
-            ? "this attempt was rejected: no primary reachable. An earlier attempt that got TIMEOUT"
+            ? "this attempt to write was rejected: no primary reachable. An earlier attempt that got TIMEOUT"
                 + " may still be committed; retry with the same request_id"
             : "write rejected: no primary reachable; retry the request");
   }

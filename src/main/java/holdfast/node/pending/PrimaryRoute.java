@@ -99,7 +99,7 @@ public final class PrimaryRoute {
       return Optional.of(
           new RequestRejectedException(
               ErrorCode.DISK_FULL,
-              "write rejected: too few servers have free disk space for a majority; retry later"));
+              "write rejected: no majority of the servers can store it, because too many disks are full; retry later"));
     }
     return isDiskFull() ? Optional.of(diskFullRejection()) : Optional.empty();
   }

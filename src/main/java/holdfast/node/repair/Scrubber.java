@@ -84,9 +84,9 @@ public final class Scrubber {
   /// The last checksum request that this process has started to handle.
   private Optional<ScrubAsk> lastHandled = Optional.empty();
 
-  /// The value of `DatabaseTrust.pendingRequest` when the last scrub round began. A round satisfies
-  /// only requests made before it began, so this saved value is the one confirmed when the round
-  /// ends.
+  /// The number of this server's request for a scrub round (`DatabaseTrust.pendingRequest`), saved
+  /// when the last round began. When the round ends, only requests up to this number are confirmed,
+  /// because a round cannot satisfy a request that was made after it began.
   private long coveredRequest;
 
   /// The last term in which this server was primary. The following fields belong to that term.

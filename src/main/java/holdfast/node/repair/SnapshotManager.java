@@ -41,9 +41,9 @@ public final class SnapshotManager {
   /// install its snapshot.
   private static final long UNREACHABLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// The timeout for a stalled transfer. A resumed transfer has to wait if the receiver already has
-  /// rows from log entries that this server has not applied yet. If this server applies no entry
-  /// for this long during that wait, the transfer restarts from the beginning.
+  /// How long a resumed transfer may stall before it restarts from the beginning. A transfer stalls
+  /// if the receiver already has rows from log entries that this server has not applied yet, and
+  /// this server is not applying any entries.
   private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// How long a snapshot is delayed so that a scrub round can check this server's rows first. After

@@ -107,10 +107,10 @@ final class SnapshotReceiver implements Workers.Work {
       silentChecks = 0;
       return take(received) ? DONE : 0;
     } catch (DiskFullException e) {
-      log.warn("incoming snapshot discarded: {}", e.getMessage());
+      log.warn("discarded the incoming snapshot: {}", e.getMessage());
       reject(e, Optional.ofNullable(received));
     } catch (IOException | StoreException | RuntimeException | Error e) {
-      log.error("snapshot rejected", e);
+      log.error("cannot store or verify the incoming snapshot", e);
       reject(e, Optional.ofNullable(received));
     }
     return 0;

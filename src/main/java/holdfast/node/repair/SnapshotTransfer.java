@@ -147,11 +147,11 @@ final class SnapshotTransfer implements Workers.Work {
       }
       return Math.max(0, offerDueNanos - now);
     } catch (DiskFullException | DiskFailedException e) {
-      log.warn("snapshot for server {} dropped: {}", to, e.getMessage());
+      log.warn("the snapshot for server {} could not be sent: {}", to, e.getMessage());
       failure = Optional.of(e.getMessage());
       return DONE;
     } catch (RuntimeException | Error e) {
-      log.error("snapshot for server {} failed", to, e);
+      log.error("the snapshot for server {} could not be sent", to, e);
       failure = Optional.of(String.valueOf(e.getMessage()));
       return DONE;
     }

@@ -33,8 +33,8 @@ final class ClusterTime {
   }
 
   /// Adopts the cluster time that the primary reported. The estimate may step back slightly as a
-  /// result. The estimate always advances at normal speed, whereas the primary slows the cluster
-  /// time down whenever that time is ahead of the servers' wall clocks.
+  /// result. That happens because the estimate always advances at normal speed, whereas the primary
+  /// slows the cluster time down while it is ahead of the servers' wall clocks.
   void onReported(long ms) {
     last = new Reading(ms, nanoTime.getAsLong());
   }

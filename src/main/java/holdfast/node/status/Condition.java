@@ -69,7 +69,7 @@ public sealed interface Condition {
   record DatabaseLost(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "server %s has lost its database: it votes, but serves no clients until another server has sent it a copy; start all servers, and check its disk"
+      return "server %s has lost its database, and serves no clients until it has received a snapshot (it still votes); start any server that is down, and check the disk"
           .formatted(server);
     }
   }
@@ -85,7 +85,7 @@ public sealed interface Condition {
   record DiskLow(ServerId server, long freeBytes) implements Condition {
     @Override
     public String text() {
-      return "the disk of server %s has %d MiB left: free some space"
+      return "the disk of server %s is nearly full, with %d MiB left; free some space"
           .formatted(server, freeBytes >> 20);
     }
   }
@@ -111,7 +111,7 @@ public sealed interface Condition {
   record LogTailCorrupt(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "the end of the log of server %s was corrupt and may have held acknowledged writes: the server cannot become primary, or vote for a log that may lack them, until it has caught up with a primary that the other servers elect. Start all servers. If they cannot elect a primary without it, run `check accept-loss %s` to give up those writes"
+      return "the end of the log of server %s was corrupt, so the server may have lost acknowledged writes. Until it has caught up with a primary, it cannot become primary, and does not vote for candidates that may also lack those writes. Start all servers. If they still cannot elect a primary, run `check accept-loss %s` to accept the loss"
           .formatted(server, server);
     }
   }
@@ -125,7 +125,7 @@ public sealed interface Condition {
               server,
               entry.text(),
               entry.isNewer()
-                  ? "Install the newer version on this server"
+                  ? "Install the newer version of Holdfast on this server"
                   : "A restart does not help. If other servers have applied the entry, check this machine's memory and disk, and replace the server. Otherwise report the bug, and restore a backup");
     }
   }
@@ -142,9 +142,9 @@ public sealed interface Condition {
               server,
               reason,
               isLast
-                  ? "no in-sync voter has an intact database to copy. Start the servers that are down, restore a backup, or keep this database as it is with `check --accept %s`"
+                  ? "it cannot be repaired, because no in-sync voter has an intact database. Start the servers that are down, restore a backup, or keep this database as it is with `check --accept %s`"
                       .formatted(server)
-                  : "it will be replaced by a copy from an intact server; check the disk");
+                  : "it will be replaced by a snapshot from an intact server; check the disk");
     }
   }
 
@@ -158,9 +158,9 @@ public sealed interface Condition {
     @Override
     public String text() {
       return isDecided
-          ? "the database of %s differs from the majority, and will be replaced by a copy"
+          ? "the database of %s differs from the majority, and will be replaced by a snapshot"
               .formatted(names(differing, " and "))
-          : "the databases of the primary and of %s differ, and no majority shows which one is right, so none is replaced. Start any server that is down, or choose a database: `check` lists the rows that differ, and `check --accept N` keeps those of server N"
+          : "the databases of the primary and of %s differ, and no majority shows which database is correct, so automatic repair is not possible. Start any server that is down. Alternatively, run `check` to list the rows that differ, and then `check --accept N` to keep the database of server N"
               .formatted(names(differing, " and "));
     }
   }
@@ -186,7 +186,7 @@ public sealed interface Condition {
   record BackupLacksFiles(ServerId server, Path backup, int files) implements Unattributed {
     @Override
     public String text() {
-      return "the backup %s lacks %d files, which server %s does not have yet: the files will be added when they arrive, and the backup is retried until it is complete"
+      return "the backup %s lacks %d files, because server %s has not received them yet; they will be added to the backup when they arrive"
           .formatted(backup, files, server);
     }
   }
@@ -194,7 +194,8 @@ public sealed interface Condition {
   record BackupFilesFailed(ServerId server, Path backup, String reason) implements Unattributed {
     @Override
     public String text() {
-      return "the backup %s lacks files: %s".formatted(backup, reason);
+      return "the backup %s lacks files, because they could not be copied: %s"
+          .formatted(backup, reason);
     }
   }
 
@@ -215,18 +216,18 @@ public sealed interface Condition {
   record BackupOverdue(ServerId server, Optional<Duration> age, int hour) implements Unattributed {
     @Override
     public String text() {
-      return "%s: one is due daily at %02d:00 UTC; check the servers' logs for the reason"
-          .formatted(
-              age.map(old -> "the last complete backup is %d h old".formatted(old.toHours()))
-                  .orElse("there is no complete backup"),
-              hour);
+      return age.isPresent()
+          ? "the daily backup is overdue: the last complete backup is %d h old. Backups are scheduled for %02d:00 UTC; check the servers' logs for the cause"
+              .formatted(age.get().toHours(), hour)
+          : "the daily backup is overdue: there is no complete backup. Backups are scheduled for %02d:00 UTC; check the servers' logs for the cause"
+              .formatted(hour);
     }
   }
 
   record ReadOnly(ServerId server) implements SeenByPrimary {
     @Override
     public String text() {
-      return "all writes are stopped for the last backup: run `restore` to create a new cluster from that backup, or `backup --resume` to let this cluster accept writes again";
+      return "all writes are stopped, because an operator requested the last backup of this cluster (`backup --last`); run `restore` to create a new cluster from that backup, or `backup --resume` to let this cluster accept writes again";
     }
   }
 
@@ -234,7 +235,7 @@ public sealed interface Condition {
   record IndexCorrupt(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "server %s has a corrupt index, which it rebuilds at its next start; it restarts automatically if the cluster can tolerate that"
+      return "server %s has a corrupt index in its database, and will rebuild the index at its next start. The server restarts automatically as soon as the cluster can accept writes without it"
           .formatted(server);
     }
   }
@@ -252,9 +253,10 @@ public sealed interface Condition {
               fault,
               restoreFrom
                   .map(
-                      "restart it; if this warning returns, stop it and run `restore %s`"
+                      "restart the server; if this warning returns, stop the server and run `restore %s`"
                           ::formatted)
-                  .orElse("it will be repaired once a majority of the servers has compared rows"));
+                  .orElse(
+                      "the database will be repaired once a majority of the servers have compared their rows"));
     }
   }
 
@@ -287,7 +289,7 @@ public sealed interface Condition {
   record FilesQuarantined(ServerId server, int files) implements Condition {
     @Override
     public String text() {
-      return "server %s has quarantined %d file%s because of a mismatch with its database (see its log): run `check`"
+      return "server %s has quarantined %d file%s that did not match its database; see its log, and run `check`"
           .formatted(server, files, plural(files));
     }
   }
@@ -303,7 +305,7 @@ public sealed interface Condition {
   record FileLimitNear(ServerId server, long percent) implements Unattributed {
     @Override
     public String text() {
-      return "files use %d%% of files.limit: raise the limit on all servers, or see `user files`"
+      return "uploaded files use %d%% of files.limit; raise the limit on all servers, or run `user files` to see who uses the space"
           .formatted(percent);
     }
   }
@@ -336,7 +338,7 @@ public sealed interface Condition {
   record TimeAhead(ServerId server, long aheadMs) implements SeenByPrimary {
     @Override
     public String text() {
-      return "the cluster time is %s ahead of the servers' clocks: it runs slower until they catch up"
+      return "the cluster time is %s ahead of the servers' clocks, and is slowed down until the clocks catch up"
           .formatted(roughly(aheadMs));
     }
   }
@@ -350,7 +352,7 @@ public sealed interface Condition {
       implements SeenByPrimary {
     @Override
     public String text() {
-      return "server %s is behind: it lacks %d entries, the oldest committed %d s ago%s"
+      return "server %s is behind: it lacks %d entries of the log, the oldest of which was committed %d s ago%s"
           .formatted(
               server,
               entries,
@@ -382,7 +384,7 @@ public sealed interface Condition {
   record FilesAwaited(ServerId server, List<ServerId> incomplete) implements SeenByPrimary {
     @Override
     public String text() {
-      return "fewer failures are tolerated until more servers have all files: waiting for %s"
+      return "the cluster tolerates fewer failures than usual until all uploaded files have been copied to %s"
           .formatted(names(incomplete, ", "));
     }
   }
@@ -401,21 +403,21 @@ public sealed interface Condition {
 
     @Override
     public String text() {
-      return "server %s is %s and %s%s"
-          .formatted(
-              server,
-              switch (cause) {
-                case NO_DATABASE -> "without its database";
-                case TOO_FAR_BEHIND -> "too far behind to catch up from the log";
-                case EARLIER_TIMELINE -> "in an earlier timeline";
-                case CORRUPT -> "corrupt";
-              },
-              percent
-                  .map(done -> "is being sent a snapshot (%d %% received)".formatted(done))
-                  .orElse("is waiting for a snapshot"),
-              cause == Cause.CORRUPT
-                  ? ""
-                  : "; until it has caught up, it is not in sync: it acknowledges no writes and adds no fault tolerance");
+      String problem =
+          switch (cause) {
+            case NO_DATABASE -> "has lost its database";
+            case TOO_FAR_BEHIND -> "is too far behind to catch up from the log";
+            case EARLIER_TIMELINE -> "is in an earlier timeline";
+            case CORRUPT -> "has a corrupt database";
+          };
+      String state =
+          percent.isPresent()
+              ? "server %s %s and is being sent a snapshot (%d %% received)"
+                  .formatted(server, problem, percent.get())
+              : "server %s %s and is waiting for a snapshot".formatted(server, problem);
+      return cause == Cause.CORRUPT
+          ? state
+          : state + "; until it has caught up, it is not in sync and adds no fault tolerance";
     }
   }
 
@@ -459,12 +461,14 @@ public sealed interface Condition {
       implements SeenByPrimary {
     private String remedy() {
       if (absent.isEmpty()) {
-        return learners.isEmpty() ? "add another server" : have(learners) + " to catch up first";
+        return learners.isEmpty()
+            ? "add another server"
+            : "wait for %s to catch up".formatted(names(learners, " and "));
       }
       return absent.size() == 1
-          ? "bring back %s with its disk, or remove it and add a new one"
+          ? "bring back %s with its disk, or remove it and add a new server"
               .formatted(names(absent, " and "))
-          : "bring back %s with their disks, or remove them and add new ones"
+          : "bring back %s with their disks, or remove them and add new servers"
               .formatted(names(absent, " and "));
     }
 
@@ -495,7 +499,7 @@ public sealed interface Condition {
       implements Condition {
     @Override
     public String text() {
-      return "server %s continues alone if it has no contact with %s for %s"
+      return "server %s will continue alone once it has had no contact with %s for %s"
           .formatted(
               server, names(others, " and "), ConfigParsers.durationText(takeover.toMillis()));
     }
@@ -590,7 +594,7 @@ public sealed interface Condition {
   record OneWayLinks(ServerId server, Member address, List<ServerId> peers) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s receives nothing from server %s, which tries to reach it at %s port %d: correct that address in servers.properties on all machines, or open that port to the other servers"
+      return "no primary: server %s receives nothing from server %s, because connections to %s port %d do not get through; correct that address in servers.properties on all machines, or open that port to the other servers"
           .formatted(server, ids(peers, ", "), address.host(), address.peerPort());
     }
   }
@@ -608,7 +612,7 @@ public sealed interface Condition {
   record Abstaining(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s does not vote for the available candidates, because its log is corrupt; start all servers, or see `check accept-loss %s`"
+      return "no primary: server %s does not vote for the available candidates, because the end of its log was corrupt and they may lack the lost writes; start all servers, or see `check accept-loss %s`"
           .formatted(server, server);
     }
   }
@@ -635,9 +639,10 @@ public sealed interface Condition {
     @Override
     public String text() {
       return rejecting.isEmpty()
-          ? "no cluster yet: server %s waits for %s. A cluster is bootstrapped when all servers in the config file report that they have no data. To proceed without the missing servers, run `bootstrap`"
+          ? "no cluster yet: server %s cannot reach %s, and bootstraps a cluster only after every server in the config file has confirmed that it has no data. Start the missing servers, or run `bootstrap` to proceed without them"
               .formatted(server, names(missing, ", "))
-          : "no cluster yet: server %s waits: %s".formatted(server, reasons(rejecting));
+          : "no cluster yet: server %s cannot bootstrap a cluster until it is connected to every server in the config file; %s"
+              .formatted(server, reasons(rejecting));
     }
   }
 
@@ -647,7 +652,7 @@ public sealed interface Condition {
   record OldDataPresent(ServerId server, String data) implements Condition {
     @Override
     public String text() {
-      return "no cluster yet: server %s has no data, but its machine has %s. To start without that data, run `bootstrap`"
+      return "no cluster yet: the data directory of server %s is empty, but its machine has %s. To bootstrap a new cluster without that data, run `bootstrap`"
           .formatted(server, data);
     }
   }
@@ -667,14 +672,14 @@ public sealed interface Condition {
     public String text() {
       String there = "server %s belongs to %s".formatted(peer, identity.clusterText());
       if (rejection.isEmpty()) {
-        return "server %s has no data yet: %s, and its primary will send a copy"
+        return "server %s has no data yet: %s, and the primary of that cluster will send the data"
             .formatted(server, there);
       }
       if (!rejection.get().code().equals(PeerLinks.Rejection.NOT_A_MEMBER)) {
         return "server %s has no data and will not bootstrap a cluster: %s, and rejects this server: %s"
             .formatted(server, there, rejection.get().sentence());
       }
-      return "server %s has no data and will not bootstrap a cluster: %s. To add server %s to it, run `add %s %s`"
+      return "server %s has no data and will not bootstrap a cluster: %s. To add server %s to that cluster, run `add %s %s`"
           .formatted(
               server,
               there,
@@ -689,7 +694,7 @@ public sealed interface Condition {
       implements Condition {
     @Override
     public String text() {
-      return "server %s belongs to %s, but server %s belongs to %s. If that is a mistake, decide which data you need; then stop the other server, rename its data directory, and restart it"
+      return "server %s belongs to %s, but server %s belongs to %s. If that is a mistake, decide which cluster to keep; then stop the server that belongs to the other cluster, rename its data directory, and restart it"
           .formatted(server, identity.clusterText(), self, own.clusterText());
     }
   }

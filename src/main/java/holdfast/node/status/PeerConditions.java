@@ -99,7 +99,7 @@ public final class PeerConditions {
       return new PeerLinks.NoLink(
           true,
           ServerStatus.RUNS
-              + " at %s, but does not respond at the address that the other servers use for it: correct its entry in servers.properties on all machines, or open its peer port to them"
+              + " at %s, but does not respond at the address that the other servers use for it: correct its entry in servers.properties on all machines, or open its peer port to the other servers"
                   .formatted(inbound.get(peer)));
     }
     return why.text().equals(ServerStatus.DOWN) && rejections.containsKey(peer)

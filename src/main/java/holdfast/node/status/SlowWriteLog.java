@@ -142,7 +142,7 @@ public final class SlowWriteLog {
         .next(now)
         .ifPresent(more ->
             log.warn(
-                "slow write: {}: queue {}, disk {}, quorum {}{}, apply {}; log index {}{}",
+                "slow write: {} in total (queue {}, disk {}, quorum {}{}, apply {}) at log index {}{}",
                 Durations.format(now - step.arrivedNanos),
                 Durations.format(step.startNanos - step.arrivedNanos),
                 Durations.format(step.syncedNanos - step.startNanos),

@@ -72,12 +72,11 @@ public final class SurvivorTakeover {
         isForced ? replica.forcedSoloMembership() : replica.soloMembership();
     if (membership.isPresent() && isForced) {
       log.warn(
-          "server {} continues alone at an operator's request; writes that only other servers have are missing",
+          "server {} continues alone at an operator's request; it lacks any writes that are stored only on the other servers",
           self);
     } else if (membership.isPresent()) {
       log.warn(
-          "server {} has had no contact with the other voter for {}: it continues alone, and has all"
-              + " acknowledged writes",
+          "server {} has had no contact with the other voter for {}, so it continues alone; no acknowledged write is lost",
           self,
           takeover.map(Duration::toMillis).map(ConfigParsers::durationText).orElse(""));
     }
@@ -97,7 +96,7 @@ public final class SurvivorTakeover {
             : replica.forcedSoloMembership();
     membership.ifPresent(_ ->
         log.warn(
-            "server {} was absent for longer than the log is retained: server {} creates a later timeline for it to join",
+            "server {} was absent for longer than the log is retained, so its timeline cannot be joined; server {} creates a later timeline, which the returning server will join",
             primary,
             self));
     return membership.map(next -> createTimeline(next, true));
@@ -131,7 +130,7 @@ public final class SurvivorTakeover {
               .formatted(self));
     }
     if (operatorRequest.isPresent()) {
-      return Optional.of("another operator's request is still running");
+      return Optional.of("another operator's request to continue alone is still in progress");
     }
     if (replica.isSolo()) {
       return Optional.empty();

@@ -36,7 +36,7 @@ public final class MembershipHistory {
     for (int i = 1; i < stored.size(); i++) {
       Check.that(
           stored.get(i - 1).index() < stored.get(i).index(),
-          "memberships out of order at log index %d",
+          "the stored memberships are out of order at log index %d",
           stored.get(i).index());
     }
     this.commitIndex = appliedIndex;
@@ -97,7 +97,7 @@ public final class MembershipHistory {
         .ifPresent(membership -> {
           Check.that(
               membership.index() == entry.index() && membership.term() == entry.term(),
-              "entry %s contains a membership with position %d@%d",
+              "the membership in log entry %s has the wrong log position %d@%d",
               entry,
               membership.index(),
               membership.term());

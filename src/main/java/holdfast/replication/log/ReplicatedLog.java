@@ -19,8 +19,7 @@ public final class ReplicatedLog {
   private final MembershipHistory memberships;
   private final long cacheBytesMax;
 
-  /// Maps the index at which each term begins in the log to that term. Covers all entries that are
-  /// not compacted.
+  /// Maps the first log index of each term to that term. Covers all entries that are not compacted.
   private final TreeMap<Long, Long> runs = new TreeMap<>();
 
   private final EntryWindow window;
@@ -75,7 +74,7 @@ public final class ReplicatedLog {
     }
     Check.that(
         compactedPosition.index() <= appliedIndex && appliedIndex <= last.index(),
-        "stored log violates compacted <= applied <= last: compacted %s, applied %d, last %s",
+        "the stored log is inconsistent: the applied index is outside the log (compacted %s, applied %d, last %s)",
         compactedPosition,
         appliedIndex,
         last);
@@ -83,7 +82,7 @@ public final class ReplicatedLog {
         last.equals(compactedPosition)
             || (runs.firstKey() == compactedPosition.index() + 1
                 && runs.lastEntry().getValue() == last.term()),
-        "the stored log is inconsistent: its index of terms %s does not cover the entries from %s to %s",
+        "the stored log is inconsistent: its table of terms %s does not cover the entries from %s to %s",
         runs,
         compactedPosition,
         last);
@@ -354,7 +353,7 @@ public final class ReplicatedLog {
       LogEntry entry = found.get(i);
       Check.that(
           entry.index() == fromIndex + i && matches(entry.position()),
-          "read entry %s from disk, expected %s",
+          "the log on disk returned entry %s, but entry %s was expected",
           entry,
           positionAt(fromIndex + i));
     }
@@ -364,7 +363,7 @@ public final class ReplicatedLog {
   public void onCompacted(LogPosition upTo) {
     Check.that(
         upTo.index() <= cachedIndex && upTo.index() >= compactedPosition.index() && matches(upTo),
-        "invalid compaction up to %s: the log is applied and synced up to %d, and compacted up to %s",
+        "cannot compact the log up to %s: that is not an applied and synced entry of this log (applied and synced up to %d, already compacted up to %s)",
         upTo,
         cachedIndex,
         compactedPosition);
@@ -488,7 +487,7 @@ public final class ReplicatedLog {
     void append(LogEntry entry) {
       Check.that(
           entry.index() == endIndex(),
-          "entry %s does not follow the last index in memory, %d",
+          "cannot append entry %s: the entries in memory end at index %d",
           entry,
           endIndex() - 1);
       slots.add(entry);

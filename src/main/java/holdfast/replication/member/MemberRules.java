@@ -145,7 +145,7 @@ public record MemberRules(
   private Optional<String> reasonNotToAdd(Member wanted) {
     if (current.isRetired(wanted.id())) {
       return Optional.of(
-          "the id %s belonged to a former member, and ids are never reused; choose a new one"
+          "the id %s belonged to a former member, and ids are never reused; choose a new id"
               .formatted(wanted.id()));
     }
     if (current.members().size() >= Membership.MEMBERS_MAX) {
@@ -155,7 +155,7 @@ public record MemberRules(
     for (Member member : current.members()) {
       if (wanted.key().isPresent() && wanted.key().equals(member.key())) {
         return Optional.of(
-            "this data directory belongs to server %s: a new server needs an empty one"
+            "this data directory belongs to server %s; start the new server with an empty data directory"
                 .formatted(member.id()));
       }
     }
@@ -220,7 +220,7 @@ public record MemberRules(
                 : "server %s is not responding: start it, or remove it first".formatted(voter));
       }
     }
-    return "server %s is needed: without it there would be %d voters, %d of them in sync, and writes need %d; %s"
+    return "server %s is needed and cannot be removed yet: %d voters would remain, with only %d of them in sync, but writes need %d; %s"
         .formatted(
             id,
             voters.size(),

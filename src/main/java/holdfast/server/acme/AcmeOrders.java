@@ -124,19 +124,22 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     CompletableFuture<String> request = new CompletableFuture<>();
     if (!views.current().isPrimary()) {
       throw new RequestRejectedException(
-          ErrorCode.BAD_REQUEST, "only the primary orders certificates");
+          ErrorCode.BAD_REQUEST, "cannot order a certificate: this server is not the primary");
     }
     if (!requests.offer(request)) {
-      throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "another order is already waiting");
+      throw new RequestRejectedException(
+          ErrorCode.BAD_REQUEST, "another certificate order is already queued");
     }
     try {
       String fault = request.get(ORDER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       if (!fault.isEmpty()) {
-        throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "the order failed: " + fault);
+        throw new RequestRejectedException(
+            ErrorCode.BAD_REQUEST, "the certificate order failed: " + fault);
       }
     } catch (ExecutionException | TimeoutException e) {
       throw new RequestRejectedException(
-          ErrorCode.TIMEOUT, "the result of the order is not known yet: check `status`");
+          ErrorCode.TIMEOUT,
+          "the result of the certificate order is not known yet; check `status`");
     }
   }
 
@@ -280,7 +283,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     }
     if (!result.fault().isEmpty()) {
       log.warn(
-          "no public certificate for some of the names {}: {}",
+          "no public certificate was issued for one or more of the names {}: {}",
           String.join(", ", names),
           result.fault());
     }
@@ -326,7 +329,9 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     TlsAlpn01Challenge challenge =
         authorization
             .findChallenge(TlsAlpn01Challenge.class)
-            .orElseThrow(() -> new AcmeException("the authority does not offer tls-alpn-01"));
+            .orElseThrow(() ->
+                new AcmeException(
+                    "the certificate authority does not offer the tls-alpn-01 challenge"));
     store(
         attempt.challenge(
             authorization.getIdentifier().getDomain(), challenge.getAcmeValidation()));
@@ -341,7 +346,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     }
     if (status != Status.VALID) {
       throw new AcmeException(
-          "the authority has not finished within " + STEP_TIMEOUT.toMinutes() + " min");
+          "the certificate authority has not finished within " + STEP_TIMEOUT.toMinutes() + " min");
     }
   }
 
@@ -379,7 +384,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         switch (type.substring(type.lastIndexOf(':') + 1)) {
           case "rateLimited" -> "the CA's rate limit is reached: wait for the next attempt";
           case "dns" -> "create DNS records that point the name to the servers";
-          case "caa" -> "allow this authority in the CAA record of the name";
+          case "caa" -> "allow this certificate authority in the CAA record of the name";
           case "connection", "tls", "unauthorized" ->
               "the name must resolve only to the cluster's servers, and their port 443 must be reachable from the internet";
           default -> "if this persists, set tls.certificate to a certificate of your own";
@@ -406,7 +411,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
       }
     }
     throw new IllegalStateException(
-        "cannot replicate the certificate's state to a majority of the servers");
+        "cannot replicate the state of the certificate order to a majority of the servers");
   }
 
   /// Waits until all servers that are up have reached this server's applied index.

@@ -225,7 +225,7 @@ public record AcmeState(
             ? "no public certificate for " + domain
             : expiresSoon
                 ? "the public certificate expires at " + used.get().getNotAfter().toInstant()
-                : "the public certificate lacks " + String.join(", ", missing);
+                : "the public certificate does not cover " + String.join(", ", missing);
     return Optional.of(
         "%s: %s; next attempt at %s, or run `certificate` to retry now"
             .formatted(what, fault, Instant.ofEpochMilli(next).truncatedTo(ChronoUnit.SECONDS)));

@@ -60,7 +60,7 @@ final class BootstrapDecisionTest {
   void aMajorityWithoutDataIsNotEnough() {
     linked.put(new ServerId(1), EMPTY);
     assertEquals(new BootstrapDecision.PeersMissing(List.of(new ServerId(3))), decide(false));
-    assertTrue(message().contains("waits for server 3"), this::message);
+    assertTrue(message().contains("cannot reach server 3"), this::message);
     assertTrue(message().contains("`bootstrap`"), this::message);
     linked.put(new ServerId(3), EMPTY);
     assertEquals(new BootstrapDecision.Proceed(), decide(false));
@@ -97,7 +97,7 @@ final class BootstrapDecisionTest {
             new DirectoryContent(0, 0, Optional.of("older data in data/server-3.old-1"))));
     assertTrue(message().contains("older data in data/server-3.old-1"), this::message);
     oldData = Optional.of("older data in data/server-2.old-1");
-    assertTrue(message().contains("server 2 has no data"), this::message);
+    assertTrue(message().contains("directory of server 2 is empty"), this::message);
     assertEquals(new BootstrapDecision.Proceed(), decide(true));
   }
 
@@ -123,6 +123,6 @@ final class BootstrapDecisionTest {
             FULL, Optional.of(new PeerLinks.Rejection("LOST_DISK", "replace it"))));
     assertTrue(message().endsWith("replace it"), this::message);
     clusterPeers.put(new ServerId(3), new BootstrapDecision.ClusterPeer(FULL, Optional.empty()));
-    assertTrue(message().contains("will send a copy"), this::message);
+    assertTrue(message().contains("will send the data"), this::message);
   }
 }

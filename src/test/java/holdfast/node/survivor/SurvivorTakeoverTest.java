@@ -230,7 +230,7 @@ final class SurvivorTakeoverTest {
     SurvivorTakeover takeover = takeoverOf(new TestCore(SETTINGS, 1, "1 2 3"));
     CompletableFuture<ChangeResult> first = new CompletableFuture<>();
     takeover.continueAlone(first);
-    assertMentions(rejection(survive(takeover)), "still running");
+    assertMentions(rejection(survive(takeover)), "still in progress");
     assertFalse(first.isDone());
   }
 
@@ -277,7 +277,7 @@ final class SurvivorTakeoverTest {
     assertEquals(Role.PRIMARY, core.replica.role());
     takeover.onTime(System.nanoTime());
     assertFalse(result.isDone(), "a crash now would lose it");
-    assertMentions(rejection(survive(takeover)), "still running");
+    assertMentions(rejection(survive(takeover)), "still in progress");
     takeover.onTime(System.nanoTime() + SurvivorTakeover.REQUEST_TIMEOUT_NANOS);
     assertMentions(
         assertInstanceOf(ChangeResult.Unknown.class, resultOf(result)).message(),
