@@ -33,7 +33,7 @@ final class Checkpointer implements AutoCloseable {
   private static final Duration COPY_INTERVAL = Duration.ofMillis(50);
 
   /// Once this much time has passed since the last checkpoint, a checkpoint runs even if only a few
-  /// pages are waiting.
+  /// pages remain to be copied.
   private static final Duration IDLE = Duration.ofSeconds(5);
 
   /// A checkpoint starts once this many pages are waiting to be copied. A lower value would waste

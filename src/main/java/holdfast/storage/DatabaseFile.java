@@ -83,7 +83,7 @@ public final class DatabaseFile {
       return;
     }
     throw DataDirectory.corruptionError(
-        data.file(DataDirectory.LOG), "there is a database, but no log");
+        data.file(DataDirectory.LOG), "the data directory contains a database but no log");
   }
 
   /// What to do about the files that the previous process has left behind.
@@ -245,7 +245,8 @@ public final class DatabaseFile {
     Files.move(data.file(REBUILT), data.main(), StandardCopyOption.ATOMIC_MOVE);
     data.sync();
     log.warn(
-        "{}: only derived data was corrupt, and has been rebuilt; check the disk", data.main());
+        "{} was corrupt, but has been rebuilt from its rows, all of which were readable; check the disk",
+        data.main());
   }
 
   /// Opens the conversation index, after rebuilding all indexes if a rebuild was scheduled. Also
@@ -312,7 +313,8 @@ public final class DatabaseFile {
       }
       SnapshotState state = SnapshotState.of(main);
       if (EntryId.indexOf(state.appliedId()) != state.position().index()) {
-        throw new DiskFailedException(data.main(), "the applied index is invalid");
+        throw new DiskFailedException(
+            data.main(), "the applied index does not match the id of the last applied command");
       }
       main.run("PRAGMA journal_mode=WAL");
     }
@@ -326,7 +328,7 @@ public final class DatabaseFile {
       ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));
       if (Byte.toUnsignedInt(header.get(WRITE_VERSION_AT)) > WRITE_VERSION_MAX
           || Integer.toUnsignedLong(header.getInt(SCHEMA_FORMAT_AT)) > SCHEMA_FORMAT_MAX) {
-        throw new DiskFailedException(file, "the header is invalid");
+        throw new DiskFailedException(file, "the SQLite file header is invalid");
       }
     }
   }
@@ -370,11 +372,13 @@ public final class DatabaseFile {
       case EMPTY -> {}
       case OTHER_CLUSTER -> recreate(data, "belongs to another cluster");
       case OLDER_THAN_LOG -> recreate(data, "is older than the log");
-      case CORRUPT_CLUSTER_ID -> recreate(data, "is corrupt (its cluster id and key salt differ)");
+      case CORRUPT_CLUSTER_ID ->
+          recreate(data, "is corrupt (its cluster id or key salt is invalid)");
       case AHEAD_OF_LOG ->
           throw DataDirectory.corruptionError(
               data.file(DataDirectory.LOG),
-              "it lacks entry %s, which the database has applied".formatted(state.position()));
+              "the log lacks entry %s, which the database has already applied"
+                  .formatted(state.position()));
       case CONSISTENT -> correctSalt(entries.cluster(), state, data);
     }
   }
@@ -403,9 +407,11 @@ public final class DatabaseFile {
   }
 
   /// Returns whether the database's cluster id or key salt is corrupt. Bootstrapping sets both to
-  /// the same value, so a difference reveals corruption. The check is skipped unless the log still
-  /// begins with the bootstrap entry, because the values legitimately differ in a restored cluster.
-  /// It is also skipped once the log has its own copy of the two values.
+  /// the same value, so a difference reveals corruption.
+  ///
+  /// In a restored cluster, the two values legitimately differ. The log of a restored cluster does
+  /// not begin with the bootstrap entry, so only a log that begins with that entry is checked. The
+  /// check is also skipped once the log has its own copy of the two values.
   private static boolean hasCorruptClusterId(LogFiles entries, SnapshotState state) {
     return entries.cluster().equals(LogFiles.Cluster.UNKNOWN)
         && entries.start().index() == 0

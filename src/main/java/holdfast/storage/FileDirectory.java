@@ -81,7 +81,9 @@ public final class FileDirectory {
   }
 
   private static void checkThread() {
-    Check.that(!Thread.currentThread().isVirtual(), "file I/O on a virtual thread");
+    Check.that(
+        !Thread.currentThread().isVirtual(),
+        "uploaded files must not be accessed from a virtual thread");
   }
 
   /// Opens this directory's copy of `file`. The caller closes the stream.
@@ -228,7 +230,8 @@ public final class FileDirectory {
     return bytesToCopy;
   }
 
-  /// Returns false if `source` is on another mount, or hard links are not supported.
+  /// Adds `file` to this directory as a hard link to the copy in `source`. Returns false if
+  /// `source` is on another mount, or hard links are not supported.
   private boolean link(FileDirectory source, StoredFile file) throws IOException {
     OwnerOnly.createDirectories(path(file).getParent());
     try {

@@ -388,7 +388,9 @@ public final class Reads {
       OptionalLong before,
       OptionalLong after,
       int limit) {
-    Check.that(before.isEmpty() || after.isEmpty(), "history takes before or after, not both");
+    Check.that(
+        before.isEmpty() || after.isEmpty(),
+        "a history query must not specify both `before` and `after`");
     checkLimit(limit);
     return indexed((main, rows) ->
         new ConversationReads(main, rows).history(account, conversation, before, after, limit));
@@ -403,7 +405,9 @@ public final class Reads {
       OptionalLong before,
       OptionalLong after,
       int limit) {
-    Check.that(before.isEmpty() || after.isEmpty(), "timeline takes before or after, not both");
+    Check.that(
+        before.isEmpty() || after.isEmpty(),
+        "a timeline query must not specify both `before` and `after`");
     checkLimit(limit);
     return indexed((main, rows) ->
         new ConversationReads(main, rows).timeline(account, conversation, before, after, limit));
@@ -622,7 +626,7 @@ public final class Reads {
     awaitAnnounced();
     Check.that(
         upToId <= appliedId,
-        "missed events requested up to %d, but the applied id is %d",
+        "cannot read missed events up to id %d: commands have been applied only up to id %d",
         upToId,
         appliedId);
     Timelines seen = timelines;

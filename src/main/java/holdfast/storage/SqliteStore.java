@@ -83,7 +83,8 @@ public final class SqliteStore implements Store, AutoCloseable {
   private OptionalLong openSinceNanos = OptionalLong.empty();
 
   /// True if the last commit failed because the disk was full. Until a commit succeeds, every
-  /// transaction is due immediately, because only a commit shows whether there is space again.
+  /// transaction is committed without the usual delay, because only a commit shows whether there is
+  /// space again.
   private boolean commitFailed;
 
   /// The `DedupFreeze` for which `bytesBeforeFreeze` was computed. `bytesBeforeFreeze` caches the

@@ -102,9 +102,10 @@ public interface Store extends LogReader {
   /// `keepBytes` remain. `upToIndex` must be committed to the database. Returns the new start of
   /// the log, or empty if nothing was deleted.
   ///
-  /// Compaction is suspended, except for dropping corrupt files, while an unreachable member that
-  /// was demoted from voter may still return with writes that only it has (survivor rule 8). Those
-  /// writes can only be identified by comparing that member's log with this server's log.
+  /// An unreachable member that was demoted from voter may return with writes that no other server
+  /// has. Those writes can only be identified by comparing that member's log with this server's
+  /// log. Compaction is therefore suspended while such a member may still return (survivor rule 8).
+  /// Corrupt files are dropped even then.
   Optional<LogPosition> compact(long upToIndex, long keepBytes);
 
   /// If a corrupt log file has been found, returns the index up to which the log must be compacted

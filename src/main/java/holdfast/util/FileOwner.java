@@ -55,7 +55,7 @@ public final class FileOwner {
         return "%s belongs to %s, but this process runs as %s: run chown -R %s %s"
             .formatted(file, owner, user, user, tree);
       }
-      return "%s belongs to %s, but this process runs as %s: run it as %s, or change the owner with chown -R %s %s"
+      return "%s belongs to %s, but this process runs as %s: run the program as %s, or change the owner with chown -R %s %s"
           .formatted(file, owner, user, owner, user, tree);
     } catch (IOException e) {
       return wanted + " is not accessible to " + user;
@@ -72,7 +72,7 @@ public final class FileOwner {
     Optional<String> owner = ownerForRoot(existing);
     if (owner.isPresent()) {
       return Optional.of(
-          "%s belongs to %s, who would be unable to open files that root creates there: run the server as %2$s (sudo -u %2$s)"
+          "%s belongs to user %s, who could not open the files that a server running as root would create there; run the server as %2$s (sudo -u %2$s)"
               .formatted(existing, owner.get()));
     }
     if (!exists) {

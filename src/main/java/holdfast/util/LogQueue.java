@@ -45,7 +45,7 @@ public final class LogQueue extends AsyncAppender {
               LogQueue.class.getName(),
               ((LoggerContext) getContext()).getLogger(LogQueue.class),
               Level.WARN,
-              "dropped {} log lines here: the log output was blocked",
+              "dropped {} log lines before this line, because the log output was blocked",
               null,
               new Object[] {dropped}));
       dropped = 0;

@@ -11,8 +11,9 @@ import java.util.Optional;
 /// not hide the lines of other sources. Only a bounded number of keys is tracked; all further keys
 /// share a single limit.
 public final class LogThrottle {
-  /// The maximum length of the rate-limit interval that all untracked keys share. The interval is
-  /// kept short so that a flood from many keys suppresses the lines of a new key only briefly.
+  /// All untracked keys share one rate limit; this is the maximum length of its interval. The
+  /// interval is kept short so that a flood from many keys suppresses the lines of a new key only
+  /// briefly.
   private static final long OVERFLOW_INTERVAL_NANOS_MAX = Duration.ofMinutes(1).toNanos();
 
   private final long intervalNanos;

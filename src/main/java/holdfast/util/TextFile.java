@@ -24,7 +24,8 @@ public final class TextFile {
   /// @throws NotTextException if it is too large, or not UTF-8
   public static String read(Path file) throws IOException {
     if (Files.size(file) > BYTES_MAX) {
-      throw new NotTextException("larger than 1MiB; is this the right file?");
+      throw new NotTextException(
+          "the file is larger than the limit of 1 MiB; check that the path is correct");
     }
     try {
       String text = Files.readString(file);
@@ -54,7 +55,7 @@ public final class TextFile {
     String cause =
         charset.equals("UTF-8")
             ? ""
-            : "; this process has no locale with UTF-8 (file names are "
+            : "; this process does not use a UTF-8 locale (file names are encoded as "
                 + charset
                 + "): start it with LC_ALL=C.UTF-8";
     return "not a path: " + e.getReason() + cause;

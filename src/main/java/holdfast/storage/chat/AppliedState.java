@@ -109,7 +109,7 @@ public final class AppliedState {
   public void setApplied(long index, long id, byte[] runningDigest) {
     Check.that(
         index >= values.appliedIndex && id >= values.appliedId,
-        "applied index went backwards: %d (id %d) after %d (id %d)",
+        "cannot set the applied index back to %d (id %d) from %d (id %d)",
         index,
         id,
         values.appliedIndex,
@@ -126,13 +126,16 @@ public final class AppliedState {
   }
 
   void setTime(long time) {
-    Check.that(time >= values.time, "time went backwards: %d after %d", time, values.time);
+    Check.that(
+        time >= values.time, "cannot set the cluster time back to %d from %d", time, values.time);
     values = values.with(time, values.identity, values.freeze, values.commandVersion);
   }
 
   void setClusterIdentity(String clusterId, byte[] tokenKey) {
     Check.that(
-        clusterId().isEmpty(), "already bootstrapped as cluster %s", values.identity.clusterId);
+        clusterId().isEmpty(),
+        "cannot bootstrap a cluster: this database already belongs to cluster %s",
+        values.identity.clusterId);
     values =
         values.with(
             values.time,

@@ -149,7 +149,8 @@ public final class ChatRows {
   private boolean requireName(String found, String expected) {
     if (!expected.equals(found)) {
       throw new DiskFailedException(
-          main.file(), "row and index disagree about the name " + expected);
+          main.file(),
+          "the index entry for the name " + expected + " points to a row with a different name");
     }
     return true;
   }

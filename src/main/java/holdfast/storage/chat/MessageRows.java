@@ -198,7 +198,8 @@ final class MessageRows {
   /// Counts the room's messages after `seq` that mention the account, up to `MENTIONS_MAX`. Deleted
   /// and hidden messages are excluded.
   long mentionsAfter(long account, ConversationId room, long seq) {
-    Check.that(room.isRoom(), "only rooms have mentions");
+    Check.that(
+        room.isRoom(), "cannot count mentions in a direct conversation: only rooms have mentions");
     return main.query(
             "SELECT count(*) FROM (SELECT DISTINCT id, seq FROM mention WHERE account IN (?1, "
                 + ChatState.ALL_MEMBERS

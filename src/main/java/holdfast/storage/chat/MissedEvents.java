@@ -5,8 +5,8 @@ import java.util.List;
 
 /// The events that an account missed while it was offline.
 public sealed interface MissedEvents {
-  /// The part number for a position that comes after all events of a command. A command's events
-  /// are numbered by part, and no event has a number this high.
+  /// The part number that stands for "after all events of this command". Each event of a command
+  /// has a part number, and no event has a number this high.
   int WHOLE_COMMAND = Integer.MAX_VALUE;
 
   /// A page of events in log order. One call scans a limited range of the log, so a page may have

@@ -328,8 +328,8 @@ public final class MissedEventsScan {
       return fromPart < 0 ? from : from + 1;
     }
 
-    /// Returns the id of the first command to scan. A command can produce several events, so the
-    /// command at the start position is included unless that position is past all of them.
+    /// Returns the first id to scan in tables that can have several events per command. The command
+    /// at the start position is included, unless that position is past all of the command's events.
     long fromUnfinished() {
       return fromPart == MissedEvents.WHOLE_COMMAND ? from + 1 : from;
     }

@@ -1158,7 +1158,9 @@ public final class SqliteChatState implements ChatState {
   }
 
   private static void updateOneRow(PreparedQuery query) {
-    Check.that(query.update() == 1, "the row to update is missing");
+    Check.that(
+        query.update() == 1,
+        "an update or deletion did not affect exactly one row; the row may be missing");
   }
 
   /// An LRU cache of rows, confined to the replica thread. Code that changes a row must call

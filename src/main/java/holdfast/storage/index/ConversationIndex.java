@@ -236,7 +236,8 @@ public final class ConversationIndex {
     }
   }
 
-  /// Moves a read position. Also merges as many rows of the full memtable as `MERGE_PACE` requires.
+  /// Moves a read position. Also writes some rows of the full memtable to the database, so that
+  /// merging keeps the pace set by `MERGE_PACE`.
   public void addMark(long id, long account, ConversationId conversation, long seq) {
     Memtables now = memtables;
     now.filling.addPosition(id, account, conversation, seq);

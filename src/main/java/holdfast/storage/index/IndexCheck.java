@@ -94,7 +94,7 @@ public final class IndexCheck {
         .list(row -> row.getString(1).replace('\n', ' '))
         .forEach(this::add);
     if (mergePoint < 0 || mergePoint > main.number("SELECT applied_id FROM state")) {
-      add("the merge point of the index is invalid");
+      add("the merge point of the conversation index is missing or out of range");
     }
   }
 
@@ -215,7 +215,9 @@ public final class IndexCheck {
         .keySet()
         .forEach(key -> {
           if (key.low != 0 && isMerged(key) && !isListed(key)) {
-            add("the index does not list %s for both accounts".formatted(key));
+            add(
+                "%s is missing from the conversation list of at least one of its participants"
+                    .formatted(key));
           }
         });
   }

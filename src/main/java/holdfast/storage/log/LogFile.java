@@ -156,8 +156,9 @@ final class LogFile {
     return lastRecordOffset > PAGE_BYTES;
   }
 
-  /// Returns whether appending `step` would make the file longer than `fileBytes`. Also counts the
-  /// space for an empty step, which must follow every change of term, vote or membership.
+  /// Returns whether appending `step` would make the file longer than `fileBytes`. The calculation
+  /// includes space for an additional empty step, because an empty step must follow every change of
+  /// term, vote or membership.
   boolean overflows(Step step, long fileBytes) {
     return end + padded(step.bytes()) + padded(STEP_BYTES) > fileBytes;
   }

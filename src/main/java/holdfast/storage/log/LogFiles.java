@@ -341,16 +341,17 @@ public final class LogFiles implements LogReader, AutoCloseable {
       case EMPTY -> {
         return;
       }
-      case TORN -> log.warn("{}: it is a torn write, so it was never acknowledged", record);
+      case TORN ->
+          log.warn("{}: the record was only partly written, so it was never acknowledged", record);
       case CORRUPT_WITHOUT_ENTRIES -> {
         corruptionFiles.quarantine(file, dropped);
-        log.warn("{}: it is corrupt, but contained no entries; check the disk", record);
+        log.warn("{}: the record is corrupt, but contained no entries; check the disk", record);
       }
       case CORRUPT -> {
         corruptionFiles.markLostTail(lostTailTerm);
         corruptionFiles.quarantine(file, dropped);
         log.error(
-            "{}: it is corrupt, and may have contained acknowledged entries; check the disk",
+            "{}: the record is corrupt, and may have contained acknowledged entries; check the disk",
             record);
       }
     }
@@ -663,9 +664,9 @@ public final class LogFiles implements LogReader, AutoCloseable {
   ///
   /// @param entries consecutive entries, which replace all entries from their first index on
   public void append(HardState state, List<LogEntry> entries, long committed) {
-    // If the disk filled up while the empty step after the previous step was being written, the
-    // caller retries that previous step even though it was saved. So skip any committed entries
-    // that are already in the log.
+    // Skip any committed entries that are already in the log. The caller passes such entries when
+    // it retries a step that was in fact saved: this happens if the disk filled up only while the
+    // empty step after it was being written.
     List<LogEntry> added =
         needsEmptyStep
             ? entries.stream()
@@ -706,7 +707,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
       long first = entries.getFirst().index();
       Check.that(
           first > commitIndex,
-          "entry %d would replace a committed entry; commit index %d",
+          "cannot append entry %d: it would replace a committed entry (the commit index is %d)",
           first,
           commitIndex);
       before = positionAt(first - 1);
@@ -715,7 +716,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
       if (entry.index() != before.index() + 1 || entry.term() < before.term()) {
         Check.that(
             false,
-            "cannot append entry %s after %s: its index is not the next one, or its term is lower",
+            "cannot append entry %s after %s: indexes must be consecutive, and terms must not decrease",
             entry,
             before);
       }

@@ -64,7 +64,7 @@ public final class LogRepair {
     boolean isKnown = summary.knows(applied);
     if (entries.lostTailTerm() > 0 && applied.index() > entries.commitIndex() && !isKnown) {
       log.warn(
-          "the corrupt log record contained entries that were already applied to the database: starting a new log after {}",
+          "the last log record was corrupt, but the database has already applied its entries; starting a new log after entry {}",
           applied);
       entries.quarantineFiles(applied.index(), applied.index());
       entries.resetWithLostTail(summary.continuedTo(applied));
@@ -77,7 +77,7 @@ public final class LogRepair {
     long committed = Math.max(entries.commitIndex(), isKnown ? applied.index() : 0);
     if (corruptUpTo.getAsLong() > committed) {
       log.warn(
-          "the corrupt log file may contain entries after index {}, the last one known to be committed",
+          "a corrupt log file may contain entries that are not known to be committed; starting a new log after the commit index {}",
           committed);
       entries.quarantineFiles(applied.index(), Long.MAX_VALUE);
       entries.resetWithLostTail(summary.upTo(committed));

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /// Reads as much as SQLite can from the tables of a corrupt database. It works on a scratch copy,
 /// in which it rewrites the header and the schema, and removes the SQL indexes. No data is lost
-/// that way, because all three can be reconstructed.
+/// that way, because the header, the schema and the indexes can all be reconstructed.
 final class CorruptDatabase implements AutoCloseable {
   // The database header: sqlite.org/fileformat.html, §1.3.
   private static final byte[] FORMAT =
@@ -150,7 +150,8 @@ final class CorruptDatabase implements AutoCloseable {
     }
   }
 
-  /// Reads one table. Its key is the first column of the primary key, always an integer.
+  /// Reads one table. In this class, a row's *key* is the first column of its primary key, which is
+  /// always an integer.
   private final class TableScan {
     private final String select;
     private final String key;

@@ -142,6 +142,9 @@ public final class DirectorySeeder {
     correctTimes(sqlite, time - cluster.createdAt(), cluster.createdAt());
   }
 
+  /// Corrects the stored times if the old cluster's clock was ahead. Timestamps later than `now`
+  /// are set to `now`, and expiry times are moved back by `aheadMs`.
+  ///
   /// @param aheadMs how far the old cluster's clock was ahead
   private static void correctTimes(Sqlite sqlite, long aheadMs, long now) {
     if (aheadMs <= 0) {

@@ -49,7 +49,10 @@ record LostOutcomes(long knownIndex, Set<Digest> rejected) {
         } catch (RuntimeException e) {
           // A corrupt database can break any invariant. Carry on, because the failure must not
           // prevent the snapshot from replacing that database.
-          log.warn("cannot apply the rest of the log to {}", database, e);
+          log.warn(
+              "cannot apply the remaining log entries to {}, so the outcomes of their writes are unknown",
+              database,
+              e);
         } finally {
           main.rollBack();
         }

@@ -53,7 +53,7 @@ final class MessageSalvage {
             .with(Message.Kind.values().length - 1)
             .update();
     if (invalid > 0) {
-      losses.add("invalid rows dropped from table message: " + invalid);
+      losses.add("table message: invalid rows were dropped (rows affected: %d)".formatted(invalid));
     }
     dropInvalidFiles();
     compareWithOldIndex();
@@ -277,7 +277,7 @@ final class MessageSalvage {
         target.query("UPDATE message SET seq = ? WHERE id = ?").with(seq, id).update());
     counts.forEach((conversation, count) ->
         losses.add(
-            "%s: renumbered messages: %d"
+            "%s: messages were renumbered (rows affected: %d)"
                 .formatted(nameOf(conversation.low(), conversation.high()), count)));
   }
 

@@ -83,7 +83,7 @@ public record OfflineDirectory(
     return StoreException.rejected(
         LogFiles.existsIn(directory)
             ? directory
-                + " has a log but no database. If the surviving servers, including this one, are a majority, just start them: nothing is lost. Otherwise copy holdfast.db* into it from another directory, or leave it out"
+                + " has a log but no database. If this server and the other surviving servers form a majority, just start them; nothing is lost. Otherwise copy holdfast.db* from another server's data directory into this directory, or run the command without this directory"
             : directory + " is not a server's data directory");
   }
 
@@ -93,7 +93,7 @@ public record OfflineDirectory(
       return LogFiles.inspect(directory, memberships);
     } catch (DiskFailedException | IOException e) {
       throw StoreException.rejected(
-          "the log of %s is missing or corrupt (%s). If there is no better directory, restore from %s alone, which may lack the latest acknowledged messages"
+          "the log of %s is missing or corrupt (%s). If no other server has an intact data directory, restore from %s instead; that database may lack the latest acknowledged messages"
               .formatted(directory, e.getMessage(), directory.resolve(DataDirectory.MAIN)));
     }
   }

@@ -51,7 +51,7 @@ final class RowVerifier {
     String fault = index.corruption().reportDisagreement(low, high, seq);
     throw new DiskFailedException(
         database,
-        "%s, so this database cannot be copied until other servers confirm its rows. Start any server that is down; if no other server has a database, stop all servers and run `restore %s`"
+        "%s. This database cannot be copied until a comparison with other servers has confirmed its rows, so start any server that is down. If no other server has a database, stop all servers and run `restore %s`"
             .formatted(fault, database));
   }
 

@@ -42,47 +42,47 @@ public final class Salvage {
       List.of(
           new Repair(
               "mark",
-              "invalid rows dropped from table mark",
+              "invalid rows were dropped",
               "DELETE FROM mark WHERE " + MessageSalvage.INVALID_LOCATION + " OR account < 1"),
           new Repair(
               "message_change",
-              "invalid rows dropped from table message_change",
+              "invalid rows were dropped",
               "DELETE FROM message_change WHERE "
                   + MessageSalvage.INVALID_LOCATION
                   + " OR kind NOT BETWEEN 0 AND 5"),
           new Repair(
               "room",
-              "rooms whose pins are lost",
+              "invalid lists of pinned messages were cleared",
               "UPDATE room SET pins = '' WHERE pins GLOB '*[^0-9 ]*'"),
           new Repair(
               "room_member",
-              "members whose role is lost",
+              "invalid roles were reset to ordinary member",
               "UPDATE room_member SET role = 0 WHERE role NOT BETWEEN 0 AND 2"),
           new Repair(
               "room_event",
-              "invalid rows dropped from table room_event",
+              "invalid rows were dropped",
               "DELETE FROM room_event WHERE change NOT IN " + namesOf(RoomChange.values())),
           new Repair(
               "admin_action",
-              "invalid rows dropped from table admin_action",
+              "invalid rows were dropped",
               "DELETE FROM admin_action WHERE kind NOT IN " + namesOf(AdminAction.Kind.values())),
           new Repair(
               "import_item",
-              "invalid rows dropped from table import_item",
+              "invalid rows were dropped",
               "DELETE FROM import_item WHERE low NOT BETWEEN 0 AND high OR (locked AND high = 0)"),
           new Repair(
               "request",
-              "rejected requests whose reason is lost",
+              "invalid rejection codes were replaced with BAD_REQUEST",
               "UPDATE request SET code = '%s' WHERE code <> '' AND code NOT IN %s"
                   .formatted(RejectionCode.BAD_REQUEST, namesOf(RejectionCode.values()))),
           new Repair(
               "room_option",
-              "rooms whose posting permission is lost, now archived",
+              "rooms with an invalid posting permission were archived",
               "UPDATE room_option SET posting = '%s' WHERE posting NOT IN %s"
                   .formatted(Posting.NOBODY, namesOf(Posting.values()))),
           new Repair(
               "room",
-              "rooms whose name is lost, now private and named #lost-ID",
+              "lost rooms were recreated as private rooms named #lost-ID",
               """
               INSERT INTO room(id, name, topic, private, closed, members)
                 SELECT room, '#lost-' || room, '', 1, 0, count(*) FROM room_member
@@ -90,7 +90,7 @@ public final class Salvage {
               """),
           new Repair(
               "account",
-              "lost accounts, recreated as lost-ID without a password",
+              "lost accounts were recreated without a password, under the name lost-ID",
               """
               INSERT INTO account(id, username, password_hash, generation, created, last_seen)
                 SELECT account, 'lost-' || account, '%s', 0, 0, 0 FROM (
@@ -102,7 +102,7 @@ public final class Salvage {
                   .formatted(Webhook.NO_PASSWORD)),
           new Repair(
               "room",
-              "rooms whose member count was corrected",
+              "wrong member counts were corrected",
               """
               UPDATE room SET members = (SELECT count(*) FROM room_member WHERE room = id)
                 WHERE closed = 0 AND members <> (SELECT count(*) FROM room_member WHERE room = id)
@@ -194,7 +194,7 @@ public final class Salvage {
     for (Repair repair : REPAIRS) {
       int rows = known.contains(repair.table) ? target.query(repair.sql).update() : 0;
       if (rows > 0) {
-        losses.add("%s: %d".formatted(repair.what, rows));
+        losses.add("table %s: %s (rows affected: %d)".formatted(repair.table, repair.what, rows));
       }
     }
   }
@@ -222,7 +222,7 @@ public final class Salvage {
               .formatted(table, saved, describe(gap.get())));
     } else if (saved < read[0] || !source.isWellFormed(table)) {
       losses.add(
-          "table %s: salvaged %,d rows; the table is corrupt, so others may be missing"
+          "table %s: salvaged %,d rows; the table is corrupt, so other rows may be missing"
               .formatted(table, saved));
     }
   }

@@ -154,9 +154,9 @@ public final class SnapshotInstall {
   /// returns the last entry common to this server's log and the sender's log.
   ///
   /// A server with an empty log accepts a snapshot from any timeline, because it has nothing to
-  /// lose. A restored cluster needs this exception. Such a cluster cannot commit an entry in its
-  /// new timeline until a majority has the restored state, so its first snapshots still belong to
-  /// the earlier timeline.
+  /// lose. A restored cluster relies on this rule: it cannot commit an entry in its new timeline
+  /// until a majority has the restored state, so its first snapshots still belong to the earlier
+  /// timeline.
   static Optional<LogPosition> checkUsable(LogFiles own, LogSummary theirs) throws StoreException {
     int timelineOrder =
         own.last().index() == 0
@@ -176,7 +176,7 @@ public final class SnapshotInstall {
             .lastCommon(theirs)
             .orElseThrow(() ->
                 StoreException.rejected(
-                    "cannot determine which writes only this server has, because its log no longer shares an entry with the later timeline: keep a copy of its data directory, and replace this server with a new member")));
+                    "this server's log shares no entry with the log of the later timeline, so the writes that exist only on this server cannot be identified; keep a copy of this server's data directory, and replace the server with a new member")));
   }
 
   private static List<LogEntry> entriesAfter(Sqlite copy, long index) {

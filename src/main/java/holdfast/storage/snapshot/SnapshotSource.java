@@ -47,7 +47,7 @@ import java.util.stream.Stream;
 final class SnapshotSource implements SnapshotStore.Source {
   private static final int CACHE_KIB = 4 * 1024;
 
-  /// The size of a chunk of the tail, as a multiple of `partBytes`.
+  /// The size of one chunk of the snapshot's tail (see `Tail`), as a multiple of `partBytes`.
   private static final int CHUNK_TABLES = 2;
 
   /// While clients are writing, the source pauses after each read. The pause lasts this many times

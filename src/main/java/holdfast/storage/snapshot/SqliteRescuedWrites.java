@@ -32,11 +32,11 @@ import java.util.function.Supplier;
 public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
   /// The reason to pass to `unreplayable` for a write that `translated` cannot translate.
   public static final String UNTRANSLATABLE =
-      "it depends on a write that could not be resubmitted, or an operator has to make this decision again";
+      "the write either depends on another write that could not be resubmitted, or is an administrative action that must be repeated by hand";
 
-  /// The value of the column `done` for an applied write; a waiting write has 0. Applied writes are
-  /// kept as long as any write is waiting, because a waiting write may refer to objects that they
-  /// created.
+  /// The value of the column `done` for a write that has been applied. A write that is still
+  /// waiting to be resubmitted has the value 0. Applied writes are kept as long as any write is
+  /// waiting, because the waiting write may refer to objects that the applied writes created.
   private static final int APPLIED = 1;
 
   /// The value of the column `done` for an unreplayable write.
@@ -264,7 +264,7 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
                 .with(how, position)
                 .update()
             == 1,
-        "no waiting write at position %d",
+        "the rescued write at position %d does not exist, or is no longer waiting to be resubmitted",
         position);
   }
 

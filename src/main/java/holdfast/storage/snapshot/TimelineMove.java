@@ -72,7 +72,7 @@ final class TimelineMove {
           keepOldDatabase(data.main(), entries.start());
         } else {
           log.warn(
-              "some writes made during the split are no longer in the log, and exist only in the corrupt database");
+              "some writes that this server accepted during the network partition cannot be resubmitted: they are no longer in the log, and exist only in the corrupt database");
         }
       }
       long count =
@@ -133,7 +133,7 @@ final class TimelineMove {
       throw StoreException.rejected("cannot keep %s as %s: %s".formatted(own, kept, e));
     }
     log.warn(
-        "some writes made while this server ran alone are no longer in its log: the accounts and rooms created by those writes exist only in {}",
+        "some writes that this server accepted during the network partition are no longer in its log; the accounts and rooms created by those writes exist only in {}",
         kept);
   }
 

@@ -160,7 +160,7 @@ public final class DataDirectory implements AutoCloseable {
   private static StoreException inUseError(Path directory, LockHolder holder) {
     return new StoreException(
         Kind.IN_USE,
-        "data directory %s is in use by %s: stop that server first, or set a different data.dir for this one"
+        "data directory %s is in use by %s: stop that server first, or set a different data.dir for this server"
             .formatted(directory, holder));
   }
 
@@ -185,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
   public static StoreException corruptionError(Path file, String reason) {
     return new StoreException(
         Kind.REJECTED,
-        "%s is missing or corrupt (%s): this server cannot safely continue, because it may have lost a vote. Keep the directory. If a majority of the servers is running, replace this server (`holdfast replace`); otherwise see `restore`"
+        "%s is missing or corrupt (%s): this server may have lost a vote that it cast in an election, so it cannot safely continue. Do not delete its data directory. If a majority of the servers is running, replace this server (`holdfast replace`); otherwise see `restore`"
             .formatted(file, reason));
   }
 

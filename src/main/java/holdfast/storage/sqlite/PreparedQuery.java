@@ -34,7 +34,8 @@ public final class PreparedQuery {
   }
 
   private PreparedStatement statement() throws SQLException {
-    Check.that(!isIterating, "statement reused while iterating over its rows");
+    Check.that(
+        !isIterating, "cannot reuse a prepared statement while its rows are still being read");
     if (failed) {
       statement.close();
       statement = connection.prepareStatement(sql);
@@ -109,8 +110,9 @@ public final class PreparedQuery {
     }
   }
 
-  /// Returns the first row, if any. Here and in `list`, `reader` must only convert the row: any
-  /// exception that it throws is treated as corruption.
+  /// Returns the first row, if any. `reader` must do nothing but convert the row, because any
+  /// exception that it throws is treated as corruption. The same applies to the reader passed to
+  /// `list`.
   public <T> Optional<T> first(RowReader<T> reader) {
     try (ResultSet row = statement().executeQuery()) {
       return row.next() ? Optional.of(convert(reader, row)) : Optional.empty();

@@ -143,7 +143,7 @@ public final class Schema {
   public void createAs(Sqlite sqlite, int version) throws StoreException {
     if (version < 1 || version > version()) {
       throw StoreException.rejected(
-          "the other server has schema version %d, but this program supports up to %d: install the same version of Holdfast on both"
+          "the other server has schema version %d, but this program supports up to %d: install the same release of Holdfast on both servers"
               .formatted(version, version()));
     }
     create(sqlite, version);
@@ -157,7 +157,7 @@ public final class Schema {
   public static StoreException beforeVersion1(Path file) {
     return StoreException.rejected(
         file
-            + " was written by a build before version 1. Run `backup --last` with the last such build, then `restore` with this one: see docs/CHANGELOG.md");
+            + " was written by a build of Holdfast older than release 1.0; run `backup --last` with the last pre-1.0 build, then run `restore` with the current release (see docs/CHANGELOG.md)");
   }
 
   public static boolean isEmpty(Sqlite sqlite) {
@@ -205,7 +205,9 @@ public final class Schema {
     List<Definition> missing = missing(sqlite, versionOf(sqlite));
     if (!missing.isEmpty()) {
       throw new DiskFailedException(
-          sqlite.file(), "the definition of %s is invalid".formatted(missing.getFirst().name));
+          sqlite.file(),
+          "the definition of table or index %s is missing or invalid"
+              .formatted(missing.getFirst().name));
     }
   }
 
@@ -272,7 +274,7 @@ public final class Schema {
     if (found < 1 || found > version()) {
       throw new StoreException(
           StoreException.Kind.REJECTED,
-          "%s has schema version %d, but this program supports up to %d: start the version of Holdfast that wrote it, or a newer one"
+          "%s has schema version %d, but this program supports up to %d: start the version of Holdfast that wrote the file, or a newer release"
               .formatted(file, found, version()));
     }
     return Math.toIntExact(found);

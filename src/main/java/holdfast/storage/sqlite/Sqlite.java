@@ -230,7 +230,7 @@ public final class Sqlite implements AutoCloseable {
   public void begin() {
     begin(() ->
         log.warn(
-            "{}: waiting for another program to end its transaction; use `backup` to get a copy that other programs can work on",
+            "{} is locked by another program, so this server is waiting; close that program, and let it work on a copy made with `backup` instead",
             file));
   }
 
