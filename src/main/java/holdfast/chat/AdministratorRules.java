@@ -99,8 +99,9 @@ final class AdministratorRules {
       return forbidden(
           change, "that account uses single sign-on; its password is reset at the provider");
     }
-    // An unclaimed account is an imported account whose user has never signed in. By resetting its
-    // password, an administrator could read its direct messages, and no one would notice.
+    // Administrators may not reset the password of an unclaimed account, which is an imported
+    // account whose user has never signed in. They could otherwise read its direct messages, and no
+    // one would notice.
     if (state.account(account).filter(Account::isUnclaimed).isPresent()) {
       return forbidden(change, "that account has not been claimed; ask an operator for its link");
     }

@@ -206,7 +206,10 @@ public final class ChatMachine {
       return new Outcome.Sent(id, sent.conversation(), sent.seq(), sent.time());
     }
     Optional<Outcome> outcome = state.requestOutcome(id);
-    Check.that(outcome.isPresent(), "request %d is in the deduplication table but has no row", id);
+    Check.that(
+        outcome.isPresent(),
+        "request %d is in the deduplication table, but its outcome is missing from the database",
+        id);
     return outcome.get();
   }
 

@@ -119,8 +119,8 @@ final class ImportRules {
     return change.done();
   }
 
-  /// Creates a locked room without members. The room stays open even if it never gets a member,
-  /// because only the departure of the last member normally closes a room.
+  /// Creates a locked room without members. A room is normally closed only when its last member
+  /// leaves, so this room stays open even if it never gets a member.
   private Outcome room(ChatChange change, Command.ImportRoom command) {
     if (state.roomNamed(command.room()).isPresent()) {
       return change.reject(

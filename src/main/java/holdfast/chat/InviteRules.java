@@ -80,7 +80,8 @@ final class InviteRules {
   /// Revokes an invite code. A room's owners may revoke the codes for that room. Administrators may
   /// revoke the codes that have no room, and operators may revoke any code.
   private Outcome revoke(ChatChange change, long actor, Command.SetInviteCode set) {
-    // If the request gave only the code's id, the second half of the digest is 0.
+    // A request can identify the code by its public id, which is the first half of the code's
+    // digest. In that case the second half of the digest is 0.
     boolean isId = set.code().low() == 0;
     Optional<InviteCode> revoked =
         (isId ? state.inviteCodeWithId(set.code().high()) : state.inviteCode(set.code()))

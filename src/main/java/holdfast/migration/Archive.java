@@ -170,7 +170,7 @@ final class Archive implements Closeable {
   private void add(String storedName) throws ImportException {
     if (storedName.length() > PATH_CHARACTERS_MAX) {
       throw new ImportException(
-          "%s has a file name of more than %d characters, so it is not a valid export: %s",
+          "%s is not a valid export, because it contains a file name of more than %d characters: %s",
           path, PATH_CHARACTERS_MAX, Texts.line(storedName, PATH_CHARACTERS_MAX / 16));
     }
     String name = normalize(storedName.replace('\\', '/'));
@@ -206,7 +206,7 @@ final class Archive implements Closeable {
         return new ZipFile(path.toFile(), Charset.forName("IBM437"));
       } catch (ZipException e) {
         throw new ImportException(
-            "%s is not a complete zip file (%s): download it again", path, e.getMessage());
+            "%s is not a complete zip file (%s); download the export again", path, e.getMessage());
       }
     }
   }
@@ -340,7 +340,7 @@ final class Archive implements Closeable {
       throw budget.exceeded(path + ": the record in " + location + " is too large");
     } catch (StreamConstraintsException e) {
       throw new ImportException(
-          "%s: %s has a value that is too long or too deeply nested for an export (%s): remove that record",
+          "%s: the record in %s has a value that is too long or too deeply nested (%s); remove that record from the export",
           path, location, e.getOriginalMessage().replaceFirst(", from `.*`", ""));
     } catch (JacksonException e) {
       boolean hasLine = e.getLocation() != null && e.getLocation().getLineNr() > 0;
@@ -354,7 +354,7 @@ final class Archive implements Closeable {
 
   private ImportException corrupt(String location, String why) {
     return new ImportException(
-        "%s: %s is corrupt or truncated (%s): export it again", path, location, why);
+        "%s: %s is corrupt or truncated (%s); create the export again", path, location, why);
   }
 
   /// Follows the field names in `path` from `node`, and returns the value found there as text.

@@ -73,9 +73,12 @@ final class ExportFiles {
   }
 
   /// Returns whether the file contains Slack's sign-in page, which Slack serves when a link has no
-  /// valid token. A user may also have uploaded a real HTML file, so the content is examined only
-  /// if the file's size differs from the size recorded in the export. If no size is recorded, every
-  /// linked file is examined unless its name has an HTML or text extension.
+  /// valid token.
+  ///
+  /// Any HTML content is taken to be that page. To avoid rejecting an HTML file that a user really
+  /// uploaded, the content is examined only if the file's size differs from the size recorded in
+  /// the export. If no size is recorded, every linked file is examined unless its name has an HTML
+  /// or text extension.
   private boolean isSignInPage(FileRef file) throws IOException {
     boolean isSuspect =
         file.statedSize() > 0

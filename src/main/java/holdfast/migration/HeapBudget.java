@@ -11,9 +11,9 @@ final class HeapBudget {
   /// the parser copies it several times.
   private static final int HEAP_BYTES_PER_RECORD_BYTE = 14;
 
-  /// The heap size required per token of a JSON record, in bytes. A token takes only up to 100
-  /// bytes in the parsed tree, but this value is compared with the whole heap, of which the record
-  /// may use only a part.
+  /// The heap to allow for each token of a JSON record, in bytes. A parsed token takes at most 100
+  /// bytes. This value is larger because the token limit is computed from the size of the whole
+  /// heap, although a record may use only part of the heap.
   private static final int HEAP_BYTES_PER_RECORD_TOKEN = 450;
 
   private final long heapBytes;
@@ -45,7 +45,7 @@ final class HeapBudget {
   /// Returns an exception that reports `problem`, and tells the operator how to increase the heap.
   ImportException exceeded(String problem) {
     return new ImportException(
-        "%s for a heap of %d MiB: if you trust the export, run the command again with HOLDFAST_JAVA_OPTS=-Xmx%dg",
+        "%s to fit in the Java heap of %d MiB; if you trust the export, run the command again with HOLDFAST_JAVA_OPTS=-Xmx%dg",
         problem, heapBytes >> 20, 2 * Math.ceilDiv(heapBytes, 1L << 30));
   }
 }

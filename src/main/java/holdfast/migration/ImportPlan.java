@@ -196,7 +196,7 @@ final class ImportPlan {
     }
     if (person.status() == Status.GUEST && !isMerged) {
       changed.list(
-          "guests, who get no claim link because they could join every public room (`user claim NAME` issues a link for one)",
+          "guests who get no claim link, because a full account could join every public room (`user claim NAME` issues a link for one)",
           username);
     }
   }
@@ -219,7 +219,7 @@ final class ImportPlan {
     }
     if (row.setting().equals(NEW) && !take(row.name())) {
       throw new ImportException(
-          "%s: the name %s is taken: choose another, or change the setting to `existing` if that account belongs to this person",
+          "%s: the username %s is taken; choose another name or, if that account belongs to the same user, change `new` to `existing` in this line",
           row.location(), row.name());
     }
     return row.name();
@@ -383,7 +383,8 @@ final class ImportPlan {
                   .filter(mentioned -> isKnownToReaders(mentioned, in))
                   .map(mentioned -> roomNames.get(mentioned.key));
           if (room.isEmpty()) {
-            findings.add("mentions of private or missing channels, not replaced by a room's name");
+            findings.add(
+                "channel mentions that were not converted to room names, because the channel is private or missing");
           }
           return room;
         });

@@ -83,7 +83,8 @@ public final class Importer implements Closeable {
         FileChannel.open(
             directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     if (lock.tryLock() == null) {
-      throw new ImportException("another import is using %s: wait for it to finish", directory);
+      throw new ImportException(
+          "another import is using the directory %s; wait for that import to finish", directory);
     }
     workspace = new Workspace(directory.resolve("sorted.db"), budget);
     files = new ExportFiles(archive, directory.resolve("downloads"));
@@ -113,7 +114,7 @@ public final class Importer implements Closeable {
           MattermostReader.find(archive)
               .orElseThrow(() ->
                   new ImportException(
-                      "%s has no users.json or org_users.json (Slack), and no JSON lines file that begins with a `version` record (Mattermost): specify the complete export",
+                      "%s is not a complete Slack or Mattermost export; a Slack export contains users.json or org_users.json, and a Mattermost export contains a JSON lines file that begins with a `version` record",
                       archive.path()));
       new MattermostReader(archive, workspace).read(lines);
     }
@@ -134,7 +135,7 @@ public final class Importer implements Closeable {
     before = cluster.status(source);
     if (before.items().values().stream().anyMatch(item -> item.source() != source)) {
       throw new ImportException(
-          "the import of another export is unfinished: run its command again, or run `import --abandon`");
+          "an earlier import of a different export is unfinished; finish it by importing that export again, or cancel it with `import --abandon`");
     }
     boolean hasBegun =
         workspace.channels.keySet().stream()
@@ -314,11 +315,11 @@ public final class Importer implements Closeable {
   public Optional<String> lackOfSpace() {
     if (fileBytes > before.fileBytes()) {
       return Optional.of(
-          "the files exceed the space left under files.limit: raise it on all servers");
+          "the export's files need more space than the setting files.limit allows; raise files.limit on all servers");
     }
     return fileBytes + databaseBytes > before.diskBytes()
         ? Optional.of(
-            "the servers' disks are too full: each server needs 1 GiB plus twice the size of its database to remain free")
+            "the servers do not have enough disk space for this import; after the import, each server must still have free space of 1 GiB plus twice the size of its database")
         : Optional.empty();
   }
 

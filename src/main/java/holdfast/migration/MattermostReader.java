@@ -104,7 +104,7 @@ final class MattermostReader {
     JsonNode record = line.path(type);
     if (!hasVersion && !(type.equals("version") && text(record).equals("1"))) {
       throw new ImportException(
-          "%s: %s is not the start of a Mattermost bulk export, version 1",
+          "%s is not a Mattermost bulk export of format version 1: %s is not the expected `version` record",
           archive.path(), location);
     }
     String required =
@@ -133,7 +133,8 @@ final class MattermostReader {
       case "role", "scheme" -> workspace.skipped.add("roles and permission schemes");
       case "emoji" -> {
         entry(text(record, "image"));
-        workspace.skipped.add("custom emoji, whose names stay as text", text(record, "name"));
+        workspace.skipped.add(
+            "images of custom emoji (their names are kept as text)", text(record, "name"));
       }
       default -> workspace.skipped.add("records of other types", type + " in " + location);
     }
@@ -254,7 +255,9 @@ final class MattermostReader {
   private void directThread(JsonNode root, String location) throws IOException {
     Set<String> members = usernames(root.path("channel_members"));
     if (members.isEmpty()) {
-      workspace.changed.add("direct posts without members, kept for their authors only", location);
+      workspace.changed.add(
+          "direct posts without a list of participants, now visible only to their authors",
+          location);
       members.add(author(root));
       for (JsonNode reply : root.path("replies")) {
         members.add(author(reply));
@@ -333,7 +336,7 @@ final class MattermostReader {
         workspace.addReaction(reactions, text(reaction, "emoji_name"), author(reaction));
       }
     }
-    workspace.skipped.add("marks of saved messages", post.path("flagged_by").size());
+    workspace.skipped.add("users' bookmarks of messages", post.path("flagged_by").size());
     List<JsonNode> files = workspace.limitFiles(post.path("attachments").valueStream().toList());
     long micros = TimeUnit.MILLISECONDS.toMicros(post.path("create_at").asLong(0));
     workspace.add(

@@ -366,7 +366,7 @@ public final class MattermostWriter {
         post.withArray("replies").add(reply);
       } else {
         line(type, post);
-        changed.add("splits of very long threads");
+        changed.add("splits of threads that were too long to export in one piece");
         post = conversationFields.deepCopy().setAll(reply);
         bytes = 0;
       }
@@ -433,7 +433,8 @@ public final class MattermostWriter {
           .put("emoji_name", isValid ? name : reaction.emoji())
           .put("create_at", time);
       if (!isValid) {
-        changed.add("reactions left out, since Mattermost has no name for them", reaction.emoji());
+        changed.add(
+            "reactions left out because Mattermost has no name for their emoji", reaction.emoji());
       }
     }
     if (!unnamed.isEmpty()) {

@@ -88,11 +88,13 @@ final class MessagePass {
       changed.add("long messages, split into several");
     }
     if (count > 0 && replyTo.isEmpty() && !post.parent().isEmpty()) {
-      changed.add("replies whose root is not imported, now plain messages");
+      changed.add(
+          "replies converted to plain messages because the first message of their thread is not imported");
     }
     boolean isBroadcast = replyTo.isPresent() && post.flags().contains(Flag.BROADCAST);
     if (isBroadcast && !plan.before.isUpgraded()) {
-      changed.add("broadcast replies, now plain replies: not all servers are upgraded");
+      changed.add(
+          "broadcast replies converted to plain replies because not all servers are upgraded");
     }
     for (int i = 0; i < count; i++) {
       long seq = lastSeqs.merge(item, 1L, Long::sum);

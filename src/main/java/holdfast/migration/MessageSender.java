@@ -113,7 +113,8 @@ final class MessageSender implements MessagePass.Visitor {
                   new ImportAdmin.ImportFile(PLAIN, sender, id, size, offset, data),
                   OkPayload.Uploaded.class));
     } catch (ResumableUpload.TruncatedException e) {
-      throw new ImportException("%s changed during the import: run the command again", file.name());
+      throw new ImportException(
+          "the file %s changed during the import; run the command again", file.name());
     }
   }
 }

@@ -63,20 +63,21 @@ final class NameTable {
     String id = id(cells[0], cells[1]);
     if (!ids.remove(id)) {
       throw new ImportException(
-          "%s repeats an earlier id, or has an id that is not in this export: remove the line, or delete the file",
+          "%s: the id is a duplicate or is not in this export; remove this line, or delete the file to have it generated again",
           location);
     }
     boolean isPerson = cells[0].equals(PERSON);
     List<String> settings =
         isPerson ? List.of(NEW, EXISTING) : List.of(PUBLIC, PRIVATE, WITH_OWNER);
     if (!settings.contains(cells[4].strip())) {
-      throw new ImportException("%s: the setting must be one of %s", location, settings);
+      throw new ImportException(
+          "%s: the setting in the last column is invalid; use one of %s", location, settings);
     }
     String name =
         NameSyntax.account(cells[3].strip().replaceFirst("^[#@]", ""))
             .orElseThrow(() ->
                 new ImportException(
-                    "%s: a name is a letter or digit, then up to 31 letters, digits, underscores, dots or hyphens",
+                    "%s: the name is invalid; it must start with a letter or digit, followed by up to 31 letters, digits, underscores, dots or hyphens",
                     location));
     rows.put(id, new Row(name, cells[4].strip(), location));
   }

@@ -300,7 +300,7 @@ final class SlackReader {
         workspace.addReaction(reactions, name, person(text(user)));
       }
       workspace.skipped.add(
-          "reactions whose user the export does not name",
+          "reactions for which the export does not record the user",
           (long) reaction.path("count").asInt(0) - reaction.path("users").size());
     }
     return reactions;

@@ -128,8 +128,8 @@ final class Texts {
     List<String> parts = new ArrayList<>();
     int start = 0;
     while (start < text.length()) {
-      // A code point takes at most two chars, so `rest` has more than `max` code points unless it
-      // reaches the end of the text.
+      // Examine only as much text as one part can need. A code point takes at most two chars, so
+      // this many chars contain more than `max` code points, unless the text ends first.
       String rest = text.substring(start, Math.min(text.length(), start + 2 * max + 2));
       String part = cut(rest, max);
       int lineEnd = part.length() == rest.length() ? -1 : rest.lastIndexOf('\n', part.length());

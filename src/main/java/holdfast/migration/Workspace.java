@@ -384,7 +384,7 @@ final class Workspace implements Closeable {
       bytesSinceDiskCheck = 0;
       if (Files.getFileStore(file).getUsableSpace() < DISK_RESERVE_BYTES) {
         throw new ImportException(
-            "the disk of %s is too full to sort the messages: specify another directory with --folder",
+            "the directory %s does not have enough disk space for sorting the messages; specify another directory with --folder",
             file.getParent());
       }
     }

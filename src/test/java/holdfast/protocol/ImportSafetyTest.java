@@ -308,7 +308,7 @@ final class ImportSafetyTest {
         "a..b. is now a-.b-",
         "#town-square is now town-square-2",
         "titles shortened",
-        "for them: ok!");
+        "for their emoji: ok!");
     List<String> lines = Files.readAllLines(first.resolve("import.jsonl"));
     JsonNode all = JsonMapper.shared().readTree(lines.toString());
     assertEquals(64, all.findValue("channel").path("display_name").asString().length());

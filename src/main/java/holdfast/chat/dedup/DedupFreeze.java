@@ -30,7 +30,7 @@ public record DedupFreeze(long id, long since, long until) {
   public DedupFreeze {
     Check.that(
         id >= 0 && since >= 0 && (id == 0 || until == 0),
-        "invalid freeze: id %d, since %d, until %d",
+        "the deduplication freeze has inconsistent fields: id=%d, since=%d, until=%d",
         id,
         since,
         until);

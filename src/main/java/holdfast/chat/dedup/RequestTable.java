@@ -85,9 +85,15 @@ public final class RequestTable {
   /// Fills an empty table from `source`. This is three times as fast as adding the requests one by
   /// one.
   public void fill(Source source) {
-    Check.that(ring.size() == 0, "cannot fill a table that already has %d requests", ring.size());
+    Check.that(
+        ring.size() == 0,
+        "cannot load the deduplication table, because it already contains %d requests",
+        ring.size());
     newestEvictedId = source.read(this::append);
-    Check.that(ring.size() <= capacity, "%d requests exceed the table's capacity", ring.size());
+    Check.that(
+        ring.size() <= capacity,
+        "the deduplication table was loaded with %d requests, which exceeds its capacity",
+        ring.size());
     index.fill();
   }
 
@@ -112,7 +118,7 @@ public final class RequestTable {
       int newest = ring.newest();
       Check.that(
           request.id() > ring.id(newest) && request.time() >= ring.time(newest),
-          "requests out of order: id %d at time %d follows id %d at time %d",
+          "requests were added to the deduplication table out of order: request %d (time %d) was added after request %d (time %d)",
           request.id(),
           request.time(),
           ring.id(newest),

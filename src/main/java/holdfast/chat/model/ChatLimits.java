@@ -44,10 +44,12 @@ public record ChatLimits(
   public ChatLimits {
     Check.that(requestAgeMs > 0, "requestAgeMs must be positive, but is %d", requestAgeMs);
     Check.that(requestsKept > 0, "requestsKept must be positive, but is %d", requestsKept);
-    Check.that(roomMembersMax > 0 && roomsPerAccountMax > 0, "room limits must be positive");
+    Check.that(
+        roomMembersMax > 0 && roomsPerAccountMax > 0,
+        "roomMembersMax and roomsPerAccountMax must be positive");
     Check.that(
         invitationsMax > 0 && bansMax > 0 && blocksMax > 0 && preferencesMax > 0,
-        "limits must be positive: %d invitations, %d bans, %d blocks, %d preferences",
+        "the limits on invitations (%d), bans (%d), blocks (%d) and preferences (%d) must all be positive",
         invitationsMax,
         bansMax,
         blocksMax,

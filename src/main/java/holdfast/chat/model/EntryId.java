@@ -42,7 +42,10 @@ public final class EntryId {
   /// created by a last surviving server.
   public static long firstTermAfter(long term) {
     long number = (term >>> TERM_BITS >>> CREATOR_BITS) + 1;
-    Check.that(number <= TIMELINE_NUMBER_MAX, "timeline number %d is too large", number);
+    Check.that(
+        number <= TIMELINE_NUMBER_MAX,
+        "cannot start a new timeline: its number, %d, does not fit into a command id",
+        number);
     return number << CREATOR_BITS << TERM_BITS;
   }
 

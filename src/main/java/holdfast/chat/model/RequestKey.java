@@ -10,11 +10,11 @@ import java.util.Optional;
 /// @param requestId 1 to 64 characters, chosen by the client or by the server that accepted the
 ///   request
 /// @param payload the digest of the parsed request, without passwords
-/// @param since the id of a command that was applied before the client's first attempt, so any
-///   earlier attempt must come after that command in the log. If the deduplication table has
-///   dropped a request from that part of the log, a duplicate might go unnoticed, so this request
-///   is rejected. The value is 0 if the command is not part of this cluster's history, and empty if
-///   the client did not send `since`
+/// @param since the id of a command that was applied before the client first sent this request.
+///   Every attempt of the request therefore comes after that command in the log. If the
+///   deduplication table has dropped any entry from that part of the log, a duplicate might go
+///   unnoticed, so the request is rejected. The value is 0 if the command is not part of this
+///   cluster's history, and empty if the client did not send `since`
 public record RequestKey(
     long account,
     Optional<String> username,

@@ -17,7 +17,7 @@ public record Timelines(List<Long> firstIds) {
     for (int i = 1; i < firstIds.size(); i++) {
       Check.that(
           follows(firstIds.get(i), firstIds.get(i - 1)),
-          "timelines out of order: id %d follows id %d",
+          "the timelines are not in ascending order: the timeline that starts at command %d is listed after the timeline that starts at command %d",
           firstIds.get(i),
           firstIds.get(i - 1));
     }
@@ -74,7 +74,8 @@ public record Timelines(List<Long> firstIds) {
       }
     }
     throw new IllegalArgumentException(
-        "id %d is not lost, so there is no point at which its timeline forked".formatted(id));
+        "cannot find where the timeline of command %d diverged, because the command is not on a lost timeline"
+            .formatted(id));
   }
 
   /// Returns the id that the command at `index` has in this history, assuming that no new timeline

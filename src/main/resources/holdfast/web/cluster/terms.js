@@ -68,8 +68,9 @@ function oneTerm(term, reporters, nextReporters, silent) {
 const firstLoss = all => all.filter(({ end }) => end !== null).sort((left, right) => left.end - right.end)[0];
 
 /**
- * Returns the earliest report that the latest term has ended, or undefined unless a majority of the reports say so. One
- * report is not enough, because a server that has lost contact with the primary may just be partitioned.
+ * Returns the earliest report that the latest term has ended, provided that a majority of the reports agree that it has
+ * ended. Otherwise returns undefined. One report is not enough, because a server that has lost contact with the primary
+ * may just be partitioned.
  */
 function lossByMost(all) {
   return all.filter(({ end }) => end !== null).length * 2 > all.length ? firstLoss(all) : undefined;

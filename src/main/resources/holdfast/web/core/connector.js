@@ -5,11 +5,12 @@ import { Connection } from './socket.js';
 const HELLO_TIMEOUT_MS = 2_000;
 const HELLO_ROUND_TRIPS = 6;
 
-// Long enough for a server to wait 2 s until it has caught up with the client's cursor, and another 2 s until there is
-// a primary.
+// The timeout for LOGIN. It allows for two waits on the server: up to 2 s to catch up with the client's cursor, and
+// another 2 s for a primary to be elected.
 const LOGIN_TIMEOUT_MS = 6_000;
 
-// A server that is shutting down keeps responding to requests in flight for up to 2 s.
+// How long to wait for the responses to requests in flight before leaving a server. A server that is shutting down
+// keeps responding for up to 2 s.
 const DRAIN_TIMEOUT_MS = 1_500;
 
 // How often to poll a server that had no primary when the client connected. Polling is necessary because CLUSTER events

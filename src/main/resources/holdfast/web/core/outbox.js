@@ -87,8 +87,8 @@ export class Outbox {
     this.#save();
   }
 
-  // Waits in the background for the lock of every other non-empty outbox, and takes that outbox over once its page has
-  // closed.
+  // Requests the lock of every other non-empty outbox, without blocking. A lock is granted when the page that owns the
+  // outbox closes, and this page then takes the outbox over.
   claimOthers() {
     const { locks } = this.#env;
     if (!this.#account || !locks) return;

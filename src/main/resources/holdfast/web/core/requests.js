@@ -1,5 +1,5 @@
-// Maximum number of requests in flight. A server stops reading from a connection that has 1,024 in flight, so this
-// limit is lower in order to let PINGs through.
+// Maximum number of requests in flight. A server stops reading from a connection that has 1,024 requests in flight. The
+// client stays below that number, so that the server can still read its PINGs.
 const IN_FLIGHT_MAX = 500;
 
 const BACKOFF_MIN_MS = 50;

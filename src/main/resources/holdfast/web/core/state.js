@@ -101,7 +101,8 @@ function withoutConversation(state, name) {
 
 // ---- events
 
-// Applies a server event. `isWatched` says that the user is present. Returns the same object if nothing has changed.
+// Applies a server event, and returns the new state, or the same object if nothing has changed. `isWatched` is true if
+// the user is looking at the page.
 /** @param {State} state @returns {State} */
 export function onEvent(state, type, event, isWatched) {
   switch (type) {

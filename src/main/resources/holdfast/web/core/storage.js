@@ -26,7 +26,7 @@ export class Storage {
   set(name, value) {
     if (value === null) return this.remove(name);
     try {
-      if (!this.#area) throw new Error('no storage');
+      if (!this.#area) throw new Error('browser storage is not available');
       this.#area.setItem(PREFIX + name, JSON.stringify(value));
       this.#memory.delete(name);
     } catch {

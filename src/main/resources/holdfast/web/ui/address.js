@@ -110,7 +110,8 @@ export function togglePanel(name, panel, shown) {
   const isClosing = panel === shown;
   const address = conversationAddress(name, isClosing ? null : panel);
   if (isClosing && hidesConversation(panel) && history.state?.previous === address) {
-    // Replacing the entry would leave two equal entries, and the back button would seem to do nothing.
+    // Close the panel by going back in the history. Replacing the current entry would leave two identical entries, so
+    // the next press of the back button would seem to do nothing.
     history.replaceState({ previous: null }, ''); // A double tap must not go back twice.
     history.back();
   } else go(address, { replace: FITS_PANEL.matches || isClosing });

@@ -1,5 +1,5 @@
-// Lazily loaded views, which the first screen does not need. They are loaded right after the first screen is shown.
-// Loading them on demand could fail, because the server that served the page may be down by then.
+// Views that the first screen does not need. They are loaded in the background right after the first screen is shown.
+// Waiting until the user opens such a view would be risky, because the server that served the page may be down by then.
 
 import { h, html, useEffect, useState } from '/lib/preact.js';
 

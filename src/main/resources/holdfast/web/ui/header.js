@@ -20,7 +20,8 @@ export function Head({ name, open, panel }) {
   const room = open?.room;
   useTitle(name);
   const heading = useChat(state => titleOf(state, name)) || name;
-  // Titles are not unique, so the room's name is shown too. It is on the second line, where a long title cannot hide it.
+  // Show the room's name as well as its title, because titles are not unique. The name goes on the second line, where a
+  // long title cannot push it out of view.
   const below = person ? presence : [heading !== name && name, room?.topic].filter(Boolean).join(' · ');
   return html`
     <header class="head">

@@ -27,8 +27,8 @@ export class Log extends Component {
     this.observer = new ResizeObserver(() => (this.atEnd ? this.scrollToEnd() : this.onScroll()));
     this.observer.observe(this.box);
     this.observer.observe(this.list);
-    // Also schedule a check when the conversations or mentions change. The read position may then be able to advance
-    // past a new message that this list does not render, such as a thread reply.
+    // Check which messages are read whenever the conversations or mentions change. Such a change may let the read
+    // position advance past a new message that this list does not render, such as a thread reply.
     let { mentions, conversations } = client.state;
     const onChange = () => {
       if (mentions !== client.state.mentions || conversations !== client.state.conversations) this.scheduleCheck();
