@@ -326,7 +326,8 @@ public sealed interface ClientRequest {
       implements PlainWrite {
     public SetProfile {
       if (name.isEmpty() && face.isEmpty()) {
-        throw new InvalidRequestException("give `name`, `face` or both");
+        throw new InvalidRequestException(
+            "`name` and `face` are both missing; give at least one of them");
       }
       name = name.map(ProfileRules::name);
       face.ifPresent(ProfileRules::avatar);
@@ -379,7 +380,7 @@ public sealed interface ClientRequest {
         files = Rules.files(files);
       }
       if (broadcast && replyTo.isEmpty()) {
-        throw new InvalidRequestException("`broadcast` is for replies: add `reply_to`");
+        throw new InvalidRequestException("`broadcast` is allowed only in a reply; add `reply_to`");
       }
     }
 
@@ -573,7 +574,8 @@ public sealed interface ClientRequest {
     public SetRoom {
       room = Rules.room("room", room);
       if (title.isEmpty() && posting.isEmpty()) {
-        throw new InvalidRequestException("give `title`, `posting` or both");
+        throw new InvalidRequestException(
+            "`title` and `posting` are both missing; give at least one of them");
       }
       title = title.map(Rules::title);
       posting.ifPresent(Rules::posting);

@@ -96,7 +96,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       Rules.seq("item", item);
       username = sender("username", username);
       if (!existing && NameSyntax.isReserved(username)) {
-        throw new InvalidRequestException("`username` cannot be " + username);
+        throw new InvalidRequestException(
+            "`username` cannot be " + username + ", which is a reserved name");
       }
       name = ProfileRules.name(name);
       face.ifPresent(ProfileRules::avatar);
@@ -196,7 +197,7 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       reactions = atMost("reactions", reactions.stream().distinct().toList(), REACTIONS_MAX);
       files = Rules.files(files);
       if (broadcast && replyTo.isEmpty()) {
-        throw new InvalidRequestException("`broadcast` needs `reply_to`");
+        throw new InvalidRequestException("`broadcast` is allowed only in a reply; add `reply_to`");
       }
       if (!deleted) {
         Rules.message(text);

@@ -46,7 +46,7 @@ public final class NameSyntax {
       return Optional.of("IRC clients send passwords to that name");
     }
     return PLACEHOLDERS.contains(account)
-        ? Optional.of("that word is shown in place of a name")
+        ? Optional.of("that word is reserved as a label in clients and the audit log")
         : Optional.empty();
   }
 

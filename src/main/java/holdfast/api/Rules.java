@@ -199,7 +199,7 @@ final class Rules {
       throw invalid(
           "`name` must be 1 to "
               + PREFERENCE_NAME_CHARACTERS_MAX
-              + " letters a to z, digits, `_`, `.`, `-`, `@` or `#`");
+              + " characters long, and may contain only the letters a to z, digits, `_`, `.`, `-`, `@` and `#`");
     }
   }
 
@@ -225,7 +225,7 @@ final class Rules {
             && code.chars().allMatch(c -> NameSyntax.isNameCharacter((char) c));
     if (!isValid) {
       throw invalid(
-          "`invite_code` must have %d to %d letters a to z, digits, `_`, `.` or `-`"
+          "`invite_code` must be %d to %d characters long, and may contain only the letters a to z, digits, `_`, `.` and `-`"
               .formatted(INVITE_CODE_CHARACTERS_MIN, INVITE_CODE_CHARACTERS_MAX));
     }
     return code;
@@ -325,7 +325,8 @@ final class Rules {
   static void subscription(
       Optional<String> endpoint, Optional<String> p256dh, Optional<String> auth) {
     if (endpoint.isPresent() != p256dh.isPresent() || endpoint.isPresent() != auth.isPresent()) {
-      throw invalid("give all of `endpoint`, `p256dh` and `auth`, or none");
+      throw invalid(
+          "the push subscription is incomplete; give `endpoint`, `p256dh` and `auth` together, or omit all three");
     }
     endpoint.ifPresent(url -> TextRules.checkLine("endpoint", url, 1, ENDPOINT_CHARACTERS_MAX));
     p256dh.ifPresent(key -> TextRules.checkLine("p256dh", key, 1, PUSH_KEY_CHARACTERS_MAX));
@@ -376,7 +377,7 @@ final class Rules {
     }
     if (username.isPresent() || password.isPresent() || token.isPresent() == ticket.isPresent()) {
       throw new InvalidRequestException(
-          "give either `token`, or `ticket`, or `username` and `password`");
+          "the login has more than one kind of credentials; give only `token`, only `ticket`, or only `username` and `password`");
     }
     return username;
   }
@@ -388,7 +389,7 @@ final class Rules {
       Optional<String> token,
       Optional<String> ticket) {
     if (password.isPresent() || token.isPresent() || ticket.isPresent()) {
-      throw invalid("a guest must give only `username`");
+      throw invalid("a guest login must not include credentials; give only `username`");
     }
     return Optional.of(newAccount("username", username.orElseThrow(() -> missing("username"))));
   }

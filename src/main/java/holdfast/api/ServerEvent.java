@@ -10,8 +10,8 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import java.util.List;
 import java.util.Optional;
 
-/// An event that a server pushes to a signed-in client. Its content is specific to the receiving
-/// client.
+/// An event that a server pushes to a signed-in client. The content may differ from one receiver to
+/// another: for example, a direct conversation is named after the receiver's partner.
 public sealed interface ServerEvent {
   /// A new message. A client that catches up receives the message in its current state, so it may
   /// already be `edited` or `deleted`.

@@ -379,7 +379,7 @@ final class ClientLoop {
     if (error.code().isPresent() && FAILOVER_ERRORS.contains(error.code().get())) {
       move(link, error.message(), now);
     } else if (requests.failsRepeatedly() && !isCode(error, ErrorCode.RATE_LIMITED)) {
-      move(link, "it keeps rejecting requests: " + error.message(), now);
+      move(link, "the server keeps rejecting requests: " + error.message(), now);
     }
   }
 
@@ -420,11 +420,15 @@ final class ClientLoop {
   }
 
   /// Handles a request that has expired or was cancelled. If it is a write that had been sent, the
-  /// client fails over to a new connection. On the old connection, the server may reject all later
-  /// writes until this write is retried, and the client will never retry it.
+  /// client fails over to a new connection. The old connection may have become unusable: if the
+  /// server rejected the write, it rejects all later writes on that connection until it gets a
+  /// retry, and the client will never send that retry.
   private void onExpired(PendingRequest<?> request, long now) {
     if (request.kind == PendingRequest.Kind.WRITE && request.wasSent() && current.isPresent()) {
-      move(current.get(), "a write expired on this connection", now);
+      move(
+          current.get(),
+          "a write timed out or was cancelled, and may block later writes on this connection",
+          now);
     }
   }
 
@@ -567,17 +571,21 @@ final class ClientLoop {
       case PING -> {
         appliedRequestedAt = now;
         if (!link.ping(now)) {
-          onConnectionLost(link, "its send queue is full or closed", now);
+          onConnectionLost(link, "the connection is closed, or its send queue is full", now);
         }
       }
       case SILENT ->
           leave(
               link,
-              "it does not respond to PING",
+              "the server does not respond to PING",
               ServerFinder.Reason.SILENT,
               link.waitingSince(),
               now);
-      case STUCK -> move(link, "it responds to PING, but not to a request", now);
+      case STUCK ->
+          move(
+              link,
+              "the server responds to PING, but its response to another request is overdue",
+              now);
     }
   }
 
@@ -601,7 +609,7 @@ final class ClientLoop {
       }
       byte[] line = request.nextLine(session.minIndex(request, link), applied);
       if (!link.send(request.id(), line, now)) {
-        onConnectionLost(link, "its send queue is full or closed", now);
+        onConnectionLost(link, "the connection is closed, or its send queue is full", now);
       }
     }
   }

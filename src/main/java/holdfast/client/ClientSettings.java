@@ -13,7 +13,7 @@ public record ClientSettings(
     List<HostPort> servers, ServerTrust trust, String name, ClientTimeouts timeouts) {
   public ClientSettings {
     servers = List.copyOf(servers);
-    Check.that(!servers.isEmpty(), "a client needs at least one server address");
+    Check.that(!servers.isEmpty(), "the client's list of server addresses must not be empty");
   }
 
   /// Creates settings that trust the cluster's key on first use.

@@ -68,7 +68,7 @@ public record ClientTimeouts(
     Check.that(backoffMax.compareTo(backoffMin) >= 0, "the maximum back-off is below the minimum");
     Check.that(
         stagger.isPositive() && connectTimeout.isPositive(),
-        "stagger and connect timeout must be positive");
+        "the timeouts `stagger` and `connectTimeout` must be positive");
   }
 
   /// Returns the idle timeout to request from a server, in milliseconds. It spans several PING

@@ -143,7 +143,7 @@ public final class DirectClient implements Closeable {
       } catch (SocketTimeoutException e) {
         if (left <= PING_INTERVAL.toNanos()) {
           throw new SocketTimeoutException(
-              "no response within " + responseTimeout.toSeconds() + " s");
+              "the server sent no response within " + responseTimeout.toSeconds() + " s");
         }
         send(ClientCodec.request(Optional.empty(), new ClientRequest.Ping(RequestHeader.PLAIN)));
       }
@@ -184,7 +184,7 @@ public final class DirectClient implements Closeable {
       long left = Duration.ofNanos(deadline - System.nanoTime()).toMillis();
       if (left <= 0) {
         throw new SocketTimeoutException(
-            "no complete response line arrived within " + timeout.toMillis() + " ms");
+            "the server sent no complete frame within " + timeout.toMillis() + " ms");
       }
       connection.socket().setSoTimeout(Math.toIntExact(left));
       int count = connection.in().read(buffer);
@@ -239,7 +239,7 @@ public final class DirectClient implements Closeable {
       end++;
     }
     if (partial.size() + end - from > LINE_BYTES_MAX) {
-      throw new IOException("received a line longer than " + LINE_BYTES_MAX + " bytes");
+      throw new IOException("the server sent a frame longer than " + LINE_BYTES_MAX + " bytes");
     }
     partial.write(buffer, from, end - from);
     boolean complete = end < to;

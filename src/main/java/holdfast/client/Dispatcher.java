@@ -72,7 +72,7 @@ final class Dispatcher {
         try {
           call(item);
         } catch (RuntimeException e) {
-          log.warn("exception in a chat listener", e);
+          log.warn("the application's ChatClient.Listener threw an exception", e);
         }
       }
     } catch (InterruptedException e) {

@@ -120,20 +120,20 @@ final class ServerConnection {
             loop.accept(new ClientLoop.Event.FrameReceived(this, frame));
           }
           case LineReader.TooLarge _ -> {
-            return "it sent a frame of more than " + ClientCodec.LINE_BYTES_MAX + " bytes";
+            return "the server sent a frame of more than " + ClientCodec.LINE_BYTES_MAX + " bytes";
           }
           case LineReader.End _ -> {
-            return "it closed the connection";
+            return "the server closed the connection";
           }
         }
       }
     } catch (FrameException e) {
-      return "it sent an invalid frame: " + e.getMessage();
+      return "the server sent an invalid frame: " + e.getMessage();
     } catch (IOException e) {
       return "the connection failed: " + e.getMessage();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return "closed";
+      return "the client closed the connection";
     }
   }
 
@@ -200,8 +200,9 @@ final class ServerConnection {
         now);
   }
 
-  /// Sends PING. If other requests are in flight, the verdict becomes `SILENT` when this PING goes
-  /// unanswered. An idle connection becomes `SILENT` only after two unanswered PINGs.
+  /// Sends PING. If other requests are in flight, the verdict becomes `SILENT` when this PING times
+  /// out. On an idle connection, the verdict becomes `SILENT` only after a second PING has timed
+  /// out too.
   boolean ping(long now) {
     pinged = !outstanding.isEmpty();
     pingedAt = now;

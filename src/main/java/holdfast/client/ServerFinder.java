@@ -265,7 +265,7 @@ final class ServerFinder {
     }
     if (cluster.isPresent() && !cluster.get().equals(hello.cluster())) {
       log.warn(
-          "ignoring {}: it belongs to another cluster: {}",
+          "ignoring the server at {}, because it belongs to another cluster ({})",
           link.target().address(),
           hello.cluster());
       drop(link, now);

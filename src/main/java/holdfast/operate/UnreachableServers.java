@@ -125,7 +125,7 @@ public final class UnreachableServers {
               .filter(member -> member.id().equals(id))
               .findFirst()
               .flatMap(member -> JoinClient.difference(config, config.dialed(member)))
-              .map(different -> "is running, but " + different)
+              .map(different -> "is running, but the handshake failed: " + different)
               .orElseGet(() -> secretMismatch(config, status, id));
       causes.computeIfAbsent(why, _ -> new TreeSet<>()).add(id);
     }

@@ -21,9 +21,9 @@ public final class FrameWriter implements AutoCloseable {
   /// Small frames are joined into writes of about this size.
   private static final int WRITE_BYTES = 64 << 10;
 
-  /// The hard limit of a client's queue, as a multiple of `unreadBytesMax`. The room beyond
-  /// `unreadBytesMax` is only for frames that pile up because this server is busy, not for frames
-  /// that pile up because the client reads slowly.
+  /// The hard limit of a client's queue, as a multiple of `unreadBytesMax`. A queue may grow beyond
+  /// `unreadBytesMax` only if this server is too busy to write the frames. It may not do so if the
+  /// client reads too slowly.
   private static final int BURST_FACTOR = 8;
 
   private final Sink sink;

@@ -59,9 +59,9 @@ final class Handshake {
   private static final String OTHER_PROTOCOL = "OTHER_PROTOCOL";
   private static final String NOT_PROVEN = "NOT_PROVEN";
   private static final String OTHER_PROTOCOL_REASON =
-      "its version of Holdfast uses a different server-to-server protocol: run the same version on all servers. Builds before 1.0 do not support rolling upgrades; see CHANGELOG";
+      "the peer runs a version of Holdfast with an incompatible server-to-server protocol; run the same version on all servers (builds before 1.0 do not support rolling upgrades, see CHANGELOG)";
   private static final String NOT_PROVEN_REASON =
-      "it failed to authenticate: check that both servers have the same cluster.secret";
+      "the peer failed to authenticate; check that both servers have the same cluster.secret";
 
   private static final int NONCE_BYTES = 32;
   private static final Pattern SALT = Pattern.compile("[0-9a-f]{32}");
@@ -187,7 +187,10 @@ final class Handshake {
     int peer = response.from();
     if (expectedId.isPresent() && expectedId.getAsInt() != peer) {
       throw new HandshakeException(
-          "that address belongs to server " + peer + ", not server " + expectedId.getAsInt());
+          "the server at that address is server "
+              + peer
+              + ", not the expected server "
+              + expectedId.getAsInt());
     }
     if (!(response.frame() instanceof HandshakeFrame.Welcome welcome)) {
       throw rejectedByUnauthenticated(response.frame());
@@ -221,7 +224,9 @@ final class Handshake {
     }
     checkNonce(hello.nonce());
     if (!hello.cluster().equals(settings.cluster())) {
-      throw reject(OTHER_NAME, "its cluster.name is not " + settings.cluster());
+      throw reject(
+          OTHER_NAME,
+          "the peer's cluster.name differs from this server's, which is " + settings.cluster());
     }
     if (!hello.protocol().overlaps(HandshakeCodec.PROTOCOL)) {
       throw reject(OTHER_PROTOCOL, OTHER_PROTOCOL_REASON);
@@ -264,7 +269,7 @@ final class Handshake {
   private Accepted admitted(int peer, PeerIdentity other, Admission admission)
       throws IOException, HandshakeException {
     if (peer == settings.self()) {
-      throw new HandshakeException("it has the same id as this server: " + peer);
+      throw new HandshakeException("the peer has the same id as this server: " + peer);
     }
     Optional<PeerLinks.Rejection> rejection = admission.decide(peer, other);
     if (rejection.isPresent()) {
@@ -291,7 +296,8 @@ final class Handshake {
       return unexpected();
     }
     return switch (rejected.code()) {
-      case OTHER_NAME -> new HandshakeException("its cluster.name differs");
+      case OTHER_NAME ->
+          new HandshakeException("the peer's cluster.name differs from this server's");
       case OTHER_PROTOCOL -> new HandshakeException(OTHER_PROTOCOL_REASON);
       case NOT_PROVEN -> secretMismatch();
       default -> unexpected();
@@ -314,13 +320,13 @@ final class Handshake {
       return switch (lines.read()) {
         case LineReader.Line(var line) -> HandshakeCodec.decode(line);
         case LineReader.TooLarge() ->
-            throw new HandshakeException("it sent an oversized handshake message");
+            throw new HandshakeException("the peer sent an oversized handshake message");
         case LineReader.End() when isAuthenticated ->
-            throw new EOFException("it abandoned the handshake after authenticating");
+            throw new EOFException("the peer abandoned the handshake after authenticating");
         case LineReader.End() ->
             throw new HandshakeException(
                 HandshakeException.Kind.POSSIBLY_STARTING,
-                "it closed the connection during the handshake; it may be starting or stopping. If this continues,"
+                "the peer closed the connection during the handshake, perhaps because it is starting or stopping; if this continues,"
                     + " check that both servers have the same version, cluster.name and cluster.secret");
       };
     } catch (IOException e) {
@@ -328,32 +334,33 @@ final class Handshake {
       throw e;
     } catch (FrameException e) {
       throw new HandshakeException(
-          "it uses a different protocol; check that it runs the same version of Holdfast: "
-              + e.getMessage());
+          "the peer sent a handshake message that cannot be decoded (%s); check that both servers run the same version of Holdfast"
+              .formatted(e.getMessage()));
     }
   }
 
   private static HandshakeException secretMismatch() {
     return new HandshakeException(
         HandshakeException.Kind.SECRET_MISMATCH,
-        "its secret differs: give both servers the same cluster.secret or, on one machine, the same data.dir");
+        "the peer's secret differs from this server's; give both servers the same cluster.secret or, if they run on the same machine, the same data.dir");
   }
 
   private static HandshakeException unexpected() {
-    return new HandshakeException("it sent an unexpected handshake message");
+    return new HandshakeException("the peer sent an unexpected handshake message");
   }
 
   private static void checkNonce(String nonce) throws HandshakeException {
     boolean fits =
         nonce.length() == 2 * NONCE_BYTES && nonce.chars().allMatch(HexFormat::isHexDigit);
     if (!fits) {
-      throw new HandshakeException("its nonce is not " + NONCE_BYTES + " bytes in hex");
+      throw new HandshakeException(
+          "the nonce in the peer's handshake is not " + NONCE_BYTES + " bytes in hex");
     }
   }
 
   private static KeySalt salt(HandshakeFrame.Welcome welcome) throws HandshakeException {
     if (!SALT.matcher(welcome.salt()).matches()) {
-      throw new HandshakeException("it sent an invalid salt");
+      throw new HandshakeException("the salt in the peer's handshake is not 32 hex digits");
     }
     return KeySalt.ofCluster(welcome.salt());
   }

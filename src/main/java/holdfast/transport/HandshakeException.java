@@ -36,7 +36,7 @@ final class HandshakeException extends Exception {
 
   /// Creates the exception for an authenticated peer that rejects this server.
   HandshakeException(Rejected rejected) {
-    super("it rejected this server: " + rejected.rejection().sentence());
+    super("the peer rejected this server: " + rejected.rejection().sentence());
     this.rejected = rejected;
     kind =
         rejected.rejection().code().equals(PeerLinks.Rejection.STARTING)

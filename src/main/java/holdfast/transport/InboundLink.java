@@ -88,7 +88,9 @@ final class InboundLink {
         next = lines.read();
       }
       if (next instanceof LineReader.TooLarge) {
-        log.warn("closing the link from server {}: a frame is too long", peer);
+        log.warn(
+            "closing the link from server {}: the server sent a frame that exceeds the size limit",
+            peer);
       }
     } catch (FrameException e) {
       log.warn("closing the link from server {}: {}", peer, e.getMessage());
@@ -97,10 +99,10 @@ final class InboundLink {
 
   /// Returns when the peer last responded, for `ProbeTimer`.
   ///
-  /// A response may be on its way although this server has not read it yet. It may be queued behind
-  /// a frame that is still arriving, or this server may have stopped reading from the socket. In
-  /// both cases the peer is treated as having just responded, so that a healthy link is not
-  /// reported as stalled.
+  /// A response may be on its way although this server has not read it yet: the response may be
+  /// queued behind a frame that is still arriving, or this server may have paused reading from the
+  /// socket. In both cases the peer is treated as having just responded, so that a healthy link is
+  /// not reported as stalled.
   long respondedNanos() {
     if (progress.waitedNanos() == 0 && !socket.isClosed()) {
       return System.nanoTime();

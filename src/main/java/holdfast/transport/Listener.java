@@ -71,7 +71,7 @@ public final class Listener implements AutoCloseable {
         .next(System.nanoTime())
         .ifPresent(more ->
             log.warn(
-                "port {} cannot accept connections: {} (check the open file limit with `ulimit -n`){}",
+                "port {} cannot accept connections: {}; check the open file limit with `ulimit -n`{}",
                 port(),
                 cause.getMessage(),
                 more));

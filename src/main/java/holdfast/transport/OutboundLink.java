@@ -127,7 +127,7 @@ final class OutboundLink {
       socket.socket().setSoTimeout(Math.toIntExact(settings.silenceMax().toMillis()));
       for (int next = socket.in().read(); next >= 0; next = socket.in().read()) {
         if (next != '\n') {
-          return "it sent unexpected data on a one-way link";
+          return "the peer sent data other than liveness signals on a one-way link";
         }
         long now = System.nanoTime();
         if (now - lastSignalNanos >= backOffNanos) {
@@ -140,9 +140,9 @@ final class OutboundLink {
           flush();
         }
       }
-      return "it closed the link";
+      return "the peer closed the link";
     } catch (SocketTimeoutException e) {
-      return "it stopped responding";
+      return "the peer stopped responding";
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
     }

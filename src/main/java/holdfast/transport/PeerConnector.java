@@ -129,8 +129,7 @@ final class PeerConnector {
     }
     Optional<PeerLinks.Rejection> rejection = handler.admit(address.id(), other.get());
     if (rejection.isPresent()) {
-      throw new HandshakeException(
-          "the local server rejected the peer: " + rejection.get().sentence());
+      throw new HandshakeException("this server rejected the peer: " + rejection.get().sentence());
     }
     peerSocket.deadline().cancel();
     return Optional.of(new Connection(peerSocket.secured(), other.get()));

@@ -193,7 +193,7 @@ final class PeerDialer {
       // long before the kernel's, so here it always means "connection refused".
       report(
           Level.INFO,
-          "connection refused: its process is not running",
+          "connection refused: the peer's process is not running",
           new PeerLinks.NoLink(false, ServerStatus.DOWN));
       backoff = nextBackoff(backoff);
       if (lostBootId.isPresent()) {
@@ -314,7 +314,7 @@ final class PeerDialer {
       handler.onLinkUp(address.id(), withVerifiedAddress(other));
       next = awaitEnd(opened);
       if (!stopped) {
-        String why = opened.endReason().orElse("it stopped responding");
+        String why = opened.endReason().orElse("the peer stopped responding");
         linkLog.onEnded(why, hasLasted(startNanos), System.nanoTime());
       }
       return next;
@@ -408,7 +408,7 @@ final class PeerDialer {
     } catch (ConnectException e) {
       // The peer's process has exited. The old link still looks open, because the packet that
       // closed it was lost in a network outage.
-      silent.close("it stopped responding, and new connections are refused");
+      silent.close("the peer stopped responding, and refuses new connections");
     } catch (HandshakeException | IOException e) {
       log.debug("cannot replace the link to server {} yet: {}", address.id(), e.getMessage());
     }

@@ -50,7 +50,8 @@ public final class PeerJoin {
               peerSocket,
               settings,
               () -> {
-                throw new IllegalStateException("a compatibility check sends no identity");
+                throw new IllegalStateException(
+                    "the handshake asked for this server's identity during a compatibility check, which must not send it");
               })
           .findIncompatibility(member.id());
     }

@@ -88,7 +88,7 @@ final class PeerLinkLog {
     if (!warned && nowNanos - sinceNanos >= RESTART_NANOS_MAX) {
       warned = true;
       log.warn(
-          "no link to {} for {}: {}; check its process, its machine and the network",
+          "no link to {} for {}: {}; check that server's process and machine, and the network",
           peer,
           Durations.format(nowNanos - sinceNanos),
           reason);

@@ -151,8 +151,8 @@ public final class PeerLinks implements AutoCloseable {
     /// The rejecting server is still opening its data.
     public static final String STARTING = "STARTING";
 
-    /// The rejected server was started from a copy of another server's data directory, and that
-    /// other server is still running.
+    /// The rejected server was started from a copy of another server's data directory, and the
+    /// original server is still running.
     public static final String COPY = "COPY";
 
     /// The rejected server has never been a member.
@@ -435,7 +435,7 @@ public final class PeerLinks implements AutoCloseable {
             .map(_ ->
                 new Rejection(
                     Rejection.COPY,
-                    "server %d is already running at %s:%d, and this server uses a copy of its data: stop this server and delete its data directory"
+                    "server %d is already running at %s:%d, and this server was started from a copy of that server's data directory; stop this server and delete this server's data directory"
                         .formatted(peer, dialer.address().host(), dialer.address().port())));
   }
 
@@ -444,7 +444,7 @@ public final class PeerLinks implements AutoCloseable {
       return handler.onJoin(joiner, join).get(JOIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       log.warn(
-          "the join request of server {} got no response from the cluster: {}",
+          "rejected the join request of server {}, because the cluster did not decide on it in time: {}",
           joiner,
           e.toString());
       return new HandshakeFrame.JoinRejected("TIMEOUT", "the cluster did not respond in time");

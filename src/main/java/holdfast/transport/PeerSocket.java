@@ -40,9 +40,9 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
     } catch (IOException e) {
       deadline.check();
       if (e instanceof SocketException || e.getCause() instanceof EOFException) {
-        throw new IOException("it closed the connection during the TLS handshake", e);
+        throw new IOException("the peer closed the connection during the TLS handshake", e);
       }
-      throw PeerEncryption.isNotTls(e) ? new IOException("it does not use TLS", e) : e;
+      throw PeerEncryption.isNotTls(e) ? new IOException("the peer does not use TLS", e) : e;
     }
   }
 
@@ -73,19 +73,20 @@ record PeerSocket(SecuredSocket secured, PeerSocket.Deadline deadline) {
     PushbackInputStream in = new PushbackInputStream(input);
     int first = in.read();
     if (first < 0) {
-      throw new EOFException("it closed the connection without sending anything");
+      throw new EOFException("the peer closed the connection without sending anything");
     }
     in.unread(first);
     boolean canEncrypt = encryption.certificates().isPresent();
     if (first == PeerEncryption.FIRST_BYTE) {
       if (!canEncrypt) {
-        throw new HandshakeException("it uses TLS, which requires a cluster.secret on this server");
+        throw new HandshakeException(
+            "the peer uses TLS, but this server has no cluster.secret and therefore no certificate; set cluster.secret on this server");
       }
       return encryption.accept(socket, in);
     }
     if (canEncrypt && !encryption.isLocal().test(socket.getInetAddress())) {
       throw new HandshakeException(
-          "it does not use TLS. If it is a Holdfast server, run the same version on all servers");
+          "the peer connected from another machine without TLS; if the peer is a Holdfast server, run the same version on all servers");
     }
     return SecuredSocket.plain(socket, in);
   }

@@ -70,7 +70,7 @@ public final class ServerSockets {
     // the operating system's message tells them apart.
     if (String.valueOf(cause.getMessage()).startsWith("Permission denied")) {
       return name
-          + " requires permission: grant the server CAP_NET_BIND_SERVICE, as the packaged systemd unit does, or use a port above 1023";
+          + " cannot be opened, because permission was denied; grant the server CAP_NET_BIND_SERVICE, as the packaged systemd unit does, or use a port above 1023";
     }
     return cause instanceof BindException
         ? name + " is taken by another program"
@@ -84,7 +84,7 @@ public final class ServerSockets {
         host.equalsIgnoreCase("localhost") || host.equals(address.getHostAddress());
     return address.isLoopbackAddress() && !isIntended && !host.contains(":")
         ? Optional.of(
-            "%s resolves to %s on this machine, which other machines cannot reach: correct /etc/hosts, or configure the IP address instead of the name"
+            "%s resolves to the loopback address %s, so other machines cannot reach this server; correct /etc/hosts, or configure the IP address instead of the name"
                 .formatted(host, address.getHostAddress()))
         : Optional.empty();
   }

@@ -37,7 +37,8 @@ final class OtherLocalUserTest {
               "127.0.0.1:" + attackerConfig.server(new ServerId(1)).peerPort());
       StartException rejection =
           assertThrows(StartException.class, () -> Server.join(attackerConfig, join).close());
-      assertTrue(rejection.getMessage().contains("its secret differs"), rejection::getMessage);
+      assertTrue(
+          rejection.getMessage().contains("the peer's secret differs"), rejection::getMessage);
       try (RawClient client = servers.client(1)) {
         assertEquals(1, client.ok("STATUS", "{}").path("servers").size());
       }

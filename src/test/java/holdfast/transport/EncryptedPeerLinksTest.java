@@ -76,7 +76,8 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
               () -> identity);
       HandshakeException rejection =
           assertThrows(HandshakeException.class, () -> handshake.dial(2));
-      assertTrue(rejection.getMessage().startsWith("its secret differs"), rejection::getMessage);
+      assertTrue(
+          rejection.getMessage().startsWith("the peer's secret differs"), rejection::getMessage);
       channel.shutdownOutput();
       assertEquals(new LineReader.End(), received.get().getLast());
     }
@@ -130,7 +131,8 @@ final class EncryptedPeerLinksTest extends PeerLinksTest {
                 () -> identity);
         HandshakeException rejection =
             assertThrows(HandshakeException.class, () -> handshake.dial(2));
-        assertTrue(rejection.getMessage().startsWith("its secret differs"), rejection::getMessage);
+        assertTrue(
+            rejection.getMessage().startsWith("the peer's secret differs"), rejection::getMessage);
       }
     }
   }

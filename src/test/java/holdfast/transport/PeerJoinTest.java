@@ -89,7 +89,7 @@ class PeerJoinTest {
   @Test
   void joinWithTheWrongSecretFails() {
     IOException failure = assertThrows(IOException.class, () -> ask(6, "another secret"));
-    assertTrue(failure.getMessage().contains("its secret differs"), failure::getMessage);
+    assertTrue(failure.getMessage().contains("the peer's secret differs"), failure::getMessage);
     assertTrue(handler.reports.isEmpty());
   }
 }

@@ -11,9 +11,10 @@ public interface ClientProtocol {
   /// the connection.
   byte[] notice(Response.Rejected notice);
 
-  /// Returns whether the client receives presence events for the members of its rooms, except in
-  /// large rooms. Regardless of the result, every client receives presence events for its partners
-  /// in direct conversations. The result must be the same on every call.
+  /// Returns whether the client receives presence events for the members of its rooms. Even if the
+  /// result is true, such events are not sent for large rooms. Even if it is false, the client
+  /// receives presence events for its partners in direct conversations. The result must be the same
+  /// on every call.
   default boolean seesPresenceInRooms() {
     return false;
   }

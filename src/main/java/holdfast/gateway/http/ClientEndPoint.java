@@ -36,9 +36,9 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   /// The memory charged for a connection once its first byte has been read. A TLS connection is
   /// charged twice as much.
   ///
-  /// An attacker can make Jetty use up to about twice the charged amount. That is safe, because the
-  /// charges of all unauthenticated clients are limited to a quarter of the heap, so those clients
-  /// can occupy at most about half of it.
+  /// This is not an upper bound: an attacker can make Jetty use about twice the charged amount.
+  /// That is still safe. Unauthenticated clients together may be charged at most a quarter of the
+  /// heap, so they can actually occupy at most about half of the heap.
   static final int ACTIVE_BYTES = 64 << 10;
 
   /// The memory charged for a signed-in WebSocket, which holds no request headers and is idle most

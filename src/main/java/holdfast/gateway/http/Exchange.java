@@ -147,7 +147,8 @@ public final class Exchange {
 
   private static void checkLength(long bytes, int bytesMax) throws BodyException {
     if (bytes > bytesMax) {
-      throw new BodyException(413, "a body may have at most %d bytes".formatted(bytesMax));
+      throw new BodyException(
+          413, "the request body exceeds the limit of %d bytes".formatted(bytesMax));
     }
   }
 

@@ -44,7 +44,8 @@ public final class HostCheck {
 
   /// Returns the message for status 421.
   public static String rejectionMessage(String host) {
-    return "this server is not known as %s: set web.url, or use its IP address".formatted(host);
+    return "the host name %s is not configured on this server; use the server's IP address, or set web.url to a URL with that host name"
+        .formatted(host);
   }
 
   /// Returns the host in lower case and without its port, or empty if it is malformed.

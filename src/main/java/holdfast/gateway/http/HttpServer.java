@@ -129,7 +129,7 @@ public final class HttpServer implements AutoCloseable {
   public Optional<String> failure() {
     return jetty
         .filter(JettyServer::hasSelectorFailed)
-        .map(_ -> "Jetty's selector has failed")
+        .map(_ -> "Jetty's selector thread has stopped unexpectedly")
         .or(() -> startFailure);
   }
 

@@ -18,7 +18,7 @@ final class RequestChecks extends Handler.Abstract.NonBlocking {
   static final int HEADERS_MAX = 100;
 
   private static final String HEAD_LIMITS =
-      "request headers are limited to %d bytes and %d fields"
+      "the request headers exceed the limit of %d bytes or %d fields"
           .formatted(JettyServer.HEAD_BYTES_MAX, HEADERS_MAX);
 
   /// Matches a path that is safe to echo in a redirect. The length is limited because proxies

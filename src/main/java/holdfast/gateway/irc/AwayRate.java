@@ -37,8 +37,8 @@ final class AwayRate {
     notification.run();
   }
 
-  /// Returns whether a notification may include the away message now. If it may, restarts the
-  /// interval `REASON_INTERVAL_NANOS`.
+  /// Returns whether a notification may include the away message now. After returning true, this
+  /// method returns false for the next `REASON_INTERVAL_NANOS`.
   synchronized boolean takeReason() {
     long now = System.nanoTime();
     if (now - reasonNanos < REASON_INTERVAL_NANOS) {

@@ -20,9 +20,9 @@ final class DeviceCursor {
   /// user's input for 2.2 s. More frequent PINGs would keep delaying that input.
   private static final long PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  /// Minimum interval between writes of the cursor. The stored cursor can therefore lag by this
-  /// interval plus one PING interval. After a server crash, the client receives the messages of
-  /// that period again.
+  /// Minimum interval between two updates of the stored cursor. The stored cursor can therefore lag
+  /// by this interval plus one PING interval. After a server crash, the client receives the
+  /// messages of that period again.
   private static final long STORE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final String PREFERENCE = "irc.";

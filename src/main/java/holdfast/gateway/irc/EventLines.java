@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// Formats events and messages as IRC lines. An event is encoded only once for all clients whose
-/// `EventLines` are equal.
+/// The format in which events and messages are sent to an IRC client. Clients whose `EventLines`
+/// are equal receive the same bytes, so an event is encoded only once for all of them.
 ///
 /// @param nick the receiver's nick, or an empty string if the lines do not depend on it
 /// @param session the session that signs file links, or empty if the lines contain no links
@@ -185,8 +185,8 @@ record EventLines(
     return Map.of("time", ServerLine.time(time));
   }
 
-  /// Returns the MODE line for a role change. The previous role is unknown, so the line removes
-  /// every higher mode.
+  /// Returns the MODE line for a role change. The event does not include the previous role, so the
+  /// line also removes the modes of all roles above the new role.
   private static ServerLine role(String by, ServerEvent.Room event) {
     String name = event.username();
     return switch (event.role().orElse("")) {

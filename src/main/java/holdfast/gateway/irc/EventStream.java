@@ -16,8 +16,8 @@ import java.util.function.Function;
 /// only the messages that it missed are replayed. Other missed events are skipped, because the
 /// client is sent the current state of its rooms at sign-in.
 final class EventStream {
-  /// The age, in minutes, from which the notice about a deleted message states the message's age in
-  /// hours rather than minutes.
+  /// The notice about a deleted message gives the message's age in minutes if the age is less than
+  /// this many minutes, and in hours otherwise.
   private static final int MINUTES_MAX = 120;
 
   private static final byte[] NOTHING = {};

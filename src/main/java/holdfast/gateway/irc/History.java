@@ -320,9 +320,10 @@ final class History {
     }
   }
 
-  /// Returns the time to store for a read marker. A time in the future is replaced by the cluster
-  /// time, so that a client whose clock is ahead cannot mark future messages as read. The
-  /// replacement is never earlier than the time of message `seq`, the last message that was read.
+  /// Returns the time to store for a read marker. This is normally the time that the client sent.
+  /// If that time is in the future, the cluster time is returned, so that a client whose clock is
+  /// ahead cannot mark future messages as read. The cluster time is raised, if necessary, to the
+  /// time of message `seq`, which is the last message that was read.
   private long markerTime(Reference until, long seq) throws RejectedException {
     long now = reply.client().session().clusterTime();
     if (until.time() <= now) {

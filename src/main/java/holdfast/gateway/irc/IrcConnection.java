@@ -21,9 +21,8 @@ import java.util.concurrent.TimeUnit;
 /// The IRC protocol on one connection. Each line is handled completely before the next one is read,
 /// so commands take effect in order, even while a password is being hashed.
 public final class IrcConnection implements LineHandler, ClientProtocol {
-  /// Maximum length of a line. A longer line closes the connection. IRC's own limit,
-  /// `ClientLine.BYTES_MAX`, is much lower. A line whose length is between the two limits is
-  /// skipped, and the connection stays open.
+  /// The line length above which the connection is closed. IRC's own limit, `ClientLine.BYTES_MAX`,
+  /// is much lower. A line that exceeds only IRC's limit is skipped, and the connection stays open.
   public static final int LINE_BYTES_MAX = 64 << 10;
 
   /// Estimated memory of this connection's objects, and of the input it may retain before sign-in.

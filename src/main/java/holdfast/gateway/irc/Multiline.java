@@ -53,10 +53,16 @@ final class Multiline {
       reply.fail("BATCH", "MULTILINE_INVALID", "A continuation line must not be empty");
     } else if (parts.size() > Capability.MULTILINE_LINES_MAX) {
       reply.fail(
-          "BATCH", "MULTILINE_MAX_LINES", "" + Capability.MULTILINE_LINES_MAX, "Too many lines");
+          "BATCH",
+          "MULTILINE_MAX_LINES",
+          "" + Capability.MULTILINE_LINES_MAX,
+          "The message has too many lines");
     } else if (String.join("", parts).getBytes(UTF_8).length > Capability.MULTILINE_BYTES_MAX) {
       reply.fail(
-          "BATCH", "MULTILINE_MAX_BYTES", "" + Capability.MULTILINE_BYTES_MAX, "Too much text");
+          "BATCH",
+          "MULTILINE_MAX_BYTES",
+          "" + Capability.MULTILINE_BYTES_MAX,
+          "The message is too long");
     } else {
       return true;
     }

@@ -70,8 +70,9 @@ final class Reply {
   /// by that write are sent as part of the reply.
   private volatile Optional<String> index = Optional.empty();
 
-  /// Whether a write was abandoned after a minute of retries. The connection must then be closed,
-  /// because the session would reject all later writes until the abandoned write has succeeded.
+  /// Whether this reply has abandoned a write after a minute of retries. The connection must then
+  /// be closed. The session keeps writes in order, so it would reject every later write while it
+  /// waits for a retry that never comes.
   private boolean hasGivenUp;
 
   private volatile boolean isFinished;
@@ -119,7 +120,8 @@ final class Reply {
       // The connection is closed already, or will be closed below.
     }
     if (hasGivenUp) {
-      end("a write did not complete within a minute; reconnect, or try another server");
+      end(
+          "the cluster did not confirm your last command within a minute; reconnect, or try another server");
     }
     finish();
     client.channel().flush();

@@ -112,9 +112,9 @@ final class RoomCommands {
       }
     } catch (RejectedException e) {
       switch (e.code()) {
-        // Report a ban if the client can see the room. Non-members cannot see a private room, so a
-        // visible room is public, and only a ban can keep the client out of it. Otherwise, report
-        // that the room is invite-only.
+        // FORBIDDEN means either that the user is banned or that the room is private. Non-members
+        // cannot see a private room, so report a ban if the client can see the room, and report an
+        // invite-only room otherwise.
         case FORBIDDEN ->
             reply.numeric(roomInfo(room).isPresent() ? Numeric.BANNED : Numeric.INVITE_ONLY, room);
         case LIMIT -> reply.numeric(Numeric.TOO_MANY_CHANNELS, room, e.getMessage());
@@ -422,7 +422,9 @@ final class RoomCommands {
     Optional<String> who = NameSyntax.account(mask.split("[!@]", 2)[0]);
     if (who.isEmpty()) {
       reply.numeric(
-          Numeric.CANNOT_SEND, room, "Only accounts can be banned, such as bob!*@*: " + mask);
+          Numeric.CANNOT_SEND,
+          room,
+          "The ban mask " + mask + " does not name an account; use a mask such as bob!*@*");
     } else if (isAdded) {
       write(new ClientRequest.Ban(client.newWrite(), room, who.get()), room, who.get());
     } else {

@@ -126,9 +126,9 @@ final class SignIn {
       reply.line(new ServerLine("", "AUTHENTICATE", "+"));
     } else if (begun.isEmpty()) {
       reply.numeric(Numeric.SASL_MECHANISMS, "PLAIN");
-      saslFailed(reply, "unknown mechanism");
+      saslFailed(reply, "the mechanism is not supported; use PLAIN");
     } else if (!text.chars().allMatch(letter -> letter < 128)) {
-      saslFailed(reply, "not base64");
+      saslFailed(reply, "the message is not valid base64");
     } else if (text.length() > SASL_PART || begun.get().length() + text.length() > SASL_MAX) {
       reply.numeric(Numeric.SASL_TOO_LONG);
     } else if (text.length() == SASL_PART) {
@@ -148,11 +148,11 @@ final class SignIn {
     try {
       parts = new String(Base64.getDecoder().decode(base64), UTF_8).split("\0", -1);
     } catch (IllegalArgumentException _) {
-      saslFailed(reply, "not base64");
+      saslFailed(reply, "the message is not valid base64");
       return;
     }
     if (parts.length != 3 || !(parts[0].isEmpty() || parts[0].equals(parts[1]))) {
-      saslFailed(reply, "expected a name and its password");
+      saslFailed(reply, "the PLAIN message must contain one account name and its password");
     } else if (logInAsSasl(reply, parts[1], parts[2])) {
       reply.numeric(Numeric.SASL_DONE);
     }
@@ -435,8 +435,8 @@ final class SignIn {
       conversations.stream().filter(row -> row.unread() > 0).forEach(row -> unread(reply, row));
       events.deviceCursor().onWritten(own.cursor()).ifPresent(reply::line);
     }
-    // Log in a second time, in order to restart the event stream after the cursor chosen here. This
-    // causes no duplicates, because no events have been delivered to the client since the first
+    // Log in a second time, because only a LOGIN can restart the event stream at a chosen cursor.
+    // The client gets no duplicates, because `EventStream` has dropped all events since the first
     // LOGIN.
     String cursor = tracksOwnCursor ? own.cursor() : storedCursor.orElse(own.cursor());
     reply.request(

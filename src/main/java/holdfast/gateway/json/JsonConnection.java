@@ -69,7 +69,8 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   @Override
   public void onTooLarge() {
     endWith(
-        ErrorCode.FRAME_TOO_LARGE, "a frame may have at most %d bytes".formatted(frameBytesMax));
+        ErrorCode.FRAME_TOO_LARGE,
+        "the frame exceeds the limit of %d bytes".formatted(frameBytesMax));
   }
 
   @Override

@@ -142,7 +142,7 @@ public final class FileDownloads {
     if (requested.isPresent() && requested.get().isEmpty()) {
       exchange
           .with("Content-Range", ByteRange.toNonSatisfiableHeaderValue(size))
-          .respondText(416, "the file has no such range");
+          .respondText(416, "the requested byte range is outside the file");
       return;
     }
     ByteRange range = requested.map(List::getFirst).orElse(new ByteRange(0, size - 1));
@@ -186,7 +186,7 @@ public final class FileDownloads {
         exchange.write(ByteBuffer.wrap(files.read(account, file, at, length)), STALL_TIMEOUT);
       }
     } catch (RequestRejectedException e) {
-      throw new IOException("the file cannot be read now", e);
+      throw new IOException("download aborted: this server cannot read the file at the moment", e);
     } finally {
       exchange.connection().memory().add(-CHUNK_BYTES);
     }

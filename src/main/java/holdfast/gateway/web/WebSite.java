@@ -160,13 +160,13 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
       rejectAndLog(
           exchange,
           403,
-          "pages from %s may not connect to %s: set web.url to the page's address, or make the proxy forward the Host header"
+          "pages from %s may not connect to %s; set web.url to the address of the page or, if there is a reverse proxy, make the proxy forward the Host header"
               .formatted(WebOrigins.printable(origin), exchange.host()));
     } else if (isUpgradeStripped) {
       rejectAndLog(
           exchange.offeringUpgrade("websocket"),
           426,
-          "a proxy does not forward WebSockets: make it forward the Upgrade and Connection headers for /ws");
+          "a proxy has removed the Upgrade header from the WebSocket request; configure the proxy to forward the Upgrade and Connection headers for /ws");
     } else if (!isHandshake(exchange)) {
       exchange
           .offeringUpgrade("websocket")

@@ -165,8 +165,8 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
 
   // ---- the session's view
 
-  /// Returns whether the sender has stopped waiting for the response. The sender's next post with
-  /// the same text is then treated as a retry.
+  /// Returns whether the sender has stopped waiting for the response. Such a sender does not learn
+  /// the outcome, so its next post with the same text is treated as a retry.
   @Override
   public boolean isClosed() {
     return bodyBytes > 0 ? exchange.isAbandoned() : !exchange.connection().isOpen();

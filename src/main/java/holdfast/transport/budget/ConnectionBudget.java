@@ -52,10 +52,10 @@ public final class ConnectionBudget {
   /// The memory of a queue's reference to a frame that is shared with other queues.
   private static final int REFERENCE_BYTES = 16;
 
-  /// Sets the size of one round of evictions, as the n in a fraction 1/n. At the memory limit, a
-  /// round frees 1/n of the budget. At the connection limit, it evicts 1/n of the eligible
-  /// connections. Evicting in bulk keeps rounds rare, which matters because each round scans all
-  /// reservations.
+  /// Determines how much is evicted in one round. When the memory limit is reached, a round frees
+  /// the budget's size divided by this value. When the connection limit is reached, a round evicts
+  /// the number of eligible connections divided by this value. Evicting in bulk keeps rounds rare,
+  /// which matters because each round scans all reservations.
   private static final int EVICTION_DIVISOR = 8;
 
   /// The fraction (1/n) of `unauthenticatedBytesMax` that stays reserved for unauthenticated
@@ -79,8 +79,9 @@ public final class ConnectionBudget {
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong usedByUnauthenticated = new AtomicLong();
 
-  /// The number of queues that hold each frame, keyed by the frame's identity. Frames are entered
-  /// only while more than half of the budget is used, so the bookkeeping usually costs nothing.
+  /// The number of queues that hold each frame, keyed by the frame's identity. The count lets a
+  /// shared frame be charged only once. Frames are added to this map only while more than half of
+  /// the budget is used, so the bookkeeping usually costs nothing.
   @SuppressWarnings("ArrayAsKeyOfSetOrMap")
   private final Map<byte[], Integer> queuesByFrame = new ConcurrentHashMap<>();
 

@@ -107,9 +107,10 @@ public final class ClusterAuthority {
   /// The self-signed root certificate.
   private final X509Certificate root;
 
-  /// The certificates that a server sends after its own certificate. Normally this is only this
-  /// authority's certificate. During a secret rotation, that certificate is cross-signed by the
-  /// previous authority, whose certificate follows it.
+  /// The certificates that a server sends after its own certificate. Normally the list holds only
+  /// this authority's certificate. During a secret rotation it holds two: this authority's
+  /// certificate, cross-signed by the previous authority, and then the previous authority's
+  /// certificate.
   private final List<X509Certificate> chain;
 
   /// A private key and its certificate chain.

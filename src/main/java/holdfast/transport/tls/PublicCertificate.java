@@ -159,7 +159,7 @@ public record PublicCertificate(Path certificate, Path key) {
     if (kind.equals("ENCRYPTED ")) {
       throw new UnusableException(
           key
-              + " is protected by a password, which the server cannot ask for at startup: store the key without a password"
+              + " is protected by a password, and the server cannot prompt for passwords; store the key without a password"
               + " (openssl pkey -in OLD -out NEW)");
     }
     try {

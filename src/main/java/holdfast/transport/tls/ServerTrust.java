@@ -163,8 +163,7 @@ public final class ServerTrust {
       return last.isEmpty() ? known.file().keys(known.addresses()) : last;
     } catch (IOException e) {
       throw new UntrustedException(
-          "cannot read %s, which holds the cluster's key from the first connection: %s"
-              .formatted(known.file().file(), e));
+          "cannot read the cluster's pinned key from %s: %s".formatted(known.file().file(), e));
     }
   }
 
@@ -230,7 +229,7 @@ public final class ServerTrust {
   /// @param keys the fingerprints of the authorities that signed the server's chain, issuer first
   private void verify(String address, KeySalt salt, List<String> keys) throws IOException {
     if (!salt.isOfCluster() && !(source instanceof Source.Derived)) {
-      throw new NoClusterException(address + " has no cluster yet");
+      throw new NoClusterException(address + " does not belong to a cluster yet");
     }
     List<String> known = expected(salt);
     newest.put(address, keys.getFirst());
@@ -245,7 +244,7 @@ public final class ServerTrust {
                 "%s presented the key %s instead of the expected %s: it belongs to another cluster, or the connection is being intercepted"
                     .formatted(address, keys.getFirst(), known.getFirst());
             case Source.Pinned(var file, _) ->
-                "%s presented the key %s, but on the first connection its key was %s. Either the cluster has a new cluster.secret, or the connection is being intercepted. Ask the operator for the key that `status` prints; if it matches the new key, remove the old key from %s"
+                "%s presented the key %s instead of the key %s, which was pinned on the first connection. Either the cluster has a new cluster.secret, or the connection is being intercepted. Ask the operator which key `status` prints. If that is the presented key, remove the pinned key from %s"
                     .formatted(address, keys.getFirst(), known.getFirst(), file.file());
           });
     }
@@ -259,7 +258,7 @@ public final class ServerTrust {
         file.pin(address, keys);
       } catch (IOException e) {
         log.warn(
-            "cannot write {}, so the next start will trust any key; set HOME to a writable directory: {}",
+            "cannot save the cluster's key in {} ({}), so this client will not detect a changed key the next time it starts; set HOME to a writable directory",
             file.file(),
             e.toString());
       }
@@ -280,14 +279,15 @@ public final class ServerTrust {
       boolean isPlain = TlsSettings.isNotTls(e);
       return rejection.orElse(
           isPlain
-              ? new NotEncryptedException(address + " does not use TLS: " + reasonOfPlain())
+              ? new NotEncryptedException(address + " does not use TLS; " + reasonOfPlain())
               : e);
     }
 
     private String reasonOfPlain() {
       return source instanceof Source.Pinned(var file, _)
-          ? "if this address used to belong to another cluster, remove its line from " + file.file()
-          : "check that it is a Holdfast server that accepts connections from other machines";
+          ? "if this address used to belong to another cluster, remove the line with this address from "
+              + file.file()
+          : "check that this address belongs to a Holdfast server that accepts connections from other machines";
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
@@ -308,7 +308,7 @@ public final class ServerTrust {
           // Give today's date without the time. A client reports each distinct message once, so a
           // message that included the time would be reported at every attempt.
           throw new UntrustedException(
-              "%s shows a certificate valid from %s to %s, but today is %s: check this machine's clock and the server's clock"
+              "%s shows a certificate valid from %s to %s, but today is %s; check this machine's clock and the server's clock"
                   .formatted(address, since, until, LocalDate.ofInstant(now, ZoneOffset.UTC)));
         }
         verify(address, KeySalt.of(chain[1]), keys);
