@@ -3,11 +3,13 @@ package holdfast.util;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Optional;
@@ -93,7 +95,22 @@ public final class FileOwner {
     if (own == null || !own.getOwner().getName().equals(ROOT)) {
       return;
     }
-    copyOwner(path.toAbsolutePath().getParent(), path);
+    Path parent = path.toAbsolutePath().getParent();
+    if (ownerForRoot(parent).isEmpty()) {
+      return;
+    }
+    try (DirectoryStream<Path> opened = Files.newDirectoryStream(parent)) {
+      if (!(opened instanceof SecureDirectoryStream<Path> directory)) {
+        throw new IOException(
+            "cannot change the owner of %s safely on this system: run this command as %s"
+                .formatted(path, Files.getOwner(parent).getName()));
+      }
+      PosixFileAttributes wanted =
+          directory.getFileAttributeView(PosixFileAttributeView.class).readAttributes();
+      if (!wanted.owner().getName().equals(ROOT)) {
+        copyOwner(wanted, directory, path.getFileName());
+      }
+    }
   }
 
   /// Returns the owner of `directory` if this process runs as root and the owner is another user.
@@ -104,15 +121,29 @@ public final class FileOwner {
     return Optional.of(Files.getOwner(directory).getName()).filter(owner -> !owner.equals(ROOT));
   }
 
-  /// Changes the owner and group of `target`, and of everything in it, to those of `reference`.
-  /// Symbolic links in `target` are not followed.
-  private static void copyOwner(Path reference, Path target) throws IOException {
-    PosixFileAttributes wanted = Files.readAttributes(reference, PosixFileAttributes.class);
-    try (Stream<Path> files = Files.walk(target)) {
-      for (Path file : files.toList()) {
-        view(file).setOwner(wanted.owner());
-        view(file).setGroup(wanted.group());
+  /// Changes the owner and group of `name` in `directory`, and of everything in it, to those of
+  /// `wanted`. Symbolic links and special files are skipped.
+  ///
+  /// The new owner can rename files meanwhile, and could replace a directory with a link to `/etc`.
+  /// So every file is opened relative to its open parent directory, and never through a path.
+  private static void copyOwner(
+      PosixFileAttributes wanted, SecureDirectoryStream<Path> directory, Path name)
+      throws IOException {
+    PosixFileAttributeView file =
+        directory.getFileAttributeView(
+            name, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    PosixFileAttributes actual = file.readAttributes();
+    if (actual.isDirectory()) {
+      try (SecureDirectoryStream<Path> entries =
+          directory.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
+        for (Path entry : entries) {
+          copyOwner(wanted, entries, entry.getFileName());
+        }
       }
+    }
+    if (actual.isDirectory() || actual.isRegularFile()) {
+      file.setGroup(wanted.group());
+      file.setOwner(wanted.owner());
     }
   }
 
