@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -97,6 +98,43 @@ final class DiskFullIT {
   @Test
   void singleServerWithAFullDiskRejectsWritesAndServesReads() throws Exception {
     onDisks(1, SMALL, DiskFullIT::assertRejectsWrites);
+  }
+
+  @Test
+  void dailyBackupIsSkippedWithAWarningUntilThereIsSpaceAndTheOldBackupIsKept() throws Exception {
+    try (ServerProcesses servers = ServerProcesses.create(1)) {
+      Path backups = Files.createDirectories(servers.workDirectory().resolve("backups"));
+      servers.configure(1, "backup.dir=" + backups, "backup.keep=1");
+      boolean mounted = run("mount", "-t", "tmpfs", "-o", SMALL, "holdfast-it", backups.toString());
+      try {
+        if (mounted) {
+          assertSkipsBackup(servers, backups);
+        }
+      } finally {
+        servers.stopAll();
+        run("umount", backups.toString());
+      }
+      servers.passed();
+      assumeTrue(mounted, "mounting a tmpfs is not allowed here");
+    }
+  }
+
+  private static void assertSkipsBackup(ServerProcesses servers, Path backups) throws Exception {
+    Path old = Files.createFile(backups.resolve("holdfast-20200101-030000.backup"));
+    servers.startAll();
+    servers.awaitPrimary();
+    ServerProcesses.await(
+        "the warning",
+        () -> servers.status(1).path("warning").asString("").contains("skipped the daily backup"));
+    try (Stream<Path> files = Files.list(backups)) {
+      assertEquals(List.of(old), files.toList());
+    }
+
+    // The restart avoids the ten minutes until the next attempt.
+    servers.kill(1);
+    assertTrue(run("mount", "-o", "remount," + LARGER, backups.toString()));
+    servers.startAll();
+    ServerProcesses.await("a new backup to replace the old one", () -> Files.notExists(old));
   }
 
   private static String mountPoint(ServerProcesses servers, int number) {
