@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "A server is healthy if it responds, knows the primary and is at most 10 s behind. Restart it only "
-          + "if it does not respond at all (--live): a restart does not help a server that is waiting for a majority.",
+          + "if --live fails: a restart does not help a server that is starting or waiting for a majority.",
       "Exit status: 0 healthy, 1 unhealthy.",
       "Examples: health 2        health 2 --live",
       "Rolling restart, one machine at a time: systemctl restart holdfast && holdfast health --wait 2m"
@@ -44,7 +44,9 @@ final class HealthCommand extends ConfiguredCommand {
       description = "The server's number (default: the one on this machine).")
   private Optional<ServerId> id = Optional.empty();
 
-  @Option(names = "--live", description = "Only check that the server responds.")
+  @Option(
+      names = "--live",
+      description = "Only check that the server responds or is still starting.")
   private boolean live;
 
   @Option(
@@ -78,6 +80,10 @@ final class HealthCommand extends ConfiguredCommand {
   }
 
   private ServerHealth health(ServerConfig config, Member member) throws InterruptedException {
+    if (live && UnreachableServers.isStarting(config, member)) {
+      // A restart would only make the server prepare its data again, which can take minutes.
+      return new ServerHealth(true, "server %s is starting".formatted(member.id()));
+    }
     ClusterStatus own = ClusterStatus.query(config, List.of(member), RESPONSE_TIMEOUT);
     ServerHealth health =
         ServerHealth.of(member, own.of(member).map(ClusterStatus.Response::status), live);

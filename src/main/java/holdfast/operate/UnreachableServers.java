@@ -8,6 +8,9 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.JoinClient;
 import holdfast.storage.sqlite.LockHolder;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +41,8 @@ public final class UnreachableServers {
   /// How many lines to read from the end of the systemd journal. The number is large because a
   /// stack trace may follow the error.
   private static final int JOURNAL_LINES = 100;
+
+  private static final int CONNECT_TIMEOUT_MS = 2_000;
 
   /// Matches a log line that is not part of a stack trace.
   private static final Pattern LINE =
@@ -88,6 +93,24 @@ public final class UnreachableServers {
       }
     }
     return causes;
+  }
+
+  /// Returns whether a server on this machine is still starting: its process is running, but it has
+  /// not opened its client port yet. A server that has stalled later is not mistaken for a starting
+  /// one, because the operating system still accepts connections on its port.
+  public static boolean isStarting(ServerConfig config, Member member) {
+    if (process(config, member).isEmpty()) {
+      return false;
+    }
+    Member dialed = config.dialed(member);
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(dialed.host(), dialed.clientPort()), CONNECT_TIMEOUT_MS);
+      return false;
+    } catch (ConnectException e) {
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /// Returns why the other servers cannot connect to a running server, if they know.
