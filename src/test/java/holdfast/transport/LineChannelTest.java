@@ -294,11 +294,13 @@ final class LineChannelTest {
       dial();
       ClientChannel healthy = open();
       healthy.memory().markAuthenticated(2);
-      for (int i = 0; i < 14; i++) {
-        assertTrue(healthy.send(frame), "frame " + i);
+      // The budget would charge a shared array only once, and so never be exceeded.
+      for (int i = 0; i < 16; i++) {
+        assertTrue(healthy.send(frame.clone()), "frame " + i);
       }
+      assertTrue(budget.used() < 2_000_000, "the stalled client was not evicted");
       healthy.closeAfterFlush(NOTHING, LONG);
-      assertEquals(14 * frame.length, readAll(far).length);
+      assertEquals(16 * frame.length, readAll(far).length);
       await().until(stalled::isClosed);
     }
     far.close();
