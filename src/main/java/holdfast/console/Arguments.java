@@ -90,7 +90,9 @@ final class Arguments {
     return word.matches("[0-9]{1,9}");
   }
 
+  /// Parses a message number. Shows the command's usage if `word` is not a number.
   static long number(String word) {
+    check(isNumber(word));
     return Long.parseLong(word);
   }
 

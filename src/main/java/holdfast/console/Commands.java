@@ -237,7 +237,6 @@ final class Commands {
           entry(
               "/show NUMBER",
               (chat, rest) -> {
-                check(isNumber(rest));
                 chat.search.show(Math.toIntExact(number(rest)));
               },
               "shows the messages around a search result"),
@@ -428,7 +427,6 @@ final class Commands {
           entry(
               "/pin [N]",
               (chat, rest) -> {
-                check(rest.isEmpty() || isNumber(rest));
                 String in = roomWithPins(chat);
                 long seq = rest.isEmpty() ? newest(chat) : number(rest);
                 chat.change(new ClientRequest.Pin(PLAIN, in, seq), "");

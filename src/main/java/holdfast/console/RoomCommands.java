@@ -90,8 +90,7 @@ final class RoomCommands {
           "That invite code is no longer valid.");
       return;
     }
-    boolean fits = rest.isEmpty() || rest.matches("[0-9]{1,4}");
-    long uses = fits && !rest.isEmpty() ? Long.parseLong(rest) : fits ? 1 : 0;
+    long uses = rest.isEmpty() ? 1 : Arguments.isNumber(rest) ? Arguments.number(rest) : 0;
     if (uses < 1 || uses > InviteCode.USES_MAX) {
       throw new BadLineException("USES must be 1 to " + InviteCode.USES_MAX + ".");
     }

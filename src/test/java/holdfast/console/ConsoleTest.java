@@ -485,6 +485,13 @@ class ConsoleTest {
   }
 
   @Test
+  void commandThatNeedsANumberShowsItsUsageForAWord() {
+    run("alice", "correct horse", "/save abc", "/unsave abc", "/pin abc", "/unpin abc");
+    List<String> usages = printed().stream().filter(line -> line.startsWith("Usage:")).toList();
+    assertEquals(4, usages.size(), printed()::toString);
+  }
+
+  @Test
   void overviewHasEveryCommandOnce() {
     assertEquals(
         Commands.ALL.stream().map(Commands.Entry::name).sorted().toList(),
