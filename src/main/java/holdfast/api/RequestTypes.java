@@ -1,7 +1,6 @@
 package holdfast.api;
 
 import holdfast.util.RecordShape;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -13,10 +12,7 @@ public final class RequestTypes {
   private static final Map<String, Class<? extends ClientRequest>> BY_NAME = new LinkedHashMap<>();
 
   static {
-    Comparator<Class<?>> operatorsLast =
-        Comparator.comparing(ClientRequest.class::isAssignableFrom);
-    RecordShape.records(ClientRequest.class).stream()
-        .sorted(operatorsLast)
+    RecordShape.records(ClientRequest.class)
         .forEach(type -> BY_NAME.put(RecordShape.of(type).typeName(), type));
   }
 

@@ -104,7 +104,7 @@ final class RestoreCommand extends ConfiguredCommand {
       List<String> losses = new ArrayList<>(Salvage.run(file, saved));
       StateFile state = StateFile.verified(saved);
       laterEntries(file.toAbsolutePath().getParent(), state).ifPresent(losses::add);
-      losses.forEach(loss -> printLine("missing: " + loss));
+      losses.forEach(loss -> printLine("salvage: " + loss));
       if (losses.isEmpty()) {
         printLine("every row could be read");
       }

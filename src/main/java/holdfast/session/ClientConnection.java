@@ -67,7 +67,7 @@ public final class ClientConnection {
   private final OperatorAuth operatorAuth = new OperatorAuth();
   private final TypingLimit typingLimit = new TypingLimit();
 
-  /// Written by the replica thread.
+  /// The name that the client program gave in HELLO.
   private volatile String client = "";
 
   private volatile Optional<Login> login = Optional.empty();

@@ -46,8 +46,8 @@ public final class ClientCodec {
         "OK", id, payload instanceof OkPayload.Accepted ? new AcceptedPayload(true) : payload);
   }
 
-  /// Encodes an error response. An error without an `id` says why the server is closing the
-  /// connection.
+  /// Encodes an error response. An error without an `id` belongs to no request; it usually says why
+  /// the server is closing the connection.
   public static byte[] error(
       Optional<String> id, ErrorCode code, String message, OptionalLong retryAfterMs) {
     Optional<Long> after = retryAfterMs.stream().boxed().findFirst();

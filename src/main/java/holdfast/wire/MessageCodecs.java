@@ -103,8 +103,8 @@ final class MessageCodecs {
         broadcast);
   }
 
-  /// Reads an audience. This avoids data binding for speed, because every message to a room has an
-  /// audience.
+  /// Reads an audience. This avoids data binding for speed, because replies and messages with
+  /// mentions, which have an audience, are common.
   static Audience readAudience(JsonParser parser) {
     JsonValues.expectObject(parser);
     List<Long> accounts = List.of();

@@ -15,7 +15,8 @@ public sealed interface ServerFrame {
   /// @param payload the raw JSON object
   record Ok(Optional<String> id, byte[] payload) implements ServerFrame {}
 
-  /// An error response. An error without an `id` says why the server is closing the connection.
+  /// An error response. An error without an `id` belongs to no request; it usually says why the
+  /// server is closing the connection.
   ///
   /// @param name the error code as received
   /// @param code the parsed error code, or empty if this release does not know it

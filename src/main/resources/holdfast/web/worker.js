@@ -111,7 +111,8 @@ async function download(path, isOwnVersion) {
       const response = await fetch(path, { signal: AbortSignal.timeout(FILE_TIMEOUT_MS) });
       const complete = new Response(await response.arrayBuffer(), { headers: response.headers });
       if (response.ok && (await isOwnVersion(complete.clone()))) return complete;
-      throw new Error(`cannot download ${path} for web client version ${VERSION}: HTTP status ${response.status}`);
+      const reason = response.ok ? 'the server sent another version' : `HTTP status ${response.status}`;
+      throw new Error(`cannot download ${path} for web client version ${VERSION}: ${reason}`);
     } catch (error) {
       if (attempt === ATTEMPTS_MAX) throw error;
       await new Promise(resolve => setTimeout(resolve, attempt * BACKOFF_STEP_MS));

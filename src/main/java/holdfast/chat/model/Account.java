@@ -16,8 +16,8 @@ import java.util.Optional;
 /// @param lastSeen when its last connection closed, initially `created`
 /// @param deleted when it was deleted, or 0 if it is not deleted
 /// @param disabled when it was disabled, or 0 if it is enabled
-/// @param reset when an operator set a one-time password (see `ChatLimits.ONE_TIME_PASSWORD_MS`),
-///   or 0 if the user chose the password
+/// @param reset when the account got a one-time password or a claim link (see
+///   `ChatLimits.ONE_TIME_PASSWORD_MS`), or 0 if the user chose the password
 /// @param uninvited whether the user signed up without being admitted by an operator or an
 ///   invitation
 /// @param identity the identity for single sign-on; an account has either an identity or a password
