@@ -47,6 +47,8 @@ final class AdministratorRules {
     state.setAdministrator(set.account(), !set.remove());
     if (set.remove()) {
       credentials.onAdministratorLost();
+    } else {
+      credentials.onAdministratorAppointed(set.account());
     }
     return change.done();
   }

@@ -39,7 +39,17 @@ final class CredentialRules {
       Account account = state.account(id).orElseThrow();
       if (account.isDisabled() && account.reset() <= account.disabled()) {
         revokeOneTimePassword(id);
+      } else if (state.isAdministrator(id)) {
+        onAdministratorAppointed(id);
       }
+    }
+  }
+
+  /// Revokes the account's one-time password if an administrator set it. That administrator knows
+  /// the password, and could otherwise take over another administrator's account.
+  void onAdministratorAppointed(long account) {
+    if (isActive() && state.passwordIssuer(account).orElse(OPERATOR) != OPERATOR) {
+      revokeOneTimePassword(account);
     }
   }
 

@@ -54,6 +54,10 @@ final class CredentialRulesTest {
     done(new Command.SetAdministrator(chat.now(), chat.own(0), eve, !isAdministrator));
   }
 
+  private void appoint(long account) {
+    done(new Command.SetAdministrator(chat.now(), chat.own(0), account, false));
+  }
+
   private void issueAll(int version) {
     raiseVersion(version);
     setAdministrator(true);
@@ -116,6 +120,42 @@ final class CredentialRulesTest {
     done(new Command.ResetPassword(chat.now(), chat.own(0), created, "another hash"));
     setAdministrator(false);
     assertEquals(Set.of(Issued.SIGN_UP_CODE), revoked());
+  }
+
+  @Test
+  void appointmentRevokesAOneTimePasswordThatAnAdministratorSet() {
+    issueAll(Command.VERSION_1_2);
+    appoint(created);
+    assertEquals(Set.of(Issued.ONE_TIME_PASSWORD), revoked());
+  }
+
+  @Test
+  void appointmentKeepsAOneTimePasswordThatAnOperatorSet() {
+    issueAll(Command.VERSION_1_2);
+    done(new Command.ResetPassword(chat.now(), chat.own(0), created, "another hash"));
+    appoint(created);
+    assertEquals(Set.of(), revoked());
+    created = done(new Command.CreateAccount(chat.now(), chat.own(0), "colleague", "hash"));
+    appoint(created);
+    assertEquals(Set.of(), revoked());
+  }
+
+  @Test
+  void appointmentKeepsAPasswordThatTheUserChose() {
+    issueAll(Command.VERSION_1_2);
+    Digest verified = chat.state.account(created).orElseThrow().passwordDigest();
+    done(new Command.SetPassword(chat.now(), chat.own(created), "chosen", verified));
+    appoint(created);
+    assertEquals(Set.of(), revoked());
+  }
+
+  @Test
+  void anAppointmentBeforeTheUpgradeRevokesTheOneTimePasswordOnlyAtTheUpgrade() {
+    issueAll(Command.VERSION_1_1);
+    appoint(created);
+    assertEquals(Set.of(), revoked());
+    raiseVersion(Command.VERSION_1_2);
+    assertEquals(Set.of(Issued.ONE_TIME_PASSWORD), revoked());
   }
 
   @Test
