@@ -7,8 +7,8 @@
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder class="holdfast.util.LogEncoder">
-      <!-- A line break inside a message could forge a log event. -->
-      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", UTC} %-5level [%thread] %logger{0}: %replace(%msg){'[\r\n]+', ' | '}%n</pattern>
+      <!-- A line break inside a message could forge a log event, and a bidirectional control could reorder the line. -->
+      <pattern>%d{"yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", UTC} %-5level [%thread] %logger{0}: %replace(%replace(%msg){'\R+', ' | '}){'[\u061C\u200E\u200F\u202A-\u202E\u2066-\u2069]', '?'}%n</pattern>
     </encoder>
   </appender>
   <appender name="queue" class="holdfast.util.LogQueue">

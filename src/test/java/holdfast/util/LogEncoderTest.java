@@ -15,6 +15,8 @@ import tools.jackson.databind.ObjectMapper;
 
 final class LogEncoderTest {
   private static final String TEXT = "two\nlines, \"quotes\" and ü";
+  private static final String CONTROLS =
+      "a\u2028b\u2029c\u0085d\r\n\ne\u202a\u202e\u2066\u2069\u200e\u200f\u061cf";
 
   /// Logs a plain line, and a line with an exception.
   static final class LoggingProcess {
@@ -23,7 +25,7 @@ final class LogEncoderTest {
     public static void main(String[] arguments) {
       Logger log = LoggerFactory.getLogger(LoggingProcess.class);
       log.info(TEXT);
-      log.error("failed", new IllegalStateException("why"));
+      log.error(CONTROLS, new IllegalStateException("why"));
       ProcessEnd.halt(0);
     }
   }
@@ -59,7 +61,9 @@ final class LogEncoderTest {
   }
 
   @Test
-  void lineBreakInAMessageDoesNotStartANewLine() throws Exception {
-    assertTrue(logged("text").getFirst().endsWith("LoggingProcess: two | lines, \"quotes\" and ü"));
+  void aMessageCanNeitherStartANewLineNorReorderItsOwn() throws Exception {
+    List<String> lines = logged("text");
+    assertTrue(lines.getFirst().endsWith("LoggingProcess: two | lines, \"quotes\" and ü"));
+    assertTrue(lines.get(1).endsWith("LoggingProcess: a | b | c | d | e???????f"), lines.get(1));
   }
 }
