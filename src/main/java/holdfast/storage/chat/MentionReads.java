@@ -95,8 +95,9 @@ public final class MentionReads {
       for (long mentioned : List.of(account, ChatState.ALL_MEMBERS)) {
         main.query(
                 "SELECT id FROM mention INDEXED BY mention_of_account"
-                    + " WHERE account = ? AND room = ? AND id < ? ORDER BY seq DESC LIMIT ?")
-            .with(mentioned, room, before, count)
+                    + " WHERE account = ? AND room = ? AND seq <= ? AND id < ?"
+                    + " ORDER BY seq DESC LIMIT ?")
+            .with(mentioned, room, seqBound(mentioned, room, before), before, count)
             .visit(row -> {
               long id = row.getLong(1);
               if (id < since || (ids.size() == count && id < ids.first())) {
@@ -111,6 +112,33 @@ public final class MentionReads {
       }
     });
     return ids;
+  }
+
+  /// Returns the highest seq up to which all of the room's mentions of `mentioned` have ids lower
+  /// than `before`. The index is ordered by seq, so a condition on the id alone would scan all
+  /// newer mentions. Within a room, ids increase with seqs, which allows a binary search.
+  private long seqBound(long mentioned, long room, long before) {
+    if (before == Long.MAX_VALUE) {
+      return Long.MAX_VALUE;
+    }
+    long low = 0;
+    long high = Long.MAX_VALUE;
+    for (long probe = high; low < high; probe = high - (high - low) / 2) {
+      Optional<Long> tooNew =
+          main.query(
+                  "SELECT seq FROM (SELECT id, seq FROM mention INDEXED BY mention_of_account"
+                      + " WHERE account = ? AND room = ? AND seq <= ? ORDER BY seq DESC LIMIT 1)"
+                      + " WHERE id >= ?")
+              .with(mentioned, room, probe, before)
+              .first(row -> row.getLong(1));
+      if (tooNew.isPresent()) {
+        // The minimum ends the search even if a corrupt index returns a seq above the probe.
+        high = Math.min(tooNew.get(), probe) - 1;
+      } else {
+        low = probe;
+      }
+    }
+    return low;
   }
 
   /// Returns the message unless it is deleted, hidden, the account's own, from a blocked account,
