@@ -16,15 +16,14 @@ import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Disks;
 import holdfast.util.FileOwner;
+import holdfast.util.RootSafe;
 import holdfast.util.StandardOutput;
-import holdfast.util.TextFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,12 +64,13 @@ final class JoinCommand extends ConfiguredCommand {
   public Integer call() throws Exception {
     Enrollment enrollment = Enrollment.parse(line.isPresent() ? line.get() : read());
     ServerConfig before = options.loadForClient();
+    Path file = RootSafe.resolve(options.file());
     boolean isMember = enrollment.isClusterOf(before);
     if (isMember
         && !enrollment.isMoved()
         && before.servers().stream().anyMatch(one -> one.id().equals(enrollment.id()))) {
       printLine("server %s is already a member".formatted(enrollment.id()));
-      return start(enrollment.id(), before);
+      return start(enrollment.id(), file, before);
     }
     Path moved = before.dataDir().resolve("server-" + enrollment.id());
     if (enrollment.isMoved() && !DirectorySummary.hasData(moved)) {
@@ -99,7 +99,7 @@ final class JoinCommand extends ConfiguredCommand {
     for (Path directory : unused) {
       DirectorySeeder.checkStopped(directory);
     }
-    write(enrollment);
+    boolean isSecretInPlace = write(enrollment, file);
     if (enrollment.isMoved()) {
       // Root may have copied the directory to this machine.
       FileOwner.inherit(moved);
@@ -109,13 +109,13 @@ final class JoinCommand extends ConfiguredCommand {
           "renamed %s to %s: it held an unused cluster without accounts"
               .formatted(directory, LeftoverDirectories.rename(directory)));
     }
-    return start(enrollment.id(), before);
+    return isSecretInPlace ? start(enrollment.id(), file, before) : ExitStatus.REJECTED;
   }
 
-  private int start(ServerId id, ServerConfig before)
+  private int start(ServerId id, Path file, ServerConfig before)
       throws ConfigException, IOException, InterruptedException {
     ServerConfig config = options.load();
-    Optional<String> serviceUser = serviceUser(config, before);
+    Optional<String> serviceUser = serviceUser(file, config, before);
     Path existing = Disks.nearestExisting(config.dataDir());
     // Do not create the data directory as root, but ask the operator to create it. Its path comes
     // from the config file, which the service user can edit. That user could otherwise gain
@@ -156,16 +156,30 @@ final class JoinCommand extends ConfiguredCommand {
   }
 
   /// Returns the user that runs servers on this machine, or empty unless root runs this command for
-  /// another user. The service user is the owner of the new data directory, of the previous one, or
-  /// of the config file's directory, whichever exists first.
-  private Optional<String> serviceUser(ServerConfig config, ServerConfig before)
+  /// another user. The service user is the [#configOwner], because that user can make `data.dir`
+  /// name a directory of any other user, including root. If there is none, the service user is the
+  /// owner of the new data directory or of the previous one, whichever exists first.
+  private static Optional<String> serviceUser(Path file, ServerConfig config, ServerConfig before)
       throws IOException {
+    Optional<String> configOwner = configOwner(file);
+    if (configOwner.isPresent()) {
+      return configOwner;
+    }
     for (Path directory : List.of(config.dataDir(), before.dataDir())) {
       if (Files.isDirectory(directory)) {
         return FileOwner.ownerForRoot(directory);
       }
     }
-    return FileOwner.ownerForRoot(options.file().toRealPath().getParent());
+    return Optional.empty();
+  }
+
+  /// Returns the other user who owns the config file's directory, or else the file. Returns empty
+  /// unless root runs this command.
+  private static Optional<String> configOwner(Path file) throws IOException {
+    Optional<String> owner = FileOwner.ownerForRoot(file.getParent());
+    return owner.isPresent() || !RootSafe.isRoot()
+        ? owner
+        : Optional.of(Files.getOwner(file).getName()).filter(user -> !user.equals("root"));
   }
 
   private String read() throws IOException, ConfigException {
@@ -199,8 +213,10 @@ final class JoinCommand extends ConfiguredCommand {
 
   /// Writes the cluster's config file and secret. The secret ends up at the path given in the new
   /// config file. The previous config file and secret are kept with the suffix `.old`.
-  private void write(Enrollment enrollment) throws IOException, ConfigException {
-    Path file = options.file().toRealPath();
+  ///
+  /// @param file the real path of the config file
+  /// @return false if the operator must move the secret to that path
+  private boolean write(Enrollment enrollment, Path file) throws IOException, ConfigException {
     Path beside = file.resolveSibling("cluster.secret");
     backUp(file);
     backUp(beside);
@@ -208,24 +224,33 @@ final class JoinCommand extends ConfiguredCommand {
     // Write the secret first, because the config file is invalid without it.
     LocalSecret.write(beside, secret);
     ServersFile.write(
-        file, ServersFile.withDefaults(enrollment.file(), TextFile.read(file), KEPT_KEYS));
-    Path named = options.loadForClient().secretFile();
-    if (!named.equals(beside)) {
-      LocalSecret.write(named, secret);
-      Files.delete(beside);
-    }
+        file, ServersFile.withDefaults(enrollment.file(), ServersFile.read(file), KEPT_KEYS));
     printLine(
         "wrote the cluster's configuration to %s; the previous file is kept as %s.old"
             .formatted(file, file.getFileName()));
+    Path named = options.loadForClient().secretFile();
+    if (Files.exists(named) && Files.isSameFile(named, beside)) {
+      return true;
+    }
+    // The service user can edit the config file, and so can name any file on this machine.
+    Optional<String> user = configOwner(file);
+    Path directory = named.getParent();
+    if (user.isPresent()
+        && !directory.equals(file.getParent())
+        && !RootSafe.isFixedDirectoryOf(user.get(), directory)) {
+      printLine(
+          "root does not write the secret to %s, because %s can change that setting: as %2$s, move %s there, then run this command again"
+              .formatted(named, user.get(), beside));
+      return false;
+    }
+    LocalSecret.write(named, secret);
+    Files.delete(beside);
+    return true;
   }
 
   private static void backUp(Path file) throws IOException {
     if (Files.exists(file)) {
-      Files.copy(
-          file,
-          file.resolveSibling(file.getFileName() + ".old"),
-          StandardCopyOption.COPY_ATTRIBUTES,
-          StandardCopyOption.REPLACE_EXISTING);
+      RootSafe.copy(file, file.resolveSibling(file.getFileName() + ".old"));
     }
   }
 }

@@ -20,7 +20,6 @@ import holdfast.replication.member.MemberChange;
 import holdfast.server.JoinClient;
 import holdfast.util.FileOwner;
 import holdfast.util.LocalHost;
-import holdfast.util.TextFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -131,7 +130,7 @@ final class MemberCommands {
               .collect(Collectors.toCollection(TreeSet::new));
       String text =
           ServersFile.with(
-              TextFile.read(config.file()),
+              ServersFile.read(config.file()),
               key -> key.equals(own) || old.contains(key),
               Map.of(own, MemberReader.text(added)));
       String change =

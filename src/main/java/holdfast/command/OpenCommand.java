@@ -20,6 +20,7 @@ import holdfast.replication.log.Member;
 import holdfast.server.acme.AcmeState;
 import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.LocalHost;
+import holdfast.util.RootSafe;
 import io.nayuki.qrcodegen.QrCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +28,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +105,10 @@ final class OpenCommand extends ConfiguredCommand {
           ServerConfig.loadForClient(
               options.file(), System.getenv(), List.of("cluster.secret.file=cluster.secret"));
       if (!Files.exists(config.secretFile())) {
-        LocalSecret.write(config.secretFile(), LocalSecret.forServer(config));
+        // The secret belongs next to the target of a linked config file, if root may follow the
+        // link.
+        Path beside = RootSafe.resolve(options.file()).resolveSibling("cluster.secret");
+        LocalSecret.write(beside, LocalSecret.forServer(config));
       }
     }
     Optional<HttpAddress> page = config.web().address();

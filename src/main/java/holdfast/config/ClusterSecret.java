@@ -4,6 +4,7 @@ import holdfast.util.Check;
 import holdfast.util.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
@@ -113,8 +114,8 @@ public final class ClusterSecret {
   /// Reads the secret from the first line of a file. A later line that starts with `old:` holds the
   /// previous secret; other lines are ignored. Returns empty if either secret is too short or too
   /// long.
-  static Optional<ClusterSecret> ofFile(Path file) throws IOException {
-    List<String> lines = TextFile.lines(file);
+  static Optional<ClusterSecret> ofFile(Path file, LinkOption... options) throws IOException {
+    List<String> lines = TextFile.lines(file, options);
     String first = lines.stream().findFirst().orElse("");
     Optional<String> previous =
         lines.stream()

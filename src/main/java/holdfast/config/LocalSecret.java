@@ -2,17 +2,22 @@ package holdfast.config;
 
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
+import holdfast.util.RootSafe;
 import holdfast.util.TextFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,15 +90,27 @@ public final class LocalSecret {
 
   /// Writes and fsyncs a temporary file that only the owner of `directory` can read.
   private static Path writeTemporary(Path directory, String secret) throws IOException {
-    Path draft = Files.createTempFile(directory, FILE, ".new");
-    Files.writeString(draft, secret + "\n");
-    FileOwner.inherit(draft);
-    fsync(draft);
+    Path draft = RootSafe.draftOf(directory.resolve(FILE));
+    // Open the file only once, because the directory's owner could replace it with a link.
+    try (FileChannel channel =
+        FileChannel.open(
+            draft,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            OwnerOnly.fileAttributes(draft))) {
+      ByteBuffer bytes = StandardCharsets.UTF_8.encode(secret + "\n");
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      FileOwner.inherit(draft);
+      channel.force(true);
+    }
     return draft;
   }
 
   private static ClusterSecret read(Path file) throws IOException {
-    Optional<ClusterSecret> secret = ClusterSecret.ofFile(file);
+    // `open` copies this secret to a file that the owner of the data directory can read.
+    Path real = Files.isSymbolicLink(file) ? RootSafe.resolve(file) : file;
+    Optional<ClusterSecret> secret = ClusterSecret.ofFile(real, LinkOption.NOFOLLOW_LINKS);
     if (secret.isEmpty()) {
       throw new IOException(
           "%s does not contain a secret of %d to %d characters: stop all servers and delete the file, and the next start will generate a new one"

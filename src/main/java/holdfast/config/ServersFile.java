@@ -1,8 +1,11 @@
 package holdfast.config;
 
+import holdfast.util.RootSafe;
 import holdfast.util.TextFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -23,7 +26,14 @@ public final class ServersFile {
   /// @throws ConfigException if the result is not a valid configuration
   public static void replace(Path file, Predicate<String> replaced, Map<String, String> settings)
       throws IOException, ConfigException {
-    write(file, with(TextFile.read(file), replaced, settings));
+    write(file, with(read(file), replaced, settings));
+  }
+
+  /// Reads `file` in order to edit it.
+  ///
+  /// @throws IOException if [RootSafe#resolve] rejects a link in its path
+  public static String read(Path file) throws IOException {
+    return TextFile.read(RootSafe.resolve(file), LinkOption.NOFOLLOW_LINKS);
   }
 
   /// Returns a copy of the config text `before` in which some settings are replaced. Lines whose
@@ -75,15 +85,10 @@ public final class ServersFile {
   /// @throws ConfigException if `text` is not a valid configuration; the file is then unchanged
   public static void write(Path file, String text) throws IOException, ConfigException {
     // Resolve the path so that a symbolic link is preserved.
-    Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
-    Path draft = Files.createTempFile(target.getParent(), target.getFileName() + ".", ".new");
+    Path target = RootSafe.resolve(file);
+    Path draft = RootSafe.draftOf(target);
     try {
-      if (Files.exists(target)) {
-        // Also copies the permissions.
-        Files.copy(
-            target, draft, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
-      }
-      Files.writeString(draft, text);
+      RootSafe.createLike(target, draft, text.getBytes(StandardCharsets.UTF_8));
       ServerConfig.loadForClient(draft, Map.of(), List.of());
       Files.move(
           draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

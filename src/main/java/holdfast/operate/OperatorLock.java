@@ -2,11 +2,14 @@ package holdfast.operate;
 
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
+import holdfast.util.RootSafe;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -26,8 +29,12 @@ public final class OperatorLock implements Closeable {
   public static OperatorLock take(Path dataDir) throws IOException {
     OwnerOnly.createDirectories(dataDir);
     Path file = dataDir.resolve("operator.lock");
+    if (Files.isSymbolicLink(file)) {
+      file = RootSafe.resolve(file);
+    }
     FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel.open(
+            file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     FileOwner.inherit(file);
     if (isTaken(channel)) {
       channel.close();

@@ -115,7 +115,7 @@ public final class FileOwner {
 
   /// Returns the owner of `directory` if this process runs as root and the owner is another user.
   public static Optional<String> ownerForRoot(Path directory) throws IOException {
-    if (!System.getProperty("user.name").equals(ROOT) || !Files.isDirectory(directory)) {
+    if (!RootSafe.isRoot() || !Files.isDirectory(directory)) {
       return Optional.empty();
     }
     return Optional.of(Files.getOwner(directory).getName()).filter(owner -> !owner.equals(ROOT));

@@ -1,10 +1,14 @@
 package holdfast.util;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
@@ -22,13 +26,14 @@ public final class TextFile {
   /// Reads the whole text, without a leading byte order mark.
   ///
   /// @throws NotTextException if it is too large, or not UTF-8
-  public static String read(Path file) throws IOException {
+  public static String read(Path file, LinkOption... options) throws IOException {
     if (Files.size(file) > BYTES_MAX) {
       throw new NotTextException(
           "the file is larger than the limit of 1 MiB; check that the path is correct");
     }
-    try {
-      String text = Files.readString(file);
+    try (InputStream in = Files.newInputStream(file, options)) {
+      String text =
+          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
       return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
       throw new NotTextException("not UTF-8 text");
@@ -36,8 +41,8 @@ public final class TextFile {
   }
 
   /// Reads the lines that are not blank, without surrounding spaces.
-  public static List<String> lines(Path file) throws IOException {
-    return read(file).lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
+  public static List<String> lines(Path file, LinkOption... options) throws IOException {
+    return read(file, options).lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
   }
 
   /// Returns a warning if `file`, which contains a secret, is world-readable.

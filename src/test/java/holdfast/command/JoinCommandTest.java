@@ -2,6 +2,7 @@ package holdfast.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,13 +10,16 @@ import holdfast.config.Enrollment;
 import holdfast.config.ServerConfig;
 import holdfast.protocol.TestServers;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Facts;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
@@ -106,6 +110,82 @@ final class JoinCommandTest {
 
     Files.setOwner(Files.createDirectory(data), service);
     assertEquals(0, join(enrollment.line()), printed::toString);
+  }
+
+  /// Gives the config directory to `nobody`, as the package gives it to the service user.
+  private UserPrincipal installForService(String settings) throws Exception {
+    assumeTrue(System.getProperty("user.name").equals("root"));
+    UserPrincipal service =
+        directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+    Files.setOwner(directory, service);
+    Files.setOwner(Files.writeString(file(), "server.1=127.0.0.1:8091:8081\n" + settings), service);
+    return service;
+  }
+
+  private static void plantLink(Path link, Path target, UserPrincipal owner) throws Exception {
+    Files.deleteIfExists(link);
+    Files.createSymbolicLink(link, target);
+    Files.getFileAttributeView(link, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+        .setOwner(owner);
+  }
+
+  @Test
+  void rootDoesNotCopyTheTargetOfTheServiceUsersLink(@TempDir Path roots) throws Exception {
+    UserPrincipal service = installForService("");
+    Path target = Files.writeString(roots.resolve("private"), "a private line of root\n");
+    plantLink(directory.resolve("cluster.secret"), target, service);
+    assertNotEquals(0, join(GIVEN.line()));
+    Facts.assertMentions(printed.toString(), "symbolic link", "nobody");
+    assertFalse(Files.exists(directory.resolve("cluster.secret.old")));
+  }
+
+  @Test
+  void rootDoesNotReplaceTheTargetOfTheServiceUsersLink(@TempDir Path roots) throws Exception {
+    UserPrincipal service = installForService("");
+    String before = Files.readString(file());
+    Path target = Files.writeString(roots.resolve("other.properties"), before);
+    plantLink(file(), target, service);
+    assertNotEquals(0, join(GIVEN.line()));
+    Facts.assertMentions(printed.toString(), "symbolic link", "nobody");
+    assertEquals(before, Files.readString(target));
+    assertFalse(Files.exists(roots.resolve("cluster.secret")));
+  }
+
+  @Test
+  void filesThatRootWritesKeepTheirOwnerAndPermissions(@TempDir Path roots) throws Exception {
+    UserPrincipal service = installForService("");
+    Files.setPosixFilePermissions(file(), PosixFilePermissions.fromString("rw-r-----"));
+    Path old = directory.resolve("servers.properties.old");
+    Path target = Files.writeString(roots.resolve("private"), "unchanged");
+    plantLink(old, target, service);
+    assertEquals(0, join(GIVEN.line()), printed::toString);
+    assertEquals("unchanged", Files.readString(target));
+    assertEquals(service, Files.getOwner(directory.resolve("cluster.secret")));
+    for (Path written : List.of(file(), old)) {
+      assertEquals(service, Files.getOwner(written));
+      assertEquals(
+          "rw-r-----", PosixFilePermissions.toString(Files.getPosixFilePermissions(written)));
+    }
+  }
+
+  @Test
+  void rootDoesNotWriteTheSecretOutsideTheServiceUsersDirectories(@TempDir Path roots)
+      throws Exception {
+    installForService("");
+    Path target = Files.writeString(roots.resolve("private"), "a private line of root\n");
+    String cluster = GIVEN.file() + "cluster.secret.file=" + target + "\n";
+    assertEquals(
+        4,
+        join(new Enrollment(GIVEN.id(), false, GIVEN.secret(), cluster).line()),
+        printed::toString);
+    assertEquals("a private line of root\n", Files.readString(target));
+  }
+
+  @Test
+  void theServiceUserCannotHaveTheServerStartedAsRoot(@TempDir Path roots) throws Exception {
+    installForService("data.dir=" + roots + "\n");
+    assertEquals(4, join(GIVEN.line()), printed::toString);
+    Facts.assertMentions(printed.toString(), "-o nobody " + roots);
   }
 
   /// Uses the line that `move` prints.
