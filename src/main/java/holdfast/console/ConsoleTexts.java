@@ -34,7 +34,7 @@ public final class ConsoleTexts {
         switch (code) {
           case NO_SUCH_USER -> " /users lists all accounts.";
           case NO_SUCH_ROOM -> " /rooms lists all rooms, /create creates one.";
-          case NOT_A_MEMBER -> " Use /join #ROOM to join the room.";
+          case NOT_A_MEMBER -> " Use /join with the room's name.";
           default -> "";
         };
     return ErrorMessages.of(code, message, wait) + hint;

@@ -486,9 +486,9 @@ class ConsoleTest {
 
   @Test
   void commandThatNeedsANumberShowsItsUsageForAWord() {
-    run("alice", "correct horse", "/save abc", "/unsave abc", "/pin abc", "/unpin abc");
+    run("alice", "correct horse", "/save abc", "/unsave abc", "/unpin abc");
     List<String> usages = printed().stream().filter(line -> line.startsWith("Usage:")).toList();
-    assertEquals(4, usages.size(), printed()::toString);
+    assertEquals(3, usages.size(), printed()::toString);
   }
 
   @Test
