@@ -12,8 +12,11 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.Webhook;
 import holdfast.util.Secret;
 import holdfast.util.Since;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// An operator's request that imports history from another chat system. These requests are
 /// idempotent: they need no request_id, and can be retried on any server at any time.
@@ -194,7 +197,11 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       Rules.count("time", time);
       Rules.count("reply_to", replyTo);
       Rules.count("edited", edited);
-      reactions = atMost("reactions", reactions.stream().distinct().toList(), REACTIONS_MAX);
+      // A hash set of records would take quadratic time if a client chose colliding hash codes.
+      Set<ImportedReaction> seen =
+          new TreeSet<>(
+              Comparator.comparing(ImportedReaction::emoji).thenComparing(ImportedReaction::by));
+      reactions = atMost("reactions", reactions.stream().filter(seen::add).toList(), REACTIONS_MAX);
       files = Rules.files(files);
       if (broadcast && replyTo.isEmpty()) {
         throw new InvalidRequestException("`broadcast` is allowed only in a reply; add `reply_to`");
