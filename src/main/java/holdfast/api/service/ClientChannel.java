@@ -73,6 +73,9 @@ public interface ClientChannel {
     /// @param user the id of the account, or 0 for operators and servers
     void markAuthenticated(long user);
 
+    /// Counts the connection as unauthenticated again.
+    void markUnauthenticated();
+
     boolean isAuthenticated();
   }
 }

@@ -1,10 +1,14 @@
 package holdfast.gateway.http;
 
+import holdfast.transport.tls.RecordLimits;
 import holdfast.transport.tls.TlsSettings;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLException;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.EndPoint;
@@ -42,7 +46,14 @@ final class TlsFactories {
           }
         };
     contexts.setSslContext(TlsSettings.emptyContext());
-    SslConnectionFactory tls = new SslConnectionFactory(contexts, ALPN);
+    SslConnectionFactory tls =
+        new SslConnectionFactory(contexts, ALPN) {
+          @Override
+          protected SslConnection newSslConnection(
+              Connector connector, EndPoint endPoint, SSLEngine engine) {
+            return new LimitedConnection(connector, this, endPoint, engine);
+          }
+        };
     // Jetty's SecureRequestCustomizer would reject a request whose host is not in the certificate.
     tls.setEnsureSecureRequestCustomizer(false);
     return new DetectorConnectionFactory(tls);
@@ -65,6 +76,49 @@ final class TlsFactories {
         return negotiation;
       }
     };
+  }
+
+  /// A TLS connection that enforces [RecordLimits].
+  private static final class LimitedConnection extends SslConnection {
+    private final RecordLimits limits = new RecordLimits();
+
+    LimitedConnection(
+        Connector connector, SslConnectionFactory factory, EndPoint endPoint, SSLEngine engine) {
+      super(
+          connector.getByteBufferPool(),
+          connector.getExecutor(),
+          factory.getSslContextFactory(),
+          endPoint,
+          engine,
+          factory.isDirectBuffersForEncryption(),
+          factory.isDirectBuffersForDecryption());
+    }
+
+    /// Unwraps one record. `input` always starts at a record boundary.
+    @Override
+    protected SSLEngineResult unwrap(SSLEngine engine, ByteBuffer input, ByteBuffer output)
+        throws SSLException {
+      int start = input.position();
+      if (input.remaining() >= RecordLimits.HEADER_BYTES
+          && RecordLimits.isHello(input.get(start))) {
+        int bytes = RecordLimits.recordBytes(input.get(start + 3), input.get(start + 4));
+        if (bytes <= input.remaining()) {
+          limits.onHello(bytes);
+        }
+        return super.unwrap(engine, input, output);
+      }
+      SSLEngineResult result = super.unwrap(engine, input, output);
+      try {
+        limits.onControl(result.bytesProduced() == 0 ? result.bytesConsumed() : 0);
+      } catch (SSLException e) {
+        // Close the socket first. Jetty would otherwise wait until the client has read the
+        // responses
+        // to all key updates, and keep them in memory meanwhile.
+        getEndPoint().close(e);
+        throw e;
+      }
+      return result;
+    }
   }
 
   private static final class Negotiation extends NegotiatingServerConnection

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +75,11 @@ public final class ConnectionBudget {
   /// address may evict it.
   private static final long SIGN_IN_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /// Signed-in connections are evicted for another address only while there are fewer
+  /// unauthenticated connections than this. Connecting without signing in therefore evicts few
+  /// users.
+  private static final int NEWCOMERS_MAX = 16;
+
   private final long bytesMax;
   private final long unauthenticatedBytesMax;
   private final AtomicLong used = new AtomicLong();
@@ -132,6 +138,9 @@ public final class ConnectionBudget {
   /// `SIGN_IN_GRACE_NANOS`). If no unauthenticated connection is eligible, it evicts an eighth of
   /// the connections of the user who has the most, provided that this user has more than
   /// `USER_CONNECTIONS`.
+  ///
+  /// Finally, an address that holds more than half of all connections must give some up for clients
+  /// at other addresses. Otherwise it could fill the server by registering many accounts.
   public boolean makeRoom(String origin) {
     if (!evicting.tryLock()) {
       return true;
@@ -143,13 +152,18 @@ public final class ConnectionBudget {
       }
       long now = System.nanoTime();
       List<Candidate> candidates = unauthenticated();
-      boolean isOtherOrigin = !candidates.isEmpty() && !candidates.getFirst().isOf(origin);
+      List<Candidate> excess = excessOfBusiestAddress();
+      boolean isBusiest = !excess.isEmpty() && excess.getFirst().isOf(origin);
+      boolean isOtherOrigin =
+          !isBusiest && !candidates.isEmpty() && !candidates.getFirst().isOf(origin);
       List<Candidate> evictable =
           candidates.stream()
               .filter(candidate ->
                   isOtherOrigin || now - candidate.reservation.openedNanos > SIGN_IN_GRACE_NANOS)
               .toList();
-      return evictSome(evictable) || evictSome(connectionsOfBusiestUser());
+      return evictSome(evictable)
+          || evictSome(connectionsOfBusiestUser())
+          || (!isBusiest && candidates.size() < NEWCOMERS_MAX && evictSome(excess));
     } finally {
       evicting.unlock();
     }
@@ -171,6 +185,19 @@ public final class ConnectionBudget {
         .filter(all -> all.size() > USER_CONNECTIONS)
         .max(Comparator.comparingInt(List::size))
         .orElse(List.of());
+  }
+
+  /// Returns the signed-in connections that one address holds beyond half of all connections.
+  private List<Candidate> excessOfBusiestAddress() {
+    int half = Math.max(USER_CONNECTIONS, reservations.size() / 2);
+    return reservations.stream()
+        .filter(reservation -> reservation.isTrusted)
+        .collect(Collectors.groupingBy(reservation -> reservation.origin))
+        .values()
+        .stream()
+        .flatMap(all -> all.stream().skip(half))
+        .map(reservation -> new Candidate(reservation, reservation.counted, 0))
+        .toList();
   }
 
   private void evictIfFull() {
@@ -401,7 +428,12 @@ public final class ConnectionBudget {
       }
     }
 
-    /// Counts the connection as unauthenticated again.
+    /// Returns the argument of `markAuthenticated`, or empty if the client is unauthenticated.
+    public OptionalLong user() {
+      return isTrusted ? OptionalLong.of(user) : OptionalLong.empty();
+    }
+
+    @Override
     public void markUnauthenticated() {
       synchronized (this) {
         if (!isTrusted) {

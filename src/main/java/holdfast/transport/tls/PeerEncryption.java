@@ -42,7 +42,7 @@ public record PeerEncryption(
   ///
   /// @param in the whole input of `socket`, including bytes that were already read
   public SecuredSocket accept(Socket socket, InputStream in) throws IOException {
-    return SecuredSocket.handshake(socket, certificates.orElseThrow().socket(socket, in));
+    return certificates.orElseThrow().accept(socket, in, new LimitedRecords.Listener() {});
   }
 
   /// Returns whether one of the given authorities has signed the peer's certificate chain.

@@ -1,7 +1,5 @@
 package holdfast.transport.tls;
 
-import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -206,18 +204,21 @@ public final class ServerCertificates {
     return authority.fingerprint();
   }
 
-  /// Layers the server side of TLS on a new connection.
+  /// Performs the server side of the TLS handshake on a new connection.
   ///
   /// @param in the whole input of `socket`, including bytes that were already read
-  SSLSocket socket(Socket socket, InputStream in) throws IOException {
-    SSLSocket tls =
-        (SSLSocket) context.getSocketFactory().createSocket(socket, new EndlessInput(in), true);
+  SecuredSocket accept(Socket socket, InputStream in, LimitedRecords.Listener listener)
+      throws IOException {
+    LimitedRecords records = new LimitedRecords(in, listener);
+    SSLSocket tls = (SSLSocket) context.getSocketFactory().createSocket(socket, records, true);
     SSLParameters parameters = tls.getSSLParameters();
     TlsSettings.apply(parameters);
     tls.setSSLParameters(parameters);
     tls.setHandshakeApplicationProtocolSelector(
         (_, offered) -> chooseProtocol(offered, TlsSettings.APPLICATION_PROTOCOL));
-    return tls;
+    tls.startHandshake();
+    return new SecuredSocket(
+        socket, records.establish(tls.getInputStream()), tls.getOutputStream(), Optional.of(tls));
   }
 
   /// Chooses the application protocol (ALPN). An empty result means that the connection proceeds
@@ -245,24 +246,6 @@ public final class ServerCertificates {
       ClusterAuthority.Identity own, Optional<ClusterAuthority.Identity> publicIdentity) {
     return TlsSettings.context(
         new KeyManager[] {new Keys(own, publicIdentity, () -> challenge.get())});
-  }
-
-  /// A socket's input stream that signals its end by throwing `EOFException` instead of returning
-  /// -1. `SSLSocket` treats both as the end of the input, but after -1 it also closes the socket. A
-  /// client that has half-closed its connection would then get no responses.
-  private static final class EndlessInput extends FilterInputStream {
-    EndlessInput(InputStream in) {
-      super(in);
-    }
-
-    @Override
-    public int read(byte[] bytes, int offset, int length) throws IOException {
-      int count = in.read(bytes, offset, length);
-      if (count < 0) {
-        throw new EOFException("the other side closed the connection");
-      }
-      return count;
-    }
   }
 
   /// Chooses the certificate for a connection.

@@ -55,6 +55,7 @@ public final class TlsPort {
   private final Predicate<Socket> allowsPlain;
   private final HandshakeSlots slots = new HandshakeSlots();
   private final LinePacer pacer = new LinePacer();
+  private final LargeRecordLocks largeRecords = new LargeRecordLocks();
 
   /// Limits the handshakes that use a CPU at the same time. Thousands of clients may connect at
   /// once, and established connections need CPU time too.
@@ -136,7 +137,8 @@ public final class TlsPort {
   private SecuredSocket compute(Socket socket, RecordInput records) throws IOException {
     cpuPermits.acquireUninterruptibly();
     try {
-      SecuredSocket secured = SecuredSocket.handshake(socket, certificates.socket(socket, records));
+      SecuredSocket secured =
+          certificates.accept(socket, records, largeRecords.listener(socket, records.reservation));
       return new SecuredSocket(
           socket, secured.in(), new SmallRecords(secured.out()), secured.tls());
     } finally {
@@ -154,7 +156,7 @@ public final class TlsPort {
 
     /// Rate-limits the reads from the socket. The limiter counts lines, so each read is reported to
     /// it as one line. Limiting only actual lines is not enough, because a client can keep the
-    /// thread busy with key updates, empty records or one-byte records that never complete a line.
+    /// thread busy with one-byte records that never complete a line.
     private final LinePacer.Pace pace = pacer.newPace();
 
     private Optional<HandshakeSlots.Slot> handshake;

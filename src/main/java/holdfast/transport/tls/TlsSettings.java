@@ -33,6 +33,12 @@ public final class TlsSettings {
   /// Part of the JDK's error message when it receives plain text instead of TLS.
   private static final String NOT_TLS = "nrecognized SSL message";
 
+  static {
+    // Servers ask for no client certificates, so they do not need this extension. The JDK would
+    // keep its list in memory at over 30 times its size.
+    System.setProperty("jdk.tls.server.disableExtensions", "certificate_authorities");
+  }
+
   private TlsSettings() {}
 
   /// Returns whether a handshake failed because the peer does not speak TLS.

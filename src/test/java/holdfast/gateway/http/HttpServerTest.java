@@ -22,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -31,6 +32,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.eclipse.jetty.io.Connection;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +108,35 @@ final class HttpServerTest {
     send(socket, "2\nhi\n0\n" + "a:b\n".repeat(3_000) + "\n");
     String response = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
     assertTrue(response.contains("HTTP/1.1 200 ") && response.endsWith("\r\n\r\nhi"), response);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, true", "30, false"})
+  void onlyAFewTlsKeyUpdatesAreAccepted(int updates, boolean isServed) throws Exception {
+    start(Limits.AMPLE);
+    SSLSocket socket = (SSLSocket) connect(true);
+    String response;
+    try {
+      // In TLS 1.3, each further handshake is a key update.
+      for (int i = 0; i <= updates; i++) {
+        socket.startHandshake();
+      }
+      response = ask(socket, GET);
+    } catch (IOException e) {
+      response = "";
+    }
+    assertEquals(isServed, response.startsWith("HTTP/1.1 200 "), response);
+  }
+
+  @Test
+  void longClientHelloIsRejected() throws Exception {
+    start(Limits.AMPLE);
+    SSLSocket socket = (SSLSocket) connect(true);
+    SSLParameters parameters = socket.getSSLParameters();
+    parameters.setApplicationProtocols(
+        Collections.nCopies(1_000, "http/1.1").toArray(String[]::new));
+    socket.setSSLParameters(parameters);
+    assertThrows(IOException.class, socket::startHandshake);
   }
 
   @Test

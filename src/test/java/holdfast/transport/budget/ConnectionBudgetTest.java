@@ -129,13 +129,38 @@ final class ConnectionBudgetTest {
     for (int i = 0; i < 500; i++) {
       member("school", "pupil");
     }
-    assertFalse(budget.makeRoom("home"), "no user has too many connections");
+    assertFalse(budget.makeRoom("school"), "no user has too many connections");
     for (int i = 0; i <= ConnectionBudget.USER_CONNECTIONS; i++) {
       open("school", "attack").markAuthenticated(7_000);
     }
     assertTrue(budget.makeRoom("home"));
     assertEquals(Set.of("attack"), Set.copyOf(closed));
     assertTrue(closed.size() < 10, "closed " + closed.size());
+  }
+
+  @Test
+  void addressWithManyAccountsCannotLockOutOtherAddresses() {
+    member("office", "colleague");
+    for (int i = 0; i < 130; i++) {
+      member("attacker", "attack");
+    }
+    assertTrue(budget.makeRoom("home"));
+    open("home", "signing in");
+    while (budget.makeRoom("attacker")) {
+      member("attacker", "attack");
+    }
+    assertEquals(Set.of("attack"), Set.copyOf(closed));
+  }
+
+  @Test
+  void connectingWithoutSigningInEvictsFewUsersOfABusyAddress() {
+    for (int i = 0; i < 1_000; i++) {
+      member("school", "pupil");
+    }
+    while (budget.makeRoom("attacker")) {
+      open("attacker", "attack");
+    }
+    assertTrue(closed.size() < 100, "closed " + closed.size());
   }
 
   @Test

@@ -25,12 +25,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +54,6 @@ final class TlsPortTest {
   private final ConnectionBudget budget = new ConnectionBudget(30_000_000, 30_000_000);
   private final List<LineServer> servers = new CopyOnWriteArrayList<>();
   private ServerSocket listener;
-  private Thread serving;
   private ServerCertificates certificates = certificates(AUTHORITY, Instant.now());
 
   private static ClusterAuthority authority(String secret, KeySalt salt) {
@@ -108,24 +110,56 @@ final class TlsPortTest {
     }
   }
 
-  /// Key updates never produce a line. A thread that handled them without sleeping would monopolize
-  /// its carrier.
   @Test
-  void aFloodOfKeyUpdatesIsPaced() throws IOException {
+  void aFewKeyUpdatesAreAcceptedButAFloodEndsTheConnection() throws IOException {
     try (SecuredSocket socket = encrypted(ServerTrust.of(AUTHORITY.fingerprint()))) {
-      send(socket.out(), "hello\n");
-      assertEquals("hello\n", receive(socket.in(), 6));
-      await()
-          .until(() -> {
-            for (int i = 0; i < 100; i++) {
-              // In TLS 1.3, a further handshake is a key update.
-              socket.tls().orElseThrow().startHandshake();
-            }
-            return serving.getState() == Thread.State.TIMED_WAITING;
-          });
-      send(socket.out(), "again\n");
-      assertEquals("again\n", receive(socket.in(), 6));
+      int updates = 0;
+      try {
+        for (; updates < 100; updates++) {
+          // In TLS 1.3, a further handshake is a key update.
+          socket.tls().orElseThrow().startHandshake();
+          send(socket.out(), "hello\n");
+          if (!receive(socket.in(), 6).equals("hello\n")) {
+            break;
+          }
+        }
+      } catch (IOException _) {
+        // The server has closed the connection.
+      }
+      assertTrue(updates >= 10 && updates < 20, updates + " key updates were accepted");
     }
+  }
+
+  @Test
+  void longClientHelloIsRejected() throws Exception {
+    try (SSLSocket socket = TlsSettings.client(connect(false), new ChainCheck(_ -> {}))) {
+      SSLParameters parameters = socket.getSSLParameters();
+      parameters.setApplicationProtocols(
+          Collections.nCopies(1_000, "holdfast").toArray(String[]::new));
+      socket.setSSLParameters(parameters);
+      assertThrows(IOException.class, socket::startHandshake);
+    }
+  }
+
+  @Test
+  void largeRecordWithoutDataDelaysOnlyTheLargeRecordsOfTheSameUser() throws IOException {
+    LargeRecordLocks locks = new LargeRecordLocks();
+    int large = LargeRecordLocks.SMALL_RECORD_BYTES + 1;
+    // With a closed socket, a listener throws instead of waiting.
+    Socket closed = new Socket();
+    closed.close();
+    ConnectionBudget.Reservation signedIn = budget.open("a");
+    signedIn.markAuthenticated(1);
+    locks.listener(closed, budget.open("a")).beforeDecryption(large);
+
+    LimitedRecords.Listener unauthenticated = locks.listener(closed, budget.open("b"));
+    unauthenticated.beforeDecryption(large - 1);
+    unauthenticated.onApplicationData();
+    assertThrows(IOException.class, () -> unauthenticated.beforeDecryption(large));
+    LimitedRecords.Listener user = locks.listener(closed, signedIn);
+    user.beforeDecryption(large);
+    user.onApplicationData();
+    user.beforeDecryption(large);
   }
 
   private static final class Echo implements LineHandler {
@@ -171,7 +205,7 @@ final class TlsPortTest {
   private void serve(boolean plainAllowed) throws IOException {
     Socket accepted = listener.accept();
     LineServer server = server(plainAllowed);
-    serving = Thread.startVirtualThread(() -> server.serve(accepted, 10_000_000, Echo::new));
+    Thread.startVirtualThread(() -> server.serve(accepted, 10_000_000, Echo::new));
   }
 
   private LineServer server(boolean plainAllowed) {

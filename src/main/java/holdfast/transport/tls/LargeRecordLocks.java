@@ -1,0 +1,80 @@
+package holdfast.transport.tls;
+
+import holdfast.transport.budget.ConnectionBudget;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.LockSupport;
+
+/// Lets each user have only one large TLS record decrypted at a time. All unauthenticated clients
+/// count as one user. Thread-safe.
+///
+/// A record full of key updates occupies a carrier thread for 0.2 s, and cannot be recognized in
+/// advance. `RecordLimits` closes the connection afterwards, but an attacker has many connections.
+/// So a lock is released only when its record produces application data, which normally takes
+/// microseconds. Otherwise the lock is held until it expires.
+final class LargeRecordLocks {
+  /// Records up to this size need no lock, so an attack does not delay sign-ins.
+  static final int SMALL_RECORD_BYTES = 1 << 10;
+
+  private static final Duration EXPIRY = Duration.ofSeconds(30);
+  private static final Duration BACK_OFF_MIN = Duration.ofNanos(50_000);
+  private static final Duration BACK_OFF_MAX = Duration.ofSeconds(1);
+
+  /// Expired locks are removed when there are more locks than this.
+  private static final int SWEEP_SIZE = 1_024;
+
+  /// When each lock expires, by `Reservation.user`. Guarded by `this`.
+  private final Map<OptionalLong, Long> expiryNanos = new HashMap<>();
+
+  /// Returns the listener that takes and releases the locks for one connection.
+  LimitedRecords.Listener listener(Socket socket, ConnectionBudget.Reservation reservation) {
+    return new LimitedRecords.Listener() {
+      private OptionalLong user = OptionalLong.empty();
+      private boolean isLocked;
+
+      @Override
+      public void beforeDecryption(int recordBytes) throws IOException {
+        isLocked = recordBytes > SMALL_RECORD_BYTES;
+        long backOffNanos = BACK_OFF_MIN.toNanos();
+        user = reservation.user();
+        while (isLocked && !tryLock(user)) {
+          if (socket.isClosed() || Thread.currentThread().isInterrupted()) {
+            throw new SocketException("the connection was closed before its input was decrypted");
+          }
+          LockSupport.parkNanos(backOffNanos);
+          backOffNanos = Math.min(2 * backOffNanos, BACK_OFF_MAX.toNanos());
+          // The client may have signed in meanwhile.
+          user = reservation.user();
+        }
+      }
+
+      @Override
+      public void onApplicationData() {
+        if (isLocked) {
+          unlock(user);
+        }
+      }
+    };
+  }
+
+  private synchronized boolean tryLock(OptionalLong user) {
+    long now = System.nanoTime();
+    if (expiryNanos.getOrDefault(user, now) - now > 0) {
+      return false;
+    }
+    if (expiryNanos.size() > SWEEP_SIZE) {
+      expiryNanos.values().removeIf(expiry -> expiry - now <= 0);
+    }
+    expiryNanos.put(user, now + EXPIRY.toNanos());
+    return true;
+  }
+
+  private synchronized void unlock(OptionalLong user) {
+    expiryNanos.remove(user);
+  }
+}
