@@ -191,6 +191,7 @@ final class RequestDispatcher implements ChatService {
   private void login(Responder responder, ClientRequest.Login request) {
     responder.handle(() -> {
       gate.checkAvailable();
+      responder.connection().awaitReads();
       if (request.guest()) {
         checkNewName(responder.connection(), request.username().orElseThrow());
       }
@@ -275,6 +276,9 @@ final class RequestDispatcher implements ChatService {
               : RequestGate.requireLogin(connection);
       try {
         checkLimits(connection, write, login);
+        if (write instanceof ClientRequest.Logout || write instanceof ClientRequest.DeleteAccount) {
+          connection.awaitReads();
+        }
         switch (write) {
           case ClientRequest.AccountWrite account -> accountWrites.write(responder, account, login);
           case ClientRequest.PlainWrite plain ->

@@ -72,7 +72,12 @@ final class CatchUp {
         }
         slots.acquire();
         try {
-          switch (readMissed(connection, login, position)) {
+          MissedEvents missed = readMissed(connection, login, position);
+          // The login may have been revoked while this thread waited for the client.
+          if (connection.epoch() != epoch) {
+            return;
+          }
+          switch (missed) {
             case MissedEvents.TooOld() -> {
               connection.closeWith(
                   ErrorCode.INTERNAL,

@@ -71,6 +71,7 @@ public final class ClientConnection {
   private volatile String client = "";
 
   private volatile Optional<Login> login = Optional.empty();
+  private volatile boolean isOperator;
 
   /// Number of logouts on this connection. A running catch-up stops when this number changes,
   /// because its login has then ended. Written by the replica thread.
@@ -201,7 +202,15 @@ public final class ClientConnection {
   /// Marks the client as an authenticated operator. When memory is short, unauthenticated clients
   /// are evicted before operators.
   public void markOperator() {
+    isOperator = true;
     channel.memory().markAuthenticated(0);
+  }
+
+  /// Takes away the privileges that a signed-in client has when memory or connections are scarce.
+  void markSignedOut() {
+    if (!isOperator && !channel.isClosed()) {
+      channel.memory().markUnauthenticated();
+    }
   }
 
   /// Keeps this connection logged in after its user changed the password at `time`. The login then
@@ -277,6 +286,13 @@ public final class ClientConnection {
     if (!window.awaitAtMost(left, LAST_RESPONSES_TIMEOUT)) {
       log.debug("client {} is being closed while it still has open requests", number);
     }
+  }
+
+  /// Waits until the earlier reads have their responses, but no longer than
+  /// `LAST_RESPONSES_TIMEOUT`. Call this before a request that ends the login, because reads that
+  /// finish after their login has ended are rejected.
+  public void awaitReads() {
+    window.awaitReads(LAST_RESPONSES_TIMEOUT);
   }
 
   /// Registers a new write. The caller completes the returned future when it sends the response.

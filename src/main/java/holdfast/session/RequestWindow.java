@@ -35,6 +35,7 @@ final class RequestWindow {
 
   // Guarded by `this`.
   private int open;
+  private int reads;
   private long bytes;
 
   RequestWindow(ClientChannel.Memory memory, BooleanSupplier isClosed) {
@@ -49,11 +50,17 @@ final class RequestWindow {
 
   /// Adds the extra weight and memory of a read.
   void beginRead() {
+    synchronized (this) {
+      reads++;
+    }
     begin(READ_EXTRA, READ_BYTES);
   }
 
   /// Removes the extra weight and memory of a read.
   void endRead() {
+    synchronized (this) {
+      reads--;
+    }
     end(READ_EXTRA);
   }
 
@@ -111,12 +118,21 @@ final class RequestWindow {
   /// Waits until the open requests weigh at most `count`. Returns false if `limit` passes first, or
   /// if the connection is closing.
   synchronized boolean awaitAtMost(int count, Duration limit) {
+    await(() -> open <= count, limit);
+    return open <= count;
+  }
+
+  /// Waits until no read is open, `limit` has passed, or the connection is closing.
+  synchronized void awaitReads(Duration limit) {
+    await(() -> reads == 0, limit);
+  }
+
+  private void await(BooleanSupplier condition, Duration limit) {
     long deadlineNanos = System.nanoTime() + limit.toNanos();
     boolean mayWait = true;
-    while (mayWait && open > count && deadlineNanos - System.nanoTime() > 0) {
+    while (mayWait && !condition.getAsBoolean() && deadlineNanos - System.nanoTime() > 0) {
       mayWait = awaitChange();
     }
-    return open <= count;
   }
 
   /// Waits briefly for a change. Returns false if the connection is closing or the thread is

@@ -130,7 +130,7 @@ public final class SessionRegistry implements LocalClients {
     if (session.map(LoginSession::ended).orElse(false)) {
       return false;
     }
-    logOut(connection);
+    endLogin(connection);
     connection.logIn(login, position);
     if (session.isEmpty()) {
       sessionSeen(connection, login);
@@ -145,7 +145,13 @@ public final class SessionRegistry implements LocalClients {
     return true;
   }
 
+  /// Logs a connection out, if it is logged in. It stays open as an unauthenticated connection.
   public void logOut(ClientConnection connection) {
+    endLogin(connection);
+    connection.markSignedOut();
+  }
+
+  private void endLogin(ClientConnection connection) {
     if (connection.login().isEmpty()) {
       return;
     }

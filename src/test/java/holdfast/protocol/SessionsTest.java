@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeAll;
@@ -65,6 +67,47 @@ final class SessionsTest {
         }
       }
       phone.ok("LOGIN", TestServers.credentials(alice.name()));
+    }
+  }
+
+  @Test
+  void readsThatAClientDelaysDoNotOutliveItsSession() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    String conversation = "{'conversation':'@%s'}".formatted(alice.name());
+    String send = "{'to':'@" + alice.name() + "','text':'%s'}";
+    try (RawClient laptop = servers.client(1);
+        RawClient thief = RawClient.connect(servers.port(1), 4 << 10)) {
+      signIn(laptop, alice, "laptop/7");
+      for (int i = 0; i < 50; i++) {
+        laptop.ok("SEND", send.formatted("x".repeat(4_000)));
+      }
+      signIn(thief, alice, "thief/7");
+      long stolen = session(laptop, "SESSIONS", "{}", "thief/7").path("session").asLong();
+      // The responses exceed the socket's buffers, so the later reads wait for the thief.
+      List<String> ids = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        ids.add(thief.send("HISTORY", conversation));
+      }
+      laptop.ok("END_SESSION", "{'session':%d}".formatted(stolen));
+      laptop.ok("SEND", send.formatted("after the revocation"));
+      for (String id : ids) {
+        assertFalse(thief.reply(id).toString().contains("after the revocation"));
+      }
+    }
+  }
+
+  @Test
+  void readsThatPrecedeALogoutSucceed() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    try (RawClient script = servers.as(alice, 1)) {
+      List<String> ids = new ArrayList<>();
+      for (int i = 0; i < 20; i++) {
+        ids.add(script.send("CONVERSATIONS", "{}", "'read':'linearizable'"));
+      }
+      ids.add(script.send("LOGOUT", "{}"));
+      for (String id : ids) {
+        RawClient.okPayload(script.reply(id));
+      }
     }
   }
 

@@ -775,6 +775,10 @@ public final class Queries {
     }
     EventCursor.Position from = cursor.get();
     EventCursor.Position until = connection.eventsFrom();
+    if (connection.accountOrZero() != login.account()) {
+      // `until` belongs to a later login, and may lie after the revocation of this one.
+      return RESET;
+    }
     if (from.compareTo(until) >= 0 && !reads.timelines().isAhead(from.id())) {
       return new OkPayload.Synced(Optional.of(text(from)), false, false);
     }

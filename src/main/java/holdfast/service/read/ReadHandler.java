@@ -96,6 +96,7 @@ public final class ReadHandler {
   public void read(Responder responder, ClientRequest.Read request) {
     ClientConnection connection = responder.connection();
     responder.handle(() -> {
+      int epoch = connection.epoch();
       Login login = RequestGate.requireLogin(connection);
       gate.checkAvailable();
       CompletableFuture<Void> writesBefore = connection.lastWrite();
@@ -103,7 +104,7 @@ public final class ReadHandler {
       Thread.ofVirtual()
           .name("client-" + connection.number() + "-read")
           .start(() -> {
-            responder.handle(() -> readWhenReady(responder, request, login, writesBefore));
+            responder.handle(() -> readWhenReady(responder, request, login, epoch, writesBefore));
             connection.endRead();
           });
     });
@@ -124,13 +125,20 @@ public final class ReadHandler {
       Responder responder,
       ClientRequest.Read request,
       Login login,
+      int epoch,
       CompletableFuture<Void> writesBefore)
       throws RequestRejectedException, InterruptedException {
     awaitWrites(writesBefore);
     ClientConnection connection = responder.connection();
     if (connection.acquireReadSlot()) {
       try {
-        readNow(responder, request, login);
+        OkPayload result = query(connection, request, login);
+        // A client can delay its reads for minutes by not reading the responses. If its access was
+        // revoked meanwhile, the result may contain messages that were sent after that.
+        if (connection.epoch() != epoch) {
+          throw RequestGate.notLoggedIn();
+        }
+        responder.ok(result);
       } finally {
         connection.releaseReadSlot();
       }
@@ -147,40 +155,30 @@ public final class ReadHandler {
     }
   }
 
-  private void readNow(Responder responder, ClientRequest.Read request, Login login)
+  private OkPayload query(ClientConnection connection, ClientRequest.Read request, Login login)
       throws RequestRejectedException, InterruptedException {
     awaitState(request.header());
-    consistency.awaitVisible(responder.connection());
+    consistency.awaitVisible(connection);
     String reader =
-        isGuest.test(login.account())
-            ? responder.connection().origin()
-            : Long.toString(login.account());
-    switch (request) {
-      case ClientRequest.AccountRead read ->
-          responder.ok(inSlot(reader, () -> queries.handle(read, login)));
+        isGuest.test(login.account()) ? connection.origin() : Long.toString(login.account());
+    return switch (request) {
+      case ClientRequest.AccountRead read -> inSlot(reader, () -> queries.handle(read, login));
       case ClientRequest.Push _ ->
-          responder.ok(
-              inSlot(
-                  reader,
-                  () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login))));
+          inSlot(
+              reader, () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login)));
       case ClientRequest.Ticket ticket -> {
         PasswordVerifier.Confirmation owner =
-            loginHandler
-                .passwords()
-                .confirmation(ticket.password(), responder.connection().origin());
+            loginHandler.passwords().confirmation(ticket.password(), connection.origin());
         consistency.confirmed(() -> owner.check(login));
-        responder.ok(new OkPayload.Ticket(loginHandler.tickets().issue(login)));
+        yield new OkPayload.Ticket(loginHandler.tickets().issue(login));
       }
-      case ClientRequest.QrCode code -> responder.ok(inSlot(reader, () -> QrCodes.of(code.text())));
+      case ClientRequest.QrCode code -> inSlot(reader, () -> QrCodes.of(code.text()));
       case ClientRequest.MessageRead read ->
-          responder.ok(
-              consistency.confirmed(() -> inSlot(reader, () -> queries.handle(read, login))));
+          consistency.confirmed(() -> inSlot(reader, () -> queries.handle(read, login)));
       case ClientRequest.RoomRead read ->
-          responder.ok(
-              consistency.confirmed(() -> inSlot(reader, () -> queries.handle(read, login))));
-      case ClientRequest.Sync sync ->
-          responder.ok(inSlot(reader, () -> queries.handle(responder.connection(), sync, login)));
-    }
+          consistency.confirmed(() -> inSlot(reader, () -> queries.handle(read, login)));
+      case ClientRequest.Sync sync -> inSlot(reader, () -> queries.handle(connection, sync, login));
+    };
   }
 
   /// Runs a query once `reader` has a slot. The query must not wait for anything except the read
