@@ -62,7 +62,7 @@ final class HealthCommandTest {
   @Test
   void serverThatListensButDoesNotRespondIsNotLive() throws Exception {
     try (DataDirectory _ = lock();
-        ServerSocket _ = new ServerSocket(ports.get(0), 0, InetAddress.getByName("127.0.0.1"))) {
+        ServerSocket _ = new ServerSocket(ports.get(0), 0, InetAddress.getLoopbackAddress())) {
       assertEquals(1, health("--live"));
     }
   }
