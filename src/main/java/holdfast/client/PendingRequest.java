@@ -65,14 +65,15 @@ final class PendingRequest<T extends OkPayload> {
   private final ClientRequest request;
   private long attempts;
 
-  /// The request's `since` field: the index of a command that a server had applied before the
-  /// request was first sent. It stays the same for all retries, and is empty if the client knew no
+  /// The request's `since` field: a log index that some server had already applied when the request
+  /// was first sent. It stays the same for all retries, and is empty if the client knew no such
   /// index at that time.
   private Optional<String> since;
 
   /// @param number unique within the client, starting at 1
   /// @param newId the request_id to use if the request needs one and has none
-  /// @param applied an `index` that a server has applied, if one is known
+  /// @param applied a log index that some server is known to have applied, or empty if none is
+  ///   known
   PendingRequest(
       long number,
       ClientRequest request,
@@ -118,9 +119,10 @@ final class PendingRequest<T extends OkPayload> {
     return request;
   }
 
-  /// Encodes the next attempt.
+  /// Encodes the next attempt to send this request.
   ///
-  /// @param applied an `index` that a server has applied, if one is known
+  /// @param applied a log index that some server is known to have applied, or empty if none is
+  ///   known
   byte[] nextLine(Optional<String> minIndex, Optional<String> applied) {
     attempts++;
     if (attempts == 1) {

@@ -22,7 +22,8 @@ final class PendingRequests {
   private final Deque<PendingRequest<?>> waiting = new ArrayDeque<>();
   private final ClientTimeouts timeouts;
 
-  /// The login or logout that is waiting for its response. Later requests are held back.
+  /// The LOGIN or LOGOUT request that is in flight, if any. Later requests are not sent until its
+  /// response arrives.
   private Optional<PendingRequest<?>> barrier = Optional.empty();
 
   private boolean backingOff;
@@ -115,8 +116,8 @@ final class PendingRequests {
   }
 
   /// Reschedules the failed requests once the back-off has ended. If a write has failed,
-  /// reschedules all writes in flight too. Returns the frame ids of the earlier attempts of the
-  /// rescheduled requests, so that the caller can stop waiting for their responses.
+  /// reschedules all writes in flight too. Returns the frame ids with which these requests were
+  /// last sent, so that the caller can stop waiting for responses with those ids.
   List<Long> retryFailed(long now) {
     if (!backingOff || retryAt - now > 0) {
       return List.of();

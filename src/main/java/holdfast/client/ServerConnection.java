@@ -36,7 +36,8 @@ final class ServerConnection {
   /// lost packet, which it does after one or two round trips.
   private static final int ROUND_TRIPS_MAX = 4;
 
-  /// Maximum number of queued bytes: room for every request that may be in flight.
+  /// Maximum number of bytes queued for sending. It is large enough for the maximum number of
+  /// requests in flight.
   private static final long QUEUE_BYTES_MAX = 1_024L * (ClientCodec.LINE_BYTES_MAX + 1);
 
   /// State of a connection, judged by the time since its last frame.

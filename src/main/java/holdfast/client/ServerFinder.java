@@ -35,7 +35,8 @@ final class ServerFinder {
   enum Reason {
     /// There is no connection.
     UNCONNECTED,
-    /// The server has not responded to PING. Any frame from it ends the search.
+    /// The current server has not responded to PING. If a frame does arrive from that server, the
+    /// search ends.
     SILENT,
     /// The server's errors or behaviour suggest that another server would do better.
     MOVE,
@@ -105,7 +106,8 @@ final class ServerFinder {
   void begin(Reason why, long now) {
     reason = Optional.of(why);
     startedAt = now;
-    // The first search gets more time, because the round-trip times are still unknown.
+    // During the client's first search, wait longer before reporting that the search is slow,
+    // because the round-trip times are still unknown.
     noticeAfter =
         timeouts.searchNotice().multipliedBy(cluster.isEmpty() ? FIRST_SEARCH_FACTOR : 1).toNanos();
     knownServers.spread(now);
@@ -303,9 +305,9 @@ final class ServerFinder {
     best.ifPresent(link -> logIn(link, now));
   }
 
-  /// Returns the nanoseconds until the LOGINs in progress are overdue, so that another server may
-  /// be tried. A LOGIN can be slow because a server does not respond to it until it has caught up
-  /// with the events that this client has already seen.
+  /// Returns the nanoseconds until all LOGINs in progress are overdue. After that, another server
+  /// may be tried. A LOGIN can be slow because the server delays its response until it has caught
+  /// up with the events that this client has already seen.
   private long untilChoice(long now) {
     return logins.entrySet().stream()
         .mapToLong(login ->

@@ -16,7 +16,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/// The `check accept-loss` command: lets a server whose last log record was corrupt vote again.
+/// The `check accept-loss` command. A server whose last log record was corrupt may have lost
+/// entries, so its part in elections is restricted. This command accepts the loss and lifts the
+/// restriction.
 @Command(
     name = "accept-loss",
     description = "Let server N vote again after the end of its log was corrupted.",

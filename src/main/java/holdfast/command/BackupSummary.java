@@ -51,7 +51,8 @@ final class BackupSummary {
       if (!Files.isDirectory(config.dataDir())) {
         return false;
       }
-      // Prefer a server's own directory to `data.dir`, because it may be a separate mount point.
+      // Examine a server's own directory rather than its parent `data.dir`, because the server's
+      // directory may be a separate mount point.
       List<Path> data =
           config.servers().stream()
               .map(server -> config.directory(server.id()))

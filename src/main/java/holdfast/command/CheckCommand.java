@@ -265,8 +265,8 @@ final class CheckCommand extends ConfiguredCommand {
             "server %s: %s"
                 .formatted(member.id(), isReplaced ? "will receive a copy" : "keeps its database"));
       } catch (ChatException.Rejected e) {
-        // Tolerate SHUTTING_DOWN from any server but the chosen one. A server without a database
-        // responds with this code, and has nothing to discard.
+        // A server that has no database responds with SHUTTING_DOWN. That is harmless, because the
+        // server has nothing to discard. It is an error only if it comes from the chosen server.
         if (member.id().equals(chosen) || e.code() != ErrorCode.SHUTTING_DOWN) {
           throw e;
         }

@@ -81,7 +81,8 @@ final class HealthCommand extends ConfiguredCommand {
 
   private ServerHealth health(ServerConfig config, Member member) throws InterruptedException {
     if (live && UnreachableServers.isStarting(config, member)) {
-      // A restart would only make the server prepare its data again, which can take minutes.
+      // Report a starting server as live. A failed liveness check would get the server restarted,
+      // and it would then have to prepare its data again, which can take minutes.
       return new ServerHealth(true, "server %s is starting".formatted(member.id()));
     }
     ClusterStatus own = ClusterStatus.query(config, List.of(member), RESPONSE_TIMEOUT);

@@ -78,8 +78,8 @@ final class JoinCommand extends ConfiguredCommand {
           "first move the data directory of server %s to %s".formatted(enrollment.id(), moved));
       return ExitStatus.REJECTED;
     }
-    // If this machine already belongs to the cluster, its other data directories are in use and
-    // must stay.
+    // Find the data directories that another cluster left behind. If this machine already belongs
+    // to the cluster being joined, there are none: its directories are in use and must stay.
     List<Path> unused =
         isMember
             ? List.of()
@@ -101,7 +101,7 @@ final class JoinCommand extends ConfiguredCommand {
     }
     boolean isSecretInPlace = write(enrollment, file);
     if (enrollment.isMoved()) {
-      // Root may have copied the directory to this machine.
+      // The moved data directory may belong to root, if the operator copied it here as root.
       FileOwner.inherit(moved);
     }
     for (Path directory : unused) {
@@ -155,10 +155,13 @@ final class JoinCommand extends ConfiguredCommand {
     }
   }
 
-  /// Returns the user that runs servers on this machine, or empty unless root runs this command for
-  /// another user. The service user is the [#configOwner], because that user can make `data.dir`
-  /// name a directory of any other user, including root. If there is none, the service user is the
-  /// owner of the new data directory or of the previous one, whichever exists first.
+  /// Returns the service user: the user who runs the servers on this machine. Returns empty unless
+  /// root runs this command on behalf of another user.
+  ///
+  /// If there is a [#configOwner], that is the service user. The owner of the data directory is
+  /// ignored in that case, because the config owner can point `data.dir` at any user's directory,
+  /// including root's. Otherwise the service user is the owner of the new data directory or, if
+  /// that does not exist, of the previous one.
   private static Optional<String> serviceUser(Path file, ServerConfig config, ServerConfig before)
       throws IOException {
     Optional<String> configOwner = configOwner(file);
@@ -173,8 +176,9 @@ final class JoinCommand extends ConfiguredCommand {
     return Optional.empty();
   }
 
-  /// Returns the other user who owns the config file's directory, or else the file. Returns empty
-  /// unless root runs this command.
+  /// Returns the non-root user who owns the config file's directory. If root owns the directory,
+  /// returns the non-root user who owns the file itself. Returns empty if root owns both, or if
+  /// this command does not run as root.
   private static Optional<String> configOwner(Path file) throws IOException {
     Optional<String> owner = FileOwner.ownerForRoot(file.getParent());
     return owner.isPresent() || !RootSafe.isRoot()
@@ -232,7 +236,8 @@ final class JoinCommand extends ConfiguredCommand {
     if (Files.exists(named) && Files.isSameFile(named, beside)) {
       return true;
     }
-    // The service user can edit the config file, and so can name any file on this machine.
+    // Do not trust the configured path of the secret. The user who runs the servers can edit the
+    // config file, and could make root overwrite any file on this machine.
     Optional<String> user = configOwner(file);
     Path directory = named.getParent();
     if (user.isPresent()

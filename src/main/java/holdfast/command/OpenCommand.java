@@ -97,16 +97,16 @@ final class OpenCommand extends ConfiguredCommand {
       config = options.loadForClient();
     } catch (ConfigException e) {
       // The config file may be invalid because it lists servers on several machines without setting
-      // a secret. Reuse this machine's existing secret, so that all users stay signed in. Set
-      // `cluster.secret.file` as well, so that servers on other machines cannot start without a
-      // copy of that file.
+      // a secret. In that case, make this machine's generated secret the cluster secret, so that
+      // all users stay signed in. Also set `cluster.secret.file`, so that servers on other machines
+      // cannot start without a copy of the secret file.
       lines.put("cluster.secret.file", "cluster.secret");
       config =
           ServerConfig.loadForClient(
               options.file(), System.getenv(), List.of("cluster.secret.file=cluster.secret"));
       if (!Files.exists(config.secretFile())) {
-        // The secret belongs next to the target of a linked config file, if root may follow the
-        // link.
+        // If the config file is a symbolic link, write the secret next to the link's target.
+        // `RootSafe.resolve` rejects a link that is unsafe for root to follow.
         Path beside = RootSafe.resolve(options.file()).resolveSibling("cluster.secret");
         LocalSecret.write(beside, LocalSecret.forServer(config));
       }
@@ -249,7 +249,8 @@ final class OpenCommand extends ConfiguredCommand {
     }
   }
 
-  /// Renders the code with half blocks, two rows per line, for light text on a dark terminal.
+  /// Renders a QR code with half-block characters, so that each line of text holds two rows of the
+  /// code. Assumes light text on a dark terminal.
   private static String render(QrCode code) {
     StringBuilder lines = new StringBuilder();
     for (int y = -QR_MARGIN; y < code.size + QR_MARGIN; y += 2) {

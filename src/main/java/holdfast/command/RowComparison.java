@@ -64,7 +64,8 @@ final class RowComparison {
                       .collect(Collectors.joining(", unlike ")));
     }
 
-    /// Returns one line for each distinct content of the row, showing the values that differ.
+    /// Returns one line for each version of the row. The line names the servers that have this
+    /// version, and shows its values in the columns that differ.
     List<String> details() {
       List<String> lines = new ArrayList<>();
       versions.forEach((values, holders) -> {
@@ -160,9 +161,9 @@ final class RowComparison {
       return found;
     }
 
-    /// Returns true if `key` lies before `end`, in the part of the slice that all servers have
-    /// returned. Also returns true if the key is not a number, because a non-numeric key is corrupt
-    /// and its row must be reported.
+    /// Returns true if `key` is below `end`, which means that all servers have returned the range
+    /// that contains it. Also returns true if the key is not a number, because a non-numeric key is
+    /// corrupt and its row must be reported.
     private boolean isCovered(List<String> key) {
       try {
         return end.isEmpty() || Long.parseLong(key.getFirst()) < end.get();

@@ -217,9 +217,9 @@ final class StatusTable {
     }
   }
 
-  /// Explains why the primary does not count `server` as up, for the case in which the primary
-  /// reports no link error. There is no link error if the link is established, or if the primary
-  /// has not tried to connect yet.
+  /// Explains why the primary does not count `server` as up although it reports no error for the
+  /// link to that server. The link is then either established, or the primary has not tried to
+  /// connect yet.
   private static String whyNotUp(ServerStatus server, OkPayload.Status view, ClusterStatus status) {
     Optional<ClusterStatus.Response> response = status.of(server.member());
     if (response.isEmpty()) {

@@ -50,7 +50,8 @@ public final class ClusterSecret {
     PEERS("peers", 32),
     /// Authenticates operator commands.
     OPERATORS("operators", 32),
-    /// Signs login tokens, together with a key in the replicated state.
+    /// One of the two keys that together sign login tokens. The other one is stored in the
+    /// replicated state.
     TOKENS("tokens", 32),
     /// Hashes the IP addresses from which users sign in.
     ADDRESSES("addresses", 32),
@@ -147,8 +148,8 @@ public final class ClusterSecret {
     return "generated-" + HexFormat.of().formatHex(random);
   }
 
-  /// Returns the key for `use` in the cluster with this salt. The first call for a salt can take a
-  /// few hundred milliseconds.
+  /// Derives the key for the purpose `use` from this secret and the cluster's `salt`. The first
+  /// call for a salt can take a few hundred milliseconds.
   public byte[] key(Use use, String salt) {
     Root root;
     synchronized (roots) {

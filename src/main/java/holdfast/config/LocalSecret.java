@@ -91,7 +91,8 @@ public final class LocalSecret {
   /// Writes and fsyncs a temporary file that only the owner of `directory` can read.
   private static Path writeTemporary(Path directory, String secret) throws IOException {
     Path draft = RootSafe.draftOf(directory.resolve(FILE));
-    // Open the file only once, because the directory's owner could replace it with a link.
+    // Create and write the file through a single channel. If the file were opened a second time,
+    // the directory's owner could replace it with a symbolic link in between.
     try (FileChannel channel =
         FileChannel.open(
             draft,
@@ -108,7 +109,9 @@ public final class LocalSecret {
   }
 
   private static ClusterSecret read(Path file) throws IOException {
-    // `open` copies this secret to a file that the owner of the data directory can read.
+    // Follow only safe symbolic links. The `open` command copies this secret to a file that the
+    // owner of the data directory can read, so that owner could otherwise use a link to make root
+    // reveal another file.
     Path real = Files.isSymbolicLink(file) ? RootSafe.resolve(file) : file;
     Optional<ClusterSecret> secret = ClusterSecret.ofFile(real, LinkOption.NOFOLLOW_LINKS);
     if (secret.isEmpty()) {

@@ -437,7 +437,8 @@ public record ServerConfig(
       return isOneOf(setting, "yes", "no");
     }
 
-    /// Returns true if the value is `one`, and false if it is `other`. Rejects any other value.
+    /// Parses a setting that has two allowed values. Returns true for the value `one` and false for
+    /// the value `other`, and rejects anything else.
     private boolean isOneOf(ConfigKey setting, String one, String other) throws ConfigException {
       ConfigValue entry = valueOf(setting);
       if (!entry.value().equals(one) && !entry.value().equals(other)) {
@@ -642,7 +643,8 @@ public record ServerConfig(
     /// The placeholder for a server's number in `servers`.
     static final String NUMBER = "{N}";
 
-    /// Returns the URL of one server, if `servers` is set.
+    /// Returns the URL of `server`, built from the URL template `servers`. Returns empty if no
+    /// template is configured.
     public Optional<String> urlOf(ServerId server) {
       return servers.map(each -> each.replace(NUMBER, server.toString()));
     }

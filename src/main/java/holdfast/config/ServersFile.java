@@ -84,7 +84,8 @@ public final class ServersFile {
   ///
   /// @throws ConfigException if `text` is not a valid configuration; the file is then unchanged
   public static void write(Path file, String text) throws IOException, ConfigException {
-    // Resolve the path so that a symbolic link is preserved.
+    // If `file` is a symbolic link, replace the link's target, so that the link itself is
+    // preserved.
     Path target = RootSafe.resolve(file);
     Path draft = RootSafe.draftOf(target);
     try {

@@ -49,9 +49,9 @@ import java.util.stream.Collectors;
 ///
 /// This object's monitor guards its state. No thread waits for a server while holding it.
 final class Chat {
-  /// The number of messages that are printed when a conversation is opened, if there is no
-  /// terminal. A terminal shows twice this number, or more if there are more unread messages, up to
-  /// `OPENED_MAX`.
+  /// The number of messages that are printed when a conversation is opened without a terminal. On a
+  /// terminal, at least twice this number is printed. If more messages than that are unread, up to
+  /// `OPENED_MAX` are printed.
   private static final int OPENED_MIN = 10;
 
   private static final int OPENED_MAX = 100;
@@ -101,8 +101,8 @@ final class Chat {
   /// How long the console waits at exit for pending messages to be acknowledged.
   private static final long QUIT_TIMEOUT_MS = 10_000;
 
-  /// How long the console waits at exit, in place of `QUIT_TIMEOUT_MS`, if it can save
-  /// unacknowledged messages for the next start.
+  /// How long the console waits at exit for pending messages to be acknowledged, if it can save
+  /// them for the next start. If it cannot save them, it waits for `QUIT_TIMEOUT_MS`.
   private static final long QUIT_TIMEOUT_SAVED_MS = 3_000;
 
   /// How long quitting waits for the last read marks to be acknowledged.
@@ -172,7 +172,8 @@ final class Chat {
 
   private String confirmed = "";
 
-  /// A large text that awaits a second Enter, or an empty string.
+  /// A large text that is not sent until the user confirms it with a second Enter. An empty string
+  /// if there is no such text.
   private String pasted = "";
 
   private volatile Optional<End> end = Optional.empty();
@@ -326,8 +327,8 @@ final class Chat {
     }
   }
 
-  /// Returns true if the user was asked to confirm `command` by typing it again, and the current
-  /// line is the first line since that prompt (see `confirm`).
+  /// Returns true if the previous input line made the console ask the user to confirm `command` by
+  /// typing it again (see `confirm`).
   boolean isConfirmed(String command) {
     return confirmed.equals(command);
   }
@@ -366,7 +367,8 @@ final class Chat {
     var _ = handle(reply, done, onFailure);
   }
 
-  /// Returns a future that completes after the response was handled.
+  /// Passes the result of `reply` to `done`, or its error to `onFailure`. Returns a future that
+  /// completes after that callback has run.
   private <T> CompletableFuture<T> handle(
       CompletableFuture<T> reply, Consumer<? super T> done, Consumer<ChatException> onFailure) {
     synchronized (this) {
@@ -394,8 +396,8 @@ final class Chat {
     return failure instanceof CompletionException ? failure.getCause() : failure;
   }
 
-  /// Sends a write, and prints `text` when it succeeds. Pass an empty string if an event will
-  /// report the change anyway.
+  /// Sends a write, and prints `text` when it succeeds. Pass an empty `text` if the write causes an
+  /// event that tells the user about the change anyway.
   void change(ClientRequest.Write request, String text) {
     ask(
         client.ask(request, OkPayload.Written.class),
@@ -645,7 +647,7 @@ final class Chat {
     boolean unsent = !outbox.failedIn(name).isEmpty();
     if (gone.loaded || !unsent) {
       out.error(why);
-    } // Otherwise the reason is shown with the unsent message.
+    } // Otherwise the error is shown with the message that failed to send.
     if (!gone.loaded && gone.messages.isEmpty() && !unsent) {
       boolean shown = current.equals(name);
       remove(name);
@@ -667,9 +669,9 @@ final class Chat {
         .toList();
   }
 
-  /// Removes a conversation. If it was open, the previous conversation is opened in its place,
-  /// except on a terminal. There, no conversation is opened, because the user may be typing a line
-  /// that is meant for the removed conversation.
+  /// Removes a conversation. If it was the open one, a console without a terminal returns to the
+  /// previous conversation. On a terminal, no conversation is opened, because the user may be
+  /// typing a line that is meant for the removed conversation.
   synchronized void remove(String name) {
     conversations.remove(name);
     if (current.equals(name)) {
@@ -753,7 +755,8 @@ final class Chat {
     refresh();
   }
 
-  /// Prints messages that a command has fetched, from any conversation.
+  /// Prints messages that a command has fetched from the conversation `name`, which need not be the
+  /// open one.
   synchronized void print(String name, List<HistoryMessage> found) {
     found.forEach(message -> print(name, message, current, true));
   }
@@ -1008,9 +1011,9 @@ final class Chat {
   }
 
   /// Marks the open conversation as read if the user is watching. If the input comes from a script,
-  /// only history that the script explicitly requested is marked as read. Otherwise a script that
-  /// merely listens for events would mark every message as read, and the account's owner would get
-  /// no notifications on their phone.
+  /// only history that the script explicitly requested is marked as read. Without this restriction,
+  /// a script that merely listens for events would mark every message as read, and the account's
+  /// owner would get no notifications on their phone.
   private CompletableFuture<?> markRead() {
     String name;
     long seq;
@@ -1027,7 +1030,8 @@ final class Chat {
         header -> new ClientRequest.MarkRead(header, name, seq), OkPayload.Written.class);
   }
 
-  /// Marks the printed mentions as seen if the user is present.
+  /// Sends MARK_SEEN for the printed messages that mention the user, if the user is watching the
+  /// console.
   private CompletableFuture<?> markSeen() {
     List<ClientRequest> requests = new ArrayList<>();
     synchronized (this) {

@@ -976,7 +976,8 @@ final class Commands {
     chat.out.info(words.isEmpty() ? ifNone : head + String.join(", ", words) + ".");
   }
 
-  /// Adds a word to a preference of the account, or removes it.
+  /// Adds a word to, or removes it from, a word list that is stored in the account's preferences,
+  /// such as the list of ignored accounts.
   private static void updateWordList(
       Chat chat, String preference, String word, boolean added, String done) {
     List<String> words = new ArrayList<>(chat.words(preference));

@@ -16,8 +16,8 @@ import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 import org.jline.reader.impl.CompletionMatcherImpl;
 
-/// Tab completion for commands and their arguments, account names, room names and emoji. The
-/// collections are live views that other threads add to.
+/// Tab completion for commands and their arguments, account names, room names and emoji. The four
+/// collections below are not copies: other threads keep adding to them.
 ///
 /// @param people account names
 /// @param realNames real names by account
@@ -42,9 +42,10 @@ record Completion(
     candidates.addAll(candidates(line.words().getFirst(), line.wordIndex() == 0, line.word()));
   }
 
-  /// Returns the candidates for `word`.
+  /// Returns the possible completions of `word`.
   ///
-  /// @param first the text before `word`, or `word` itself if it is the first word
+  /// @param first the part of the line that precedes `word`; if `word` starts the line, `word`
+  ///   itself
   List<Candidate> candidates(String first, boolean isFirst, String word) {
     String sought = NameSyntax.foldForSearch(word);
     if (isFirst && word.startsWith("/")) {
@@ -65,7 +66,7 @@ record Completion(
     if (!isFirst && first.matches("/\\S+")) {
       return arguments(first.substring(1), word);
     }
-    // Names are completed without `@`, too.
+    // Complete any other word as an account name, even though it does not start with `@`.
     return word.isEmpty() ? List.of() : accounts("@", sought);
   }
 

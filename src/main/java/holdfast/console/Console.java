@@ -276,7 +276,8 @@ public final class Console {
               header -> new ClientRequest.Logout(header, true, false), OkPayload.Empty.class));
       output.info("You have left.");
     } catch (ChatException e) {
-      // The servers delete the account once they notice the disconnect.
+      // The logout failed, but the servers delete a guest's account anyway once they notice that
+      // the guest has disconnected.
       output.info("You have left; your name will be released in a minute.");
     }
   }

@@ -72,8 +72,9 @@ final class Conversation {
     if (!messages.isEmpty()) {
       HistoryMessage last = messages.lastEntry().getValue();
       if (message.seq() <= last.seq() && message.time() > last.time()) {
-        // The message is newer but its seq is not higher, so it belongs to a new conversation with
-        // the same name. The name of a closed room or a departed guest can be reused.
+        // The message is newer than the last stored one, but its seq is not higher. It must belong
+        // to a new conversation with the same name, so discard the old one. This can happen because
+        // the name of a closed room or a departed guest can be reused.
         messages.clear();
         parents.clear();
         lastSeq = 0;
@@ -125,7 +126,8 @@ final class Conversation {
         .findFirst();
   }
 
-  /// Records a printed message for the next MARK_SEEN, if the message notified the user.
+  /// Records that `message` was printed. If it is a message that notifies the user, such as a
+  /// mention, the next MARK_SEEN request reports it as seen.
   ///
   /// @param me the user's account name
   void onPrinted(HistoryMessage message, String me) {

@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
-/// Handles notices and events from the client library. Before sign-in, notices are printed
-/// directly, and events block until the [Chat] exists.
+/// Handles notices and events from the client library. Before sign-in, there is no [Chat] yet.
+/// Notices are then printed directly, while the delivery of an event blocks until the `Chat`
+/// exists.
 final class Events implements ChatClient.Listener {
   private final Output output;
   private final CompletableFuture<ServerAddress> connected = new CompletableFuture<>();

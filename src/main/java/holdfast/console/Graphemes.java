@@ -7,7 +7,8 @@ import org.jline.utils.WCWidth;
 /// Splits text into grapheme clusters and measures them in terminal columns. A cluster is what a
 /// reader sees as one character; it is never cut.
 public final class Graphemes {
-  /// Every character below this code point is a cluster by itself.
+  /// The first combining character. Characters below this code point are treated as separate
+  /// grapheme clusters, unless a higher code point follows.
   private static final char COMBINING = 0x300;
 
   private static final int EMOJI_COLUMNS = 2;
@@ -17,7 +18,7 @@ public final class Graphemes {
 
   private Graphemes() {}
 
-  /// Returns the end of the cluster that starts at `from`.
+  /// Returns the end of the grapheme cluster that starts at `from`.
   public static int end(CharSequence text, int from) {
     int next = from + 1;
     if (text.charAt(from) < COMBINING && (next == text.length() || text.charAt(next) < COMBINING)) {
@@ -38,7 +39,7 @@ public final class Graphemes {
     return width;
   }
 
-  /// Returns the width of one cluster in columns.
+  /// Returns the width of one grapheme cluster in columns.
   public static int width(CharSequence text, int from, int end) {
     int first = Character.codePointAt(text, from);
     boolean joins = Character.isExtendedPictographic(first);

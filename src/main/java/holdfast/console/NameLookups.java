@@ -29,7 +29,7 @@ final class NameLookups {
   /// Maximum length of the `name` field of USERS in characters (PROTOCOL, Limits).
   private static final int REAL_NAME_MAX = 48;
 
-  /// Maximum number of rooms whose titles are compared.
+  /// Maximum number of rooms that are loaded in order to find a room by its title.
   private static final int ROOMS_MAX = 20_000;
 
   /// Maximum number of rooms that an error lists.
@@ -110,7 +110,7 @@ final class NameLookups {
     }
   }
 
-  /// Finds an account whose real name contains all the words in `typed`, ignoring `account` itself.
+  /// Finds an account, other than `account`, whose real name contains all the words in `typed`.
   ///
   /// @param sought the word that the server searches for in real names
   private static CompletableFuture<Optional<String>> otherAccount(
@@ -164,7 +164,8 @@ final class NameLookups {
                     .formatted(text, suggestions(chat, RoomTitles.containing(text, titles))));
           }
           String room = matches.isEmpty() ? name.get() : only(chat, matches);
-          // After a long wait, the user may have opened another conversation.
+          // If the lookup was slow, the user may have opened another conversation in the meantime.
+          // Skip the action in that case.
           if (chat.current().isEmpty()) {
             chat.learnTitle(room, titles.getOrDefault(room, ""));
             action.accept(room);

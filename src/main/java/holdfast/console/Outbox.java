@@ -288,9 +288,8 @@ final class Outbox {
     failed.removeIf(one -> one.requestId().equals(requestId));
   }
 
-  /// Discards the rejected messages to `conversation`, and returns true. However, if the outcome of
-  /// any message to that conversation is still unknown, this method discards nothing and returns
-  /// false.
+  /// Discards the rejected messages to `conversation`, unless another message to that conversation
+  /// may still be delivered. Returns false if there is such a message, and true otherwise.
   boolean forget(String conversation) {
     boolean waits = all().stream().anyMatch(message -> message.conversation().equals(conversation));
     if (!waits) {

@@ -50,7 +50,8 @@ final class SavedSessions {
   /// @param replyTo the seq of the message that it replies to, or 0 if there is none
   /// @param requestId the ID that makes resending idempotent, or an empty string if the message was
   ///   rejected
-  /// @param since see `RequestIdentity`; may be empty
+  /// @param since the `since` field of the request that sent the message (see `RequestIdentity`);
+  ///   may be empty
   record Unsent(
       String conversation, String text, long replyTo, long time, String requestId, String since) {
     Unsent withRequestId(String newRequestId, String newSince) {

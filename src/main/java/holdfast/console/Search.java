@@ -18,7 +18,8 @@ final class Search {
   /// many are printed after the result.
   private static final int BEFORE = 20;
 
-  /// The total number of messages that `/show` prints without a terminal.
+  /// The total number of messages that `/show` prints around a search result if there is no
+  /// terminal.
   private static final int AROUND = 100;
 
   private record Location(String conversation, long seq) {}

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Keeps the current session's file up to date. If the file cannot be written, the next start
-/// prompts for the password.
+/// Keeps the current session's file up to date. If the file cannot be written, the console has no
+/// saved token at its next start, and prompts for the password.
 final class SessionSaver {
   private final Optional<SavedSessions> sessions;
   private final Supplier<String> token;

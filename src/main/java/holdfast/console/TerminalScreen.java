@@ -93,8 +93,9 @@ final class TerminalScreen implements Screen {
     // Enter raw mode before the first prompt. Input that is typed ahead may be a password, which
     // the terminal must neither echo nor alter.
     terminal.enterRawMode();
-    // Measure multi-code-point emoji as `Graphemes` and modern terminals do. Forcing the mode skips
-    // probing the terminal, which would swallow any input typed in the meantime.
+    // Make JLine measure emoji that consist of several code points the way `Graphemes` and modern
+    // terminals do. The mode is forced so that JLine does not probe the terminal, because probing
+    // would swallow any input typed in the meantime.
     terminal.setGraphemeClusterMode(true, true);
     this.editor = new Editor(terminal);
     Runtime.getRuntime().addShutdownHook(restoring);
@@ -214,7 +215,7 @@ final class TerminalScreen implements Screen {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IllegalStateException e) {
-      // The process is exiting, and the hook is running.
+      // The process is already exiting, so the shutdown hook can no longer be removed.
     }
     restore("");
     try {
@@ -313,7 +314,8 @@ final class TerminalScreen implements Screen {
       ignoreUnboundKeys(keys);
     }
 
-    /// Ignores function keys and modified keys, whose sequences JLine would insert as text.
+    /// Makes the editor ignore function keys and key combinations that have no binding. JLine would
+    /// otherwise insert their escape sequences as text.
     private static void ignoreUnboundKeys(KeyMap<Binding> keys) {
       Widget nothing = () -> true;
       for (int modifiers = 1; modifiers <= MODIFIERS_MAX; modifiers++) {
@@ -447,8 +449,8 @@ final class TerminalScreen implements Screen {
               .toAttributedString();
     }
 
-    /// Redraws after a signal. Shrinking the terminal may remove the status line, and JLine does
-    /// not redraw it.
+    /// Redraws the input line and the status line after a signal such as a resize. Shrinking the
+    /// terminal may erase the status line, and JLine would not redraw that line by itself.
     @Override
     protected synchronized void handleSignal(Terminal.Signal signal) {
       super.handleSignal(signal);

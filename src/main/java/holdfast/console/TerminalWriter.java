@@ -15,7 +15,8 @@ public final class TerminalWriter extends PrintWriter {
     target = out;
   }
 
-  /// Returns a writer for untrusted text.
+  /// Wraps `out` in a writer that escapes control characters, so that untrusted text is safe to
+  /// print.
   public static PrintWriter of(PrintWriter out) {
     return out instanceof TerminalWriter ? out : new TerminalWriter(out);
   }

@@ -111,8 +111,9 @@ final class ThreadCommands {
   /// release 1.2 or later.
   static void reportUnreached(Chat chat, Unsent message, long seq) {
     String name = message.conversation();
-    // In a room, check only replies and messages that may contain a mention. If several direct
-    // messages are sent in a row, check only the last of them.
+    // Ask the server about notifications only when needed. For a room, ask if the message is a
+    // reply or may contain a mention. For several direct messages in a row, ask only about the last
+    // one.
     boolean mayMiss =
         name.startsWith("#")
             ? message.replyTo() > 0 || message.text().contains("@")

@@ -261,7 +261,7 @@ public final class FaultProxy implements AutoCloseable {
         put(new Chunk(Arrays.copyOf(buffer, length), link.send(length)), chunks, arrivals);
       }
     } catch (IOException e) {
-      // Chunks in flight are still delivered.
+      // Reading has failed. The chunks that are already queued are still delivered.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -143,7 +143,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     return reservation;
   }
 
-  /// Returns the rejection message if this connection exceeds the limit.
+  /// Returns the error message for the client if this connection exceeds the connection limit, and
+  /// empty otherwise.
   Optional<String> rejection() {
     return rejection;
   }
@@ -185,8 +186,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   // ---- turns
 
-  /// Queues Jetty's task for this connection's next turn. Returns null, so that the selector does
-  /// not run the task itself.
+  /// Queues the task that Jetty wants to run, so that it runs in this connection's next turn (see
+  /// [ReadScheduler]). Returns null, so that the selector does not run the task itself.
   @Override
   public Runnable onSelected() {
     Runnable task = super.onSelected();
@@ -257,8 +258,8 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
 
   private synchronized void updateCharge() {
     if (openRequests == 0 && !isWebSocket) {
-      // An idle connection counts as unauthenticated: it should be evicted first, and its next
-      // request may come from any user.
+      // Count an idle HTTP connection as unauthenticated, so that it is among the first to be
+      // evicted. Its next request may come from a different user anyway.
       reservation.markUnauthenticated();
     }
     int bytes = Math.max(charge(), jetty.settings().connectionBytesMin());

@@ -53,7 +53,7 @@ public final class Exchange {
     NONE,
     HANDLER,
 
-    /// The exchange has sent an error response; the handler's calls have no effect.
+    /// The `Exchange` itself has sent an error response. Any response from the handler is ignored.
     EXCHANGE
   }
 
@@ -216,7 +216,7 @@ public final class Exchange {
       byte[] bytes = BufferUtil.toArray(chunk.getByteBuffer());
       checkLength((long) body.size() + bytes.length, bytesMax);
       body.writeBytes(bytes);
-      // Charge twice the size, because the buffer grows by doubling.
+      // Charge twice the chunk's size to the memory budget, because the buffer grows by doubling.
       connection.memory().add(2L * bytes.length);
       if (chunk.isLast()) {
         result.complete(body.toByteArray());
