@@ -21,9 +21,9 @@ public final class FrameWriter implements AutoCloseable {
   /// Small frames are joined into writes of about this size.
   private static final int WRITE_BYTES = 64 << 10;
 
-  /// The hard limit of a client's queue, as a multiple of `unreadBytesMax`. A queue may grow beyond
-  /// `unreadBytesMax` only if this server is too busy to write the frames. It may not do so if the
-  /// client reads too slowly.
+  /// The hard limit of a client's queue, as a multiple of `unreadBytesMax`. The extra capacity is
+  /// only for frames that pile up because this server is too busy to write them. Frames that pile
+  /// up because the client reads slowly are limited to `unreadBytesMax`.
   private static final int BURST_FACTOR = 8;
 
   private final Sink sink;
@@ -273,8 +273,8 @@ public final class FrameWriter implements AutoCloseable {
 
   private synchronized Optional<Runnable> takeAfterLast() {
     if (isWriting || !queue.isEmpty()) {
-      // The final frame was queued just now. Another writing task will write it and run the
-      // callback.
+      // `finish` queued the last frame after this task had found the queue empty. Another writing
+      // task will write that frame and run the `afterLast` callback.
       return Optional.empty();
     }
     Optional<Runnable> onWritten = afterLast;

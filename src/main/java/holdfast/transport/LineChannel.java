@@ -127,7 +127,7 @@ final class LineChannel implements ClientChannel {
   }
 
   /// Discards input until the connection is closed. Closing a socket with unread input would reset
-  /// the connection, and the last frame would be lost.
+  /// the connection, and the client might not receive the last frame that this server sent.
   void drain() {
     input.release();
     try {

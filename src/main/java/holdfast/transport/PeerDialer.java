@@ -214,7 +214,7 @@ final class PeerDialer {
               false,
               "cannot be reached at %s port %d (%s): check its machine, its firewall and the network"
                   .formatted(address.host(), address.port(), reason)));
-      // A timeout has already taken long enough, so no further back-off is needed.
+      // If the attempt timed out, the timeout has already acted as a back-off, so retry soon.
       backoff = isTimeout ? settings.retryMin() : nextBackoff(backoff);
     }
     monitorAll(
@@ -282,7 +282,8 @@ final class PeerDialer {
     return Optional.empty();
   }
 
-  /// Returns whether the peer has behaved like a starting server for less than `STARTUP_TIMEOUT`.
+  /// Called when the peer behaves as if it were starting. Returns whether less than
+  /// `STARTUP_TIMEOUT` has passed since it began to behave that way.
   private boolean isWithinStartupTimeout() {
     long now = System.nanoTime();
     startingSinceNanos = OptionalLong.of(startingSinceNanos.orElse(now));
@@ -332,8 +333,8 @@ final class PeerDialer {
     }
   }
 
-  /// Returns the peer's identity, with its advertised address removed unless that address is
-  /// verified. The address is verified if this server has just reached the peer there.
+  /// Returns the peer's identity. The address that the peer advertises in it is kept only if this
+  /// server has just reached the peer at that address. Otherwise the address is removed.
   private PeerIdentity withVerifiedAddress(PeerIdentity other) {
     PeerLinks.PeerAddress candidate = connector.address();
     boolean isThere =

@@ -343,7 +343,8 @@ public final class PeerLinks implements AutoCloseable {
     dialers.values().forEach(PeerDialer::flush);
   }
 
-  /// Closes the link that `peer` dialed, so that its admission is checked again when it reconnects.
+  /// Closes the link that `peer` dialed. When the peer reconnects, `Handler.admit` decides again
+  /// whether to accept it.
   public void drop(int peer) {
     Optional.ofNullable(inbound.get(peer)).ifPresent(InboundLink::close);
   }

@@ -42,7 +42,7 @@ public final class OwnerOnly {
     try {
       Files.createFile(file, fileAttributes(file));
     } catch (FileAlreadyExistsException e) {
-      // The code that opens the file checks its content.
+      // An existing file is left as it is. The code that opens it later checks its content.
     }
   }
 

@@ -23,7 +23,7 @@ import java.util.UUID;
 public final class RootSafe {
   private static final String ROOT = "root";
 
-  /// The same limit as on Linux.
+  /// The maximum number of symbolic links that are followed in one path. Linux has the same limit.
   private static final int LINKS_MAX = 40;
 
   private RootSafe() {}
@@ -32,11 +32,11 @@ public final class RootSafe {
     return System.getProperty("user.name").equals(ROOT);
   }
 
-  /// Returns the real path of `file`, which need not exist.
+  /// Returns the real path of `file`. The file need not exist.
   ///
-  /// @throws IOException if this process runs as root, and the path contains a link of another
-  ///   user, unless it leads to that user's file in a directory for which [#isFixedDirectoryOf]
-  ///   holds
+  /// @throws IOException if this process runs as root and the path contains a symbolic link owned
+  ///   by another user. Such a link is allowed only if it leads to a file of that same user, in a
+  ///   directory that passes [#isFixedDirectoryOf]
   public static Path resolve(Path file) throws IOException {
     Path absolute = file.toAbsolutePath();
     if (!isRoot()) {
@@ -92,7 +92,8 @@ public final class RootSafe {
     if (!Files.isDirectory(directory) || directory.getParent() == null) {
       return false;
     }
-    // Check from the top down, so that no step depends on a directory that can still be replaced.
+    // Check from the root directory downwards, so that no check relies on a parent directory that
+    // another user could still replace.
     Path above = directory.getRoot();
     for (Path name : directory) {
       if (!isDirectoryOf(ROOT, above)) {

@@ -43,7 +43,7 @@ public record ChangeFields(
     return new MemberChange.Add(learner(subject, key));
   }
 
-  /// Returns the change that replaces `subject`.
+  /// Returns the membership change that replaces the member `subject` with `successor`.
   public MemberChange.Replace replace(ServerId subject, Optional<String> key)
       throws FrameException {
     return new MemberChange.Replace(subject, learner(require("successor", successor), key));

@@ -94,7 +94,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   }
 
   /// Returns the command version that introduced an enum constant, or 0 if it has no `Since`
-  /// annotation. A constant may be newer than its enum.
+  /// annotation. A constant can have its own annotation because it may have been added later than
+  /// its enum type.
   private static int since(Enum<?> constant) {
     try {
       return since(constant.getDeclaringClass().getField(constant.name()));

@@ -42,7 +42,8 @@ public final class Envelope {
   /// parser positioned on the payload's opening brace. The callback may consume any part of the
   /// payload.
   static Envelope of(byte[] line, BiConsumer<String, JsonParser> onPayload) throws FrameException {
-    // Parse up to the first invalid byte anyway, so that the error can include the `id`.
+    // If the line has an invalid byte, still parse the part before it, so that the error response
+    // can include the frame's `id`.
     int bad = Utf8.firstInvalid(line);
     Envelope frame = new Envelope(line);
     try {
@@ -91,7 +92,7 @@ public final class Envelope {
     };
   }
 
-  /// Binds the payload.
+  /// Parses the payload as an instance of `type`.
   public <T> T payload(Class<T> type) throws FrameException {
     return Json.read(type, payload());
   }

@@ -118,8 +118,8 @@ public final class DatabaseTrust {
     return confirmed.get() >= request && corruption.isEmpty();
   }
 
-  /// Returns the number of the last `requestComparison` call, or 0 if the rows have been confirmed
-  /// since that call or there was no call.
+  /// Returns the request number that `requestComparison` returned last. Returns 0 if no comparison
+  /// was requested, or if the rows have been confirmed since the last request.
   public long pendingRequest() {
     long last = requested.get();
     return last > confirmed.get() ? last : 0;

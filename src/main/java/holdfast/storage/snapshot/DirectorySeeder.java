@@ -19,10 +19,11 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Creates the data directories of a new cluster from a copy of the state. Each database is that
-/// copy, with the new cluster's id and token key. Each log starts after the copied state, with a
-/// new member key and the first term of the next timeline. The log contains no membership entry, so
-/// the configured membership applies until the first primary logs it.
+/// Creates the data directories of a new cluster from a copy of an old cluster's state. Each server
+/// gets that copy as its database, with the new cluster's id and token key. It also gets a log that
+/// starts after the copy's last applied command, with a new member key and the first term of the
+/// next timeline. The log contains no membership entry, so the configured membership applies until
+/// the first primary logs it.
 public final class DirectorySeeder {
   private static final int CACHE_KIB = 8 * 1024;
 
@@ -130,7 +131,7 @@ public final class DirectorySeeder {
         .set(1, cluster.clusterId())
         .set(2, cluster.tokenKey())
         .update();
-    // The new key invalidates all tokens.
+    // The new token key invalidates all login tokens, so their sessions can be deleted.
     sqlite.run("DELETE FROM login_session");
     sqlite
         .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")

@@ -30,7 +30,7 @@ record LostOutcomes(long knownIndex, Set<Digest> rejected) {
   private static final Logger log = LoggerFactory.getLogger(LostOutcomes.class);
   private static final int CACHE_KIB = 8 * 1024;
 
-  /// See `ConversationIndex.open`.
+  /// The weight limit of the conversation index's memtables. See `ConversationIndex.open`.
   private static final int INDEX_WEIGHT_MAX = 65_536;
 
   /// The log is read in steps of this size.

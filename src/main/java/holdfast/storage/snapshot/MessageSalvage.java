@@ -58,8 +58,9 @@ final class MessageSalvage {
     dropInvalidFiles();
     compareWithOldIndex();
     List<Gap> gaps = gaps();
-    // Gaps compete for the same unused ids. The gap that ends earliest is filled first, because it
-    // cannot use any later ids.
+    // Each gap is filled with placeholder messages, which need unused ids. The id ranges of gaps
+    // can overlap. Fill the gap whose range ends first, because the other gaps can still use later
+    // ids.
     gaps.sort(Comparator.comparingLong(Gap::beforeId));
     gaps.forEach(this::fill);
     renumber();
@@ -82,8 +83,9 @@ final class MessageSalvage {
     }
   }
 
-  /// Drops each message whose row and old index entry disagree about its conversation. The row may
-  /// be the one that is corrupt, and keeping it would then show the message to the wrong users.
+  /// Compares the message rows with the corrupt database's `message_index`, and drops a message if
+  /// the two place it in different conversations. The row may be the corrupt one, and keeping it
+  /// would then show the message to the wrong users.
   private void compareWithOldIndex() {
     Map<Long, Location> disputed = new HashMap<>();
     source.read(

@@ -40,8 +40,9 @@ public final class NewDirectories {
   }
 
   /// Creates the staging directory, and deletes the leftovers of an interrupted restore. If an
-  /// earlier restore was committed, the caller must first install its directories. Directories that
-  /// remain uninstalled are assumed to belong to servers that no longer exist, and are deleted.
+  /// earlier restore was committed, the caller must first `install` the data directories that it
+  /// prepared. Any that are still not installed are deleted here, on the assumption that their
+  /// servers no longer exist.
   ///
   /// @param dataDir the parent of the servers' data directories
   public static NewDirectories begin(Path dataDir) throws IOException {

@@ -40,7 +40,8 @@ final class OldBackup {
         }
       }
       target.run("UPDATE main.state SET applied_term = " + backup.position().term());
-      // Before schema version 10 of those builds, a closed room had `closed = 1` instead of a time.
+      // Pre-1.0 builds with a schema version below 10 marked a closed room with `closed = 1`
+      // instead of the time at which it was closed.
       target.run("UPDATE main.room SET closed = %d WHERE closed = 1".formatted(backup.time()));
     });
     target.run("DETACH old");

@@ -37,11 +37,12 @@ final class RowVerifier {
     this.database = database;
   }
 
-  /// Verifies the conversation and seq of a message. A mismatch is reported as index corruption.
+  /// Verifies a message row's conversation and seq against the conversation index. A mismatch is
+  /// reported as index corruption.
   ///
-  /// @param index the index as seen by the transaction that read the row
-  /// @throws DiskFailedException if the row and the index disagree. It is not thrown if other
-  ///   servers have confirmed the rows, because the fault is then in the index
+  /// @param index the conversation index as seen by the transaction that read the row
+  /// @throws DiskFailedException if the row and the index disagree. Nothing is thrown if other
+  ///   servers have confirmed this server's rows, because the fault must then be in the index
   void verify(IndexRows index, long id, long low, long high, long seq) {
     boolean isPossible = low >= 0 && high > 0 && low <= high && seq > 0;
     if ((isPossible && isIndexed(index, new ConversationId(low, high), seq, id))

@@ -112,7 +112,8 @@ public final class SnapshotBuilder implements AutoCloseable {
       begin(part.schema());
     }
     try {
-      // Check the space for the whole copy once, and afterwards only for each part.
+      // For the first part, check that the rest of the copy fits on the disk. For each later part,
+      // check only that the part itself fits.
       space.require(JOB, isSpaceChecked ? part.rows().length : missing(part));
       isSpaceChecked = true;
       store(part);

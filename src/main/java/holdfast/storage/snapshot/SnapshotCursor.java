@@ -75,9 +75,10 @@ public record SnapshotCursor(
         .formatted(sender, term, schema, begunId, id, readIndex, digest, withLog, chunk);
   }
 
-  /// Returns whether a primary can resume the copy. It can if it sent the last part itself in this
-  /// term, or if its own running digest at `readIndex` matches the cursor's. A copy with rows from
-  /// another history, or from a server whose tables differ, must start over (DESIGN, rule 19).
+  /// Returns whether a primary can resume this snapshot transfer. It can if it sent the most recent
+  /// part itself, in its current term. It also can if its own running digest at `readIndex` equals
+  /// the cursor's `digest`. Otherwise the received rows may come from another history, or from a
+  /// server whose tables differ, and the transfer must start over (DESIGN, rule 19).
   ///
   /// @param self the primary's member key
   public boolean canBeResumedBy(String self, long inTerm, LongFunction<Optional<byte[]>> digestAt) {

@@ -154,9 +154,9 @@ public final class SnapshotInstall {
   /// returns the last entry common to this server's log and the sender's log.
   ///
   /// A server with an empty log accepts a snapshot from any timeline, because it has nothing to
-  /// lose. A restored cluster relies on this rule: it cannot commit an entry in its new timeline
-  /// until a majority has the restored state, so its first snapshots still belong to the earlier
-  /// timeline.
+  /// lose. A cluster that was restored from a backup relies on this rule. It cannot commit an entry
+  /// in its new timeline until a majority has the restored state. The snapshots that distribute
+  /// this state therefore still belong to the earlier timeline.
   static Optional<LogPosition> checkUsable(LogFiles own, LogSummary theirs) throws StoreException {
     int timelineOrder =
         own.last().index() == 0

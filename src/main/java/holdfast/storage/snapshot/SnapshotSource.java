@@ -82,7 +82,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// When the last part was returned.
   private long returnedNanos = System.nanoTime();
 
-  /// The target size of each table's rows in the current part.
+  /// The target number of bytes that each table contributes to the current snapshot part.
   private long partBytes;
 
   private volatile Optional<Tail> tail = Optional.empty();
@@ -287,10 +287,10 @@ final class SnapshotSource implements SnapshotStore.Source {
     rows.add(table, id, row);
   }
 
-  /// Adds the log entries that follow the receiver's last entry, whose index is `copied`. If some
-  /// of them have been compacted away, the batch first deletes the entries that the receiver
-  /// already has, so that its log has no gap. Returns the id of the last added entry, or `upTo` if
-  /// no entry was added.
+  /// Adds to `rows` the log entries after index `copied`, which is the receiver's last entry. If
+  /// this server has already compacted some of those entries away, the receiver's log would have a
+  /// gap. The batch then first tells the receiver to delete the entries that it has. Returns the id
+  /// of the last added entry, or `upTo` if no entry was added.
   private long appendLog(RowBatch rows, long copied, long upTo) {
     long last = EntryId.indexOf(upTo);
     long after = copied;
@@ -383,7 +383,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     return new SnapshotPart(reached, to.toString(), begins ? to.schema() : 0, last, bytes, rows);
   }
 
-  /// Frees the disk space that the tail uses. Thread-safe.
+  /// Frees the disk space used by the buffered last rows of the snapshot (`Tail`). Thread-safe.
   void releaseSpace() {
     tail.filter(t -> t.chunks().isOnDisk()).ifPresent(t -> t.chunks().close());
   }

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The packed rows at the end of a snapshot, which must all reflect the same moment. They are read
-/// in one short transaction, and buffered until they are sent. What does not fit in memory goes to
-/// an unlinked file, which disappears when the process exits. Thread-safe.
+/// The packed rows at the end of a snapshot. All of these rows must reflect the same moment, so
+/// they are read in one short transaction and buffered until they are sent. Rows that do not fit in
+/// memory go to an unlinked file, which disappears when the process exits. Thread-safe.
 final class SnapshotTail implements AutoCloseable {
   /// The maximum size of the chunks in memory.
   static final long MEMORY_BYTES_MAX = 8L << 20;

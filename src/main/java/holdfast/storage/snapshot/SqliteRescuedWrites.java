@@ -108,9 +108,9 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
     void add(long oldId, byte[] command, Optional<String> unreplayable);
   }
 
-  /// Appends writes in one transaction, and returns how many of them are waiting. Writes that were
-  /// rescued earlier and resubmitted are marked as waiting again, because the server is now leaving
-  /// the timeline in which they were applied.
+  /// Appends the writes from `source` in one transaction, and returns how many of them are waiting
+  /// to be resubmitted. Writes from an earlier rescue that have already been resubmitted are marked
+  /// as waiting again, because the server is now leaving the timeline in which they were applied.
   ///
   /// @param move identifies this call, so that it has no effect if it is retried after a crash
   /// @param since see `RescuedCommand.since`
@@ -129,9 +129,9 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
       rows.inTransaction(() -> {
         if (rows.prepare("INSERT OR IGNORE INTO move VALUES (?)").with(move).update() > 0) {
           rows.run("UPDATE rescued SET done = 0 WHERE done = " + APPLIED);
-          // The new timeline may have diverged at an earlier command than the previous timeline
-          // did. In that case, move `since` back to that command for the writes that were already
-          // rescued.
+          // This server may have moved to another timeline before. If the current move diverges at
+          // an earlier command than that move did, set `since` back to this command for the writes
+          // that were rescued then.
           rows.prepare("UPDATE rescued SET since = ?1 WHERE since > ?1").with(since).update();
           source.accept((oldId, command, unreplayable) -> {
             insert.with(++position[0], oldId, before + 1, since).set(5, command).update();

@@ -58,9 +58,10 @@ final class TimelineMove {
     this.writes = writes;
   }
 
-  /// Adds the writes after `common` to those that are waiting to be resubmitted.
+  /// Queues this server's client writes after `common` for resubmission.
   ///
-  /// @param snapshotId identifies the move, so that a retry after a crash has no effect
+  /// @param common the last log entry that the old and the new timeline share
+  /// @param snapshotId identifies this timeline move, so that a retry after a crash has no effect
   /// @throws StoreException if these writes cannot be determined
   static void rescue(
       DataDirectory data, LogFiles entries, LogPosition common, long snapshotId, WriteCodec writes)

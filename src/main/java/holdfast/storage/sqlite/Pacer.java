@@ -10,8 +10,9 @@ public final class Pacer {
   /// A server counts as idle after this long without a commit.
   static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// The minimum amount of work between two pauses. A snapshot's send window grows only when it is
-  /// full, and it would never fill if the sender paused after every small part.
+  /// The minimum working time between two pauses. Without this minimum, a snapshot sender would
+  /// pause after every small part, and its send window would never fill. The window grows only when
+  /// it is full, so it would stay small.
   static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
 
   /// The maximum length of a pause. A limit is needed because a pause is proportional to the

@@ -133,9 +133,9 @@ final class SchemaSteps {
       """;
 
   /// Schema version 2, from release 1.1. Each server runs this step when it is upgraded, so servers
-  /// run it at different log indexes. The step must therefore not change any replicated row. It
-  /// fills only `reply`, which is derived data; the other new tables stay empty until all members
-  /// have been upgraded.
+  /// run it at different log indexes. The step must therefore not change any replicated row. The
+  /// only table that it fills is `reply`, which holds derived data. The other new tables stay empty
+  /// until all servers have been upgraded.
   private static final String MAIN_2 =
       """
       -- flag: see MessageFlag.

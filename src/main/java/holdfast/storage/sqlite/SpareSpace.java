@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 /// incoming snapshots and their indexes. A reserve is kept for the server's log, so that a
 /// background job never makes a client's write fail. Thread-safe.
 public final class SpareSpace {
-  /// The amount of disk space that background jobs must leave free. This reserve is for the
-  /// write-ahead logs of both databases, which can exceed 32 MiB, and for the growth of the
-  /// replicated log between two free-space checks.
+  /// The amount of disk space that background jobs must leave free. This reserve is for SQLite's
+  /// write-ahead logs, which can exceed 32 MiB, and for the growth of the replicated log between
+  /// two free-space checks.
   public static final long RESERVE_BYTES = 128L << 20;
 
   /// SQLite's limit on the number of pages in a database.

@@ -48,8 +48,8 @@ public final class Sqlite implements AutoCloseable {
   /// once per this many pages during an integrity check.
   private static final int PROGRESS_STEPS = 4_000;
 
-  /// Copy-on-write file systems. When such a disk is full, a write to SQLite's memory-mapped WAL
-  /// index (`-shm`) kills the process with SIGBUS.
+  /// The types of file system that use copy-on-write. When one of them is full, a write to SQLite's
+  /// memory-mapped WAL index (`-shm`) kills the process with SIGBUS.
   private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "bcachefs");
 
   /// Makes SQLite keep the WAL index on the heap. No other process can then open the file.
@@ -96,7 +96,8 @@ public final class Sqlite implements AutoCloseable {
         sqlite.run("PRAGMA " + pragma);
       }
     } catch (DiskFullException | DiskFailedException e) {
-      // The first statement reads the file and may fail.
+      // SQLite first reads the file when a statement runs, so a pragma can fail although the
+      // connection opened successfully.
       sqlite.close();
       throw e;
     }

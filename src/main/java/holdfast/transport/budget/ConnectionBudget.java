@@ -75,9 +75,9 @@ public final class ConnectionBudget {
   /// address may evict it.
   private static final long SIGN_IN_GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// Signed-in connections are evicted for another address only while there are fewer
-  /// unauthenticated connections than this. Connecting without signing in therefore evicts few
-  /// users.
+  /// `makeRoom` may evict signed-in connections of the busiest address to admit clients from other
+  /// addresses. It does so only while there are fewer unauthenticated connections than this. An
+  /// attacker who connects without signing in can therefore evict only a few users.
   private static final int NEWCOMERS_MAX = 16;
 
   private final long bytesMax;
@@ -187,7 +187,8 @@ public final class ConnectionBudget {
         .orElse(List.of());
   }
 
-  /// Returns the signed-in connections that one address holds beyond half of all connections.
+  /// If one address has signed in on more than half of all connections, returns its connections in
+  /// excess of that half. An address may always keep `USER_CONNECTIONS`.
   private List<Candidate> excessOfBusiestAddress() {
     int half = Math.max(USER_CONNECTIONS, reservations.size() / 2);
     return reservations.stream()

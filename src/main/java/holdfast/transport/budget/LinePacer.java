@@ -47,7 +47,7 @@ public final class LinePacer {
 
     private Pace() {}
 
-    /// Counts a line, and sleeps if it ends a turn.
+    /// Counts a line, and sleeps if the connection has now used up its turn.
     ///
     /// @param isAuthenticated whether the client is authenticated
     public void onLine(int bytes, boolean isAuthenticated) {

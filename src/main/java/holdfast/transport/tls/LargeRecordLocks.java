@@ -10,15 +10,17 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Lets each user have only one large TLS record decrypted at a time. All unauthenticated clients
-/// count as one user. Thread-safe.
+/// Lets each user have only one large TLS record decrypted at a time, by means of one lock per
+/// user. All unauthenticated clients count as one user. Thread-safe.
 ///
-/// A record full of key updates occupies a carrier thread for 0.2 s, and cannot be recognized in
-/// advance. `RecordLimits` closes the connection afterwards, but an attacker has many connections.
-/// So a lock is released only when its record produces application data, which normally takes
-/// microseconds. Otherwise the lock is held until it expires.
+/// A record full of key updates occupies a carrier thread for 0.2 s, and cannot be recognized
+/// before it is decrypted. `RecordLimits` closes the connection afterwards, but an attacker can
+/// repeat the attack on many connections. The user's lock is therefore released only when the
+/// record produces application data, which normally takes microseconds. Otherwise the lock is held
+/// until it expires.
 final class LargeRecordLocks {
-  /// Records up to this size need no lock, so an attack does not delay sign-ins.
+  /// Records up to this size are decrypted without a lock. Sign-in requests are small, so an
+  /// attacker who holds the lock of the unauthenticated clients cannot delay them.
   static final int SMALL_RECORD_BYTES = 1 << 10;
 
   private static final Duration EXPIRY = Duration.ofSeconds(30);

@@ -5,9 +5,12 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// The raw input of an accepted `SSLSocket`. Follows the record boundaries, and enforces
-/// [RecordLimits]. The type of a record is encrypted, so a record counts as having no application
-/// data if the `SSLSocket` reads on without returning any. Owned by the reading thread.
+/// The raw input of an accepted `SSLSocket`. Tracks where each TLS record begins and ends, and
+/// enforces [RecordLimits]. Owned by the reading thread.
+///
+/// The type of a record is encrypted, so this class has to infer it. If the `SSLSocket` starts to
+/// read the next record without having returned any data, the previous record had no application
+/// data.
 ///
 /// The end of the input is signalled with `EOFException` instead of -1. `SSLSocket` treats both as
 /// the end, but after -1 it also closes the socket. A client that has half-closed its connection
@@ -32,7 +35,7 @@ final class LimitedRecords extends FilterInputStream {
     /// Called before a complete record is decrypted. May block.
     default void beforeDecryption(int recordBytes) throws IOException {}
 
-    /// Called when that record has produced application data.
+    /// Called when the record announced by `beforeDecryption` has produced application data.
     default void onApplicationData() {}
   }
 

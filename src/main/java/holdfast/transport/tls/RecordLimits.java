@@ -14,9 +14,10 @@ public final class RecordLimits {
   /// keeps the parsed lists of a ClientHello, which can take eleven times its size.
   static final int HELLO_BYTES_MAX = 8 << 10;
 
-  /// Maximum total size of a connection's other records without application data. This is enough
-  /// for the end of the handshake and 15 key updates, each of which is good for gigabytes. A full
-  /// record can hold over 3,000 key updates, which cost 0.2 s and 3 MB.
+  /// Maximum total size of a connection's control records: those that carry neither a ClientHello
+  /// nor application data. This is enough for the end of the handshake and 15 key updates, and each
+  /// key can encrypt gigabytes. The limit is low because one full record can hold over 3,000 key
+  /// updates, which cost 0.2 s of CPU time and 3 MB of memory.
   static final int CONTROL_BYTES_MAX = 512;
 
   private int helloBytes;
@@ -43,7 +44,7 @@ public final class RecordLimits {
     }
   }
 
-  /// Counts any other record that carries no application data.
+  /// Counts a control record, which carries neither a ClientHello nor application data.
   ///
   /// @throws SSLException if the connection must be closed
   public void onControl(int bytes) throws SSLException {

@@ -79,7 +79,8 @@ public final class ServerCertificates {
     refresh(now);
   }
 
-  /// Issues a certificate from another authority, and presents it to new connections.
+  /// Switches to the authority `next`, which issues a new certificate for this server. New
+  /// connections are shown that certificate.
   public synchronized void issueFrom(ClusterAuthority next, Instant now) {
     authority = next;
     own = next.issue(server, hosts, now);
@@ -108,7 +109,8 @@ public final class ServerCertificates {
         forBrowsers.map(last -> context(last.identity(), publicIdentity)).orElse(context);
   }
 
-  /// Issues a new certificate for browsers if the authority, the hosts or the period have changed.
+  /// Issues a new certificate for browsers if the authority or `servers` have changed, or if a new
+  /// `ClusterAuthority.BROWSER_PERIOD` has begun.
   ///
   /// @param servers the host names and IP addresses of all servers in the cluster
   public synchronized void refreshForBrowsers(Collection<String> servers, Instant now) {

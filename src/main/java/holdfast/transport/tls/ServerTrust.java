@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 public final class ServerTrust {
   private static final Logger log = LoggerFactory.getLogger(ServerTrust.class);
 
-  /// The source of the expected key, which also determines the error message for a mismatch.
+  /// Says where the expected key of the cluster's authority comes from. The source also determines
+  /// the error message if a server presents a different key.
   private sealed interface Source {
     record Unencrypted() implements Source {}
 

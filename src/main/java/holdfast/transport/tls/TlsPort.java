@@ -154,9 +154,9 @@ public final class TlsPort {
   private final class RecordInput extends FilterInputStream {
     private final ConnectionBudget.Reservation reservation;
 
-    /// Rate-limits the reads from the socket. The limiter counts lines, so each read is reported to
-    /// it as one line. Limiting only actual lines is not enough, because a client can keep the
-    /// thread busy with one-byte records that never complete a line.
+    /// Rate-limits the reads from the socket. `LinePacer` counts lines, so each read is reported to
+    /// it as one line. Counting only complete lines would not be enough, because a client can keep
+    /// the thread busy with one-byte TLS records that never complete a line.
     private final LinePacer.Pace pace = pacer.newPace();
 
     private Optional<HandshakeSlots.Slot> handshake;

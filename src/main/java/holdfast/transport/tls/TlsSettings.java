@@ -34,8 +34,9 @@ public final class TlsSettings {
   private static final String NOT_TLS = "nrecognized SSL message";
 
   static {
-    // Servers ask for no client certificates, so they do not need this extension. The JDK would
-    // keep its list in memory at over 30 times its size.
+    // Servers ask for no client certificates, so they do not need the `certificate_authorities`
+    // extension. If a client sent it, the JDK would keep the parsed list of authorities in memory,
+    // at over 30 times its size on the wire.
     System.setProperty("jdk.tls.server.disableExtensions", "certificate_authorities");
   }
 
