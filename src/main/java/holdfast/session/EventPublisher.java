@@ -95,9 +95,10 @@ final class EventPublisher {
     return List.copyOf(byAccount.keySet());
   }
 
-  /// Sends the missed events from memory and makes the connection live. Returns false if the events
-  /// in memory do not reach back to the connection's position, or if its queue is full. In that
-  /// case, `connection.position()` is the last event sent.
+  /// Sends a resuming connection the events that it missed, from memory, and then starts pushing
+  /// new events to it. Returns false if the events in memory do not reach back to the connection's
+  /// position, or if the connection's queue is full. `connection.position()` then tells where
+  /// catch-up must continue.
   boolean goLive(ClientConnection connection, Login login) {
     List<Long> rooms = state.roomsOf(login.account());
     Set<EventIndex.Party> parties = parties(login.account(), rooms);

@@ -52,8 +52,9 @@ final class GuestRegistry {
   /// Maps each guest without a connection to the time when that was first noticed.
   private final Map<Long, Long> away = new HashMap<>();
 
-  /// The guests whose name another client has tried to use when entering as a guest. The shorter
-  /// timeout `AWAY_NANOS_MAX_IF_WANTED` applies to these guests.
+  /// The guests whose names are wanted: another client has tried to enter as a guest under the same
+  /// name. If such a guest has no connection, it is deleted after the shorter timeout
+  /// `AWAY_NANOS_MAX_IF_WANTED`.
   private final Set<Long> wanted = new HashSet<>();
 
   /// Maps each guest whose deletion was proposed to the time of the proposal. The core may drop a
@@ -98,7 +99,7 @@ final class GuestRegistry {
     }
   }
 
-  /// Records this server's role. Any change restarts all timeouts.
+  /// Records this server's role. A change of role restarts the timeouts of all disconnected guests.
   ///
   /// @param now whether this server is primary
   /// @param alone whether this server continues alone as the last survivor

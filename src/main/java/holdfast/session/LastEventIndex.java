@@ -16,7 +16,8 @@ final class LastEventIndex {
 
   private final Map<Party, LastEvent> lastEvents = new HashMap<>();
 
-  /// The map reflects every event after this position.
+  /// The position from which `lastEvents` is complete: it reflects every later event, but may lack
+  /// earlier ones.
   private EventCursor.Position floor;
 
   /// A position that is updated in place. A new object for each event would survive young garbage

@@ -17,7 +17,8 @@ public interface LocalClients {
   /// Sends the queued frames. Never blocks.
   void flush();
 
-  /// Pushes `event` if it differs from the last one pushed.
+  /// Pushes the cluster status in `event` to this server's clients, if it differs from the status
+  /// last pushed.
   ///
   /// @param isPrimary whether this server is the primary
   void pushCluster(ServerEvent.Cluster event, boolean isPrimary);

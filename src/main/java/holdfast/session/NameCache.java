@@ -23,8 +23,8 @@ public final class NameCache {
   private final ConcurrentHashMap<String, Long> roomIds = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Long, String> roomNames = new ConcurrentHashMap<>();
 
-  /// Whether each account is deleted. Entries with the value `true` are never evicted. After an
-  /// eviction, a slow database read that began before the account's deletion could cache a stale
+  /// Whether each account is deleted. Entries with the value `true` are never evicted. If one were,
+  /// a slow database read that began before the account's deletion could then cache a stale
   /// `false`.
   private final ConcurrentHashMap<Long, Boolean> deleted = new ConcurrentHashMap<>();
 

@@ -41,8 +41,9 @@ public final class PendingWrite {
   /// primary. It is 0 if the write was not forwarded, or if the primary has responded.
   public long forwardId;
 
-  /// The number of times the write was sent to a primary and not rejected. `numberedSends` counts
-  /// the same, but only since the session was last renumbered.
+  /// `sends` is the number of times the write was sent to a primary and not rejected.
+  /// `numberedSends` counts only those sends since the write's session was last renumbered (see
+  /// `WriteSession.renumber`).
   private int sends;
 
   private int numberedSends;

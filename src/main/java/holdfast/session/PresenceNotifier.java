@@ -127,7 +127,8 @@ final class PresenceNotifier {
         long account = change.getKey();
         String username = Account.originalName(nameCache.accountName(account));
         if (!change.getValue() && isOnline(username)) {
-          // The guest has left, but another guest is now online under the same name.
+          // This account is a guest who has left, and another guest is now online under the same
+          // name. Do not report that name as offline.
           continue;
         }
         ServerEvent event = new ServerEvent.Presence(username, change.getValue());

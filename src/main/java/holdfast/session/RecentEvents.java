@@ -40,8 +40,8 @@ final class RecentEvents {
     events.add(event);
   }
 
-  /// Returns true if memory holds every event after `position` that concerns any of `parties`, or
-  /// if there is no such event.
+  /// Returns true if memory holds every event after `position` that concerns any of the accounts
+  /// and rooms in `parties`. Also returns true if it is known that there is no such event.
   boolean coversAfter(EventCursor.Position position, Collection<EventIndex.Party> parties) {
     return position.compareTo(events.floor()) >= 0
         || parties.stream().allMatch(party -> newest.hasNoneAfter(position, party));

@@ -48,7 +48,8 @@ final class RequestWindow {
     begin(1, REQUEST_BYTES + (long) BYTES_PER_BYTE * lineBytes);
   }
 
-  /// Adds the extra weight and memory of a read.
+  /// Records that a read has started. A read counts as more weight and memory than other requests;
+  /// this method adds the difference.
   void beginRead() {
     synchronized (this) {
       reads++;
@@ -56,7 +57,7 @@ final class RequestWindow {
     begin(READ_EXTRA, READ_BYTES);
   }
 
-  /// Removes the extra weight and memory of a read.
+  /// Records that a read has finished, and subtracts the weight and memory that `beginRead` added.
   void endRead() {
     synchronized (this) {
       reads--;
@@ -72,7 +73,8 @@ final class RequestWindow {
     memory.add(addedBytes);
   }
 
-  /// Removes the weight `count` from the open requests, and releases its memory.
+  /// Subtracts `count` from the total weight of the open requests, and releases a proportional
+  /// share of their memory.
   void end(int count) {
     long releasedBytes;
     synchronized (this) {

@@ -119,7 +119,7 @@ public final class SessionRegistry implements LocalClients {
   }
 
   /// Logs a connection in, runs `ok` to send the LOGIN response, and then sends the events after
-  /// `position`. Returns false if the token was revoked in the meantime.
+  /// `position`. Returns false if the login's token has been revoked since it was verified.
   public boolean logIn(
       ClientConnection connection, Login login, EventCursor.Position position, Runnable ok) {
     Optional<Account> account = state.account(login.account());
@@ -206,7 +206,7 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Called when `CatchUp` has sent every event up to `position`.
+  /// Called when `CatchUp` has sent a resuming connection its missed events up to `position`.
   private void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position) {
     if (connection.epoch() == epoch && connection.login().isPresent()) {
       connection.sentUpTo(position);
@@ -277,8 +277,9 @@ public final class SessionRegistry implements LocalClients {
 
   private void onSessionLogged(Command.SeenSession session) {
     Command.SeenSession waiting = sessions.get(session.id());
-    // A password change gives the session a newer token generation. If the applied record still has
-    // the old one, the session must be proposed again.
+    // The login session may have a newer token generation than the record that was just applied,
+    // because the password was changed in between. It then stays in `sessions`, and is proposed
+    // again.
     if (waiting == null || waiting.generation() <= session.generation()) {
       sessions.remove(session.id());
       Optional.ofNullable(awaitedSessions.remove(session.id()))
@@ -341,8 +342,9 @@ public final class SessionRegistry implements LocalClients {
     };
   }
 
-  /// Handles a revocation on the connection that requested it. After a password change, that
-  /// connection stays logged in and gets a new token in the response.
+  /// Updates the connection whose own request has revoked the account's tokens. If the request was
+  /// a password change, the connection stays logged in and gets a new token in the response.
+  /// Otherwise it is logged out.
   private void onOwnTokensRevoked(
       ClientConnection connection, ChatEvent.TokensRevoked revoked, Command.Write cause) {
     if (cause instanceof Command.SetPassword) {
@@ -496,7 +498,8 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Proposes the waiting sessions. They stay in `sessions` until the command is applied.
+  /// Proposes commands that record the login sessions waiting in `sessions`. Each session stays in
+  /// that map until its command is applied.
   private void logSessions(Predicate<byte[]> propose) {
     List<Command.SeenSession> all = List.copyOf(sessions.values());
     for (int from = 0; from < all.size(); from += SESSIONS_PER_COMMAND) {

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /// Limits the typing notifications that one connection may cause. Owned by the replica thread.
 final class TypingLimit {
-  /// Minimum interval between two notifications for the same conversation. A notification for a
-  /// different conversation needs only a quarter of this interval.
+  /// Minimum interval between two typing notifications for the same conversation. A notification
+  /// for a different conversation may follow after a quarter of this interval.
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final int CONVERSATIONS_PER_INTERVAL = 4;

@@ -14,8 +14,8 @@ public interface WriteReply {
   void applied(Outcome outcome, boolean duplicate, OptionalInt acked);
 
   /// Called for an ack=all write that has been applied locally but has not reached all in-sync
-  /// voters yet. The client must receive the write's OK before its events, so the events have to be
-  /// held back until then. May be called more than once.
+  /// voters yet. The client must receive the OK before the events that the write caused, so those
+  /// events must be held back until the OK is sent. May be called more than once.
   default void appliedButNotAcked() {}
 
   /// Called for ack=primary when the write is on the primary's disk. No further call follows.

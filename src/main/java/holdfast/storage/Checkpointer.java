@@ -122,9 +122,9 @@ final class Checkpointer implements AutoCloseable {
       wal = copy();
     }
     if (wal.pages() > WAL_PAGES_MAX) {
-      // Copy again to pick up the pages written during the first checkpoint, so that little is left
-      // for the writer. If much is still left, a reader is blocking checkpoints, and there is no
-      // point in asking the writer to try.
+      // The WAL is too long. Copy the pages that were written since the last checkpoint began, so
+      // that few are left for the writer to copy. If many are still left, a reader is blocking
+      // checkpoints, and there is no point in asking the writer to try.
       wal = copy();
       tooLong = wal.pages() > WAL_PAGES_MAX && wal.pages() - wal.copied() < COPY_PAGES_MIN;
     }

@@ -173,9 +173,9 @@ public final class DatabaseFile {
     createOrCheck(data, false);
   }
 
-  /// Returns whether this server is the cluster's only member according to its log. In that case,
-  /// no other server could send it a snapshot. The log has not been repaired at this point and may
-  /// be unreadable; to be safe, this method then returns true.
+  /// Returns whether this server is the cluster's only member according to its log. If it is, no
+  /// other server could send it a snapshot. To be safe, also returns true if the log is unreadable,
+  /// which is possible because the log has not been repaired yet.
   private static boolean isOnlyMember(DataDirectory data, MembershipReader memberships)
       throws IOException {
     try {
@@ -320,9 +320,9 @@ public final class DatabaseFile {
     }
   }
 
-  /// Checks two fields of SQLite's file header: the write version and the schema format. They need
-  /// their own check, because SQLite reports corruption in them as a read-only file or an
-  /// unsupported format.
+  /// Checks two fields of SQLite's file header: the write version and the schema format. If one of
+  /// them is corrupt, SQLite does not report corruption. It reports a read-only file or an
+  /// unsupported format instead.
   private static void checkHeader(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));

@@ -242,8 +242,8 @@ public final class FileDirectory {
     }
   }
 
-  /// Makes the directory entries of all files durable. If root created any of the files, also
-  /// changes their owner to the owner of the parent directory.
+  /// Makes the directory entries of all files durable. Files that the superuser created are also
+  /// given to the owner of the parent directory.
   public void syncAll() throws IOException {
     if (Files.isDirectory(root)) {
       FileOwner.inherit(root);

@@ -125,8 +125,8 @@ public final class Reads {
     announcedId = id;
   }
 
-  /// Records that all commands up to `id` are committed to the database. Any announced commands
-  /// after `id` were rolled back.
+  /// Records that all commands up to `id` are committed to the database. If commands after `id`
+  /// were reported through `announced`, their SQL transaction has been rolled back.
   void published(long id, Timelines throughTimelines) {
     lock.lock();
     try {
@@ -443,8 +443,8 @@ public final class Reads {
         (main, rows) -> new ThreadReads(main, rows).isUnread(account, message, hasFlags));
   }
 
-  /// Returns the room messages for which `account` was notified, starting below the id `before`. A
-  /// page may be short or empty even though its `next` is present.
+  /// Returns the room messages of which `account` was notified, limited to ids below `before`. A
+  /// page may be short or empty even if more messages follow; the page's `next` is then present.
   public MentionReads.MentionPage mentions(
       long account, boolean unseenOnly, long before, int limit) {
     checkLimit(limit);

@@ -87,8 +87,9 @@ public final class SqliteStore implements Store, AutoCloseable {
   /// space again.
   private boolean commitFailed;
 
-  /// The `DedupFreeze` for which `bytesBeforeFreeze` was computed. `bytesBeforeFreeze` caches the
-  /// size of the log up to the index at which that freeze began.
+  /// A cache for `logBytesSinceFreeze`. Log compaction is suspended during a `DedupFreeze`.
+  /// `bytesBeforeFreeze` is the size of the log up to the index at which the freeze
+  /// `measuredFreeze` began.
   private DedupFreeze measuredFreeze = DedupFreeze.NONE;
 
   private long bytesBeforeFreeze;

@@ -112,8 +112,8 @@ public interface Store extends LogReader {
   /// to drop that file.
   OptionalLong corruptUpTo();
 
-  /// Reads like `read`, but returns an empty list if the entries are corrupt and already applied to
-  /// the database.
+  /// Reads log entries like `read`. If the entries are corrupt but the database has already applied
+  /// them, returns an empty list instead of throwing.
   List<LogEntry> readIfIntact(long fromIndex, int entriesMax, long bytesMax);
 
   /// Returns the directory with the quarantined parts of the log, or empty if it does not exist.

@@ -148,7 +148,8 @@ public final class TableDigests implements AutoCloseable {
       bytesLeft = bytesMax;
     }
 
-    /// Adds a row. Returns false if it belongs to the next slice instead.
+    /// Adds a row to this slice's digest. Returns false, without adding the row, if the slice is
+    /// full and the row begins the next slice.
     boolean add(RawRow row) throws SQLException {
       long key = row.integer(1);
       if (bytesLeft <= 0 && key != lastKey) {

@@ -56,7 +56,8 @@ public final class DiskBudget {
   /// The time of the last counted entry, in ms since the epoch.
   private volatile long countedMs;
 
-  /// The budgets, in bytes of log entries. The database grows permanently by about the same amount.
+  /// The budgets, in bytes of log entries. Applying an entry permanently grows the database by
+  /// about the entry's size.
   static final class Limits {
     static final long GUESTS_HOUR = 64_000_000;
     static final long GUESTS_DAY = 256_000_000;
@@ -64,7 +65,7 @@ public final class DiskBudget {
     static final long GUEST_DAY = 256_000;
 
     /// The hourly budget shared by all uninvited accounts. A single account can use up to half of
-    /// this budget, which is more than a client can send at full speed in five minutes.
+    /// this budget. That half is more than a client can send at full speed in five minutes.
     static final long ACCOUNTS_HOUR = 4_000_000_000L;
 
     static final long ACCOUNTS_DAY = 16_000_000_000L;
@@ -100,7 +101,8 @@ public final class DiskBudget {
     return new TokenBucket(Math.toIntExact(perSecond), hour, 0);
   }
 
-  /// Counts an applied entry.
+  /// Charges the `bytes` of an applied log entry to the budgets of `account`, if it is a guest or
+  /// an uninvited user.
   ///
   /// @param isNew whether the entry created the account
   public void onApplied(Account account, boolean isNew, int bytes, long timeMs) {

@@ -42,8 +42,8 @@ public final class RateLimits {
 
   private static final int POSTS_BURST = 200;
 
-  /// Rate of changes per administrator. Each change stays in the audit log for a year, so this
-  /// bounds the size of that log.
+  /// Limits the rate at which each administrator can make changes. Each change stays in the audit
+  /// log for a year, so the rate limit bounds the size of the audit log.
   private static final long CHANGE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int CHANGES_BURST = 500;

@@ -87,7 +87,8 @@ public final class ChatRows {
   }
 
   /// Returns the account with this name. The subquery makes SQLite read the name from the row
-  /// instead of the index, so that a corrupt index can be detected by comparing the names.
+  /// instead of the SQL index. If that name differs from `username`, the lookup has detected
+  /// corruption.
   public Optional<Account> accountNamed(String username) {
     return main.query(
             "SELECT "
@@ -162,8 +163,9 @@ public final class ChatRows {
         .first(ChatRows::readMember);
   }
 
-  /// Returns a member like [#member], but verifies it against both indexes. Use this for access
-  /// checks.
+  /// Returns a room member like [#member], but only if both SQL indexes of the table `room_member`
+  /// contain the row. Use this method for access checks, so that one corrupt index cannot grant
+  /// access.
   public Optional<RoomMember> verifiedMember(long roomId, long accountId) {
     return main.query(
             "SELECT "

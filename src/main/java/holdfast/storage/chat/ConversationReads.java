@@ -301,9 +301,10 @@ public final class ConversationReads {
   record UpdatedConversation(ConversationId conversation, IndexRows.Head head, long from) {}
 
   /// Returns the account's conversations that have a message with an id of at least `from`.
-  /// Considers its direct conversations and the rooms in `rooms`.
+  /// Considers the account's direct conversations and the rooms in `rooms`.
   ///
-  /// @param rooms maps each room to the id at which the account joined; older messages do not count
+  /// @param rooms maps each room to the id of the command by which the account joined it; messages
+  ///   from before the join do not count
   List<UpdatedConversation> updatedSince(long account, Map<Long, Long> rooms, long from) {
     List<UpdatedConversation> updated = new ArrayList<>();
     rooms.forEach((room, joined) -> {
@@ -322,8 +323,8 @@ public final class ConversationReads {
     return updated;
   }
 
-  /// Returns the ids of the first `max` new messages in these conversations, up to the id `to`. The
-  /// cost does not depend on the messages of other conversations.
+  /// Returns the lowest `max` message ids in `conversations`. Only ids from each conversation's
+  /// `from` up to `to` count. The cost does not depend on the messages of other conversations.
   SortedSet<Long> firstMessages(List<UpdatedConversation> conversations, long to, int max) {
     SortedSet<Long> found = new TreeSet<>();
     for (UpdatedConversation updated : conversations) {

@@ -89,9 +89,9 @@ public final class FileRows {
         });
   }
 
-  /// Returns whether a file was removed, or its message was deleted or purged. The caller then
-  /// deletes the file's content, so the check is designed so that a single flipped bit cannot make
-  /// it return true.
+  /// Returns whether a file was removed from its message, or the message was deleted or purged. If
+  /// so, the caller deletes the file's content. A single flipped bit must therefore never make this
+  /// method return true.
   public boolean isDeleted(SentFile sent) {
     return isMessageDeleted(sent)
         || message(sent.id()).stream()
@@ -140,8 +140,8 @@ public final class FileRows {
     return main.query("SELECT DISTINCT substr(file, 1, 2) FROM file").list(row -> row.getString(1));
   }
 
-  /// Returns the distinct two-character id prefixes of the files that were sent or deleted after
-  /// the command `id`.
+  /// Finds the files that were sent or deleted after the command `id`, and returns the first two
+  /// characters of their file ids, without duplicates.
   public List<String> prefixesChangedAfter(long id) {
     // Kind 1 is DELETED, and kind 5 is FILES_REMOVED; see `MessageRows.KINDS`.
     return main.query(

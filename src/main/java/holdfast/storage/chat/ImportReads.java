@@ -102,8 +102,8 @@ public final class ImportReads {
   }
 
   /// Returns one page of the messages with seqs above `after`, up to `last`. Returns an empty list
-  /// if the room is closed or both accounts are deleted, because the messages may then have been
-  /// purged.
+  /// for a closed room, and for a direct conversation between two deleted accounts, because their
+  /// messages may have been purged.
   public List<Reacted> messages(ConversationId conversation, long after, long last) {
     List<Reacted> found = new ArrayList<>();
     if (ConversationIndex.hasEnded(main, conversation.low(), conversation.high())) {

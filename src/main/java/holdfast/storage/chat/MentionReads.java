@@ -114,8 +114,11 @@ public final class MentionReads {
     return ids;
   }
 
-  /// Returns the highest seq up to which all of the room's mentions of `mentioned` have ids lower
-  /// than `before`. The index is ordered by seq, so a condition on the id alone would scan all
+  /// Converts the id limit `before` into a seq limit for the room's mentions of the account
+  /// `mentioned`. Returns the highest seq up to which all those mentions have ids lower than
+  /// `before`.
+  ///
+  /// The SQL index of mentions is ordered by seq, so a condition on the id alone would scan all
   /// newer mentions. Within a room, ids increase with seqs, which allows a binary search.
   private long seqBound(long mentioned, long room, long before) {
     if (before == Long.MAX_VALUE) {
@@ -132,7 +135,8 @@ public final class MentionReads {
               .with(mentioned, room, probe, before)
               .first(row -> row.getLong(1));
       if (tooNew.isPresent()) {
-        // The minimum ends the search even if a corrupt index returns a seq above the probe.
+        // `Math.min` ensures that the range shrinks, and the loop ends, even if a corrupt index
+        // returns a seq above `probe`.
         high = Math.min(tooNew.get(), probe) - 1;
       } else {
         low = probe;

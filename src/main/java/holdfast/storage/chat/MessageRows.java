@@ -120,8 +120,8 @@ final class MessageRows {
       this.wanted = wanted;
     }
 
-    /// Adds the seqs that come before the hidden seq `hidden`, and skips `hidden` itself. Returns
-    /// whether more seqs are needed.
+    /// Collects the seqs up to the next hidden message, whose seq is `hidden`, and then skips that
+    /// message. Returns whether more seqs are needed.
     boolean advancePast(long hidden) {
       takeUntil(hidden);
       next = next == hidden ? hidden + step : next;

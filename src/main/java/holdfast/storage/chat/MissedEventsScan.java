@@ -167,7 +167,8 @@ public final class MissedEventsScan {
     }
   }
 
-  /// Returns the event that these rows represent, using the current state of their messages.
+  /// Returns the event that one command's `message_change` rows represent. The event shows the
+  /// changed messages in their current state.
   private Optional<ChatEvent> eventOf(List<MessageChange> command) {
     MessageChange first = command.getFirst();
     if (!messages.isConfirmed(first.conversation(), first.seq(), first.message())) {
@@ -328,8 +329,9 @@ public final class MissedEventsScan {
       return fromPart < 0 ? from : from + 1;
     }
 
-    /// Returns the first id to scan in tables that can have several events per command. The command
-    /// at the start position is included, unless that position is past all of the command's events.
+    /// Returns the first command id to scan in tables that can have several events per command. The
+    /// scan includes the command `from`, unless the range starts after all of that command's
+    /// events.
     long fromUnfinished() {
       return fromPart == MissedEvents.WHOLE_COMMAND ? from + 1 : from;
     }

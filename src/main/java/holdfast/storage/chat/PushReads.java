@@ -21,7 +21,8 @@ public final class PushReads {
   public record Receiver(
       long account, long message, ConversationId conversation, long seq, long time) {}
 
-  /// The receivers of the messages up to the id `upTo`, in log order.
+  /// The accounts to notify of one batch of messages, in log order. The batch ends at the message
+  /// id `upTo`.
   public record Slice(List<Receiver> receivers, long upTo) {}
 
   public PushReads(Sqlite main) {
@@ -84,9 +85,9 @@ public final class PushReads {
         .formatted(ImportRows.NOT_IMPORTED, ReplyIndex.broadcastColumn(main));
   }
 
-  /// Returns the id that precedes the first message sent at or after `time`. Considers only the
-  /// newest `LOOKBACK_MESSAGES_MAX` messages up to `upTo`, and returns `upTo` if none is recent
-  /// enough.
+  /// Finds the first message sent at or after `time`, and returns its id minus 1. Searches only the
+  /// newest `LOOKBACK_MESSAGES_MAX` messages with ids up to `upTo`. Returns `upTo` if they were all
+  /// sent before `time`.
   public long lastBefore(long time, long upTo) {
     return main.query(
             "SELECT coalesce(min(id) - 1, ?1) FROM (SELECT id, time FROM message WHERE id <= ?1"

@@ -110,7 +110,7 @@ public final class SearchReads {
     return search.page();
   }
 
-  /// The search for one page.
+  /// The state of a search while it collects one page of results.
   private final class Search {
     private final long account;
     private final SearchQuery query;
@@ -152,8 +152,8 @@ public final class SearchReads {
       sender = query.from().map(name -> rows.accountNamed(name).map(Account::id).orElse(0L));
     }
 
-    /// Scans the messages with ids above `low`, up to `top`, without the index. Returns whether to
-    /// continue with older messages.
+    /// Scans the messages with ids above `low` and up to `top`, without using the full-text index.
+    /// Returns whether the search should continue with older messages.
     boolean scan(long low, long top) {
       long newest = Math.max(low, newestUpTo(top));
       long end = Math.max(low, newest - SCAN_IDS_MAX);
@@ -180,8 +180,8 @@ public final class SearchReads {
       return !isFull() && end == low;
     }
 
-    /// Searches the index up to the id `top`. Also examines the messages in `changed`, whose edits
-    /// are not indexed yet.
+    /// Searches the full-text index for messages with ids up to `top`. Also examines the messages
+    /// in `changed`, whose edits are not indexed yet.
     void find(String expression, long top, NavigableSet<Long> changed) {
       long high = newestUpTo(top);
       long range = FIRST_RANGE_IDS;

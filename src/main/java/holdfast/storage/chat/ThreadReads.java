@@ -43,10 +43,10 @@ public final class ThreadReads {
 
   /// A page of a thread.
   ///
-  /// @param root empty if the reader has hidden it
+  /// @param root the thread's first message, or empty if the requesting account has hidden it
   /// @param replies in ascending order
-  /// @param canBroadcast whether the schema can store broadcasts, which implies that all servers
-  ///   support them
+  /// @param canBroadcast whether a reply can also be shown in the room's main view. The schema is
+  ///   migrated to store such broadcasts only once all servers support them
   public record ThreadPage(
       Optional<ShownMessage> root,
       Page<ShownMessage> replies,

@@ -62,7 +62,8 @@ final class BackgroundThrottle {
     sliceStartNanos = sampledAtNanos;
   }
 
-  /// Begins a time slice. The time since the last pause does not count as work.
+  /// Begins a time slice now. Any time before this call does not count as work, so it does not
+  /// lengthen the next pause.
   void begin() {
     sliceStartNanos = nanoTime.getAsLong();
   }

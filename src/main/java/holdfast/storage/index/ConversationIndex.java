@@ -139,9 +139,9 @@ public final class ConversationIndex {
 
   /// Writes both memtables to the database. No transaction may be open.
   ///
-  /// This also helps to detect corruption. A stored index entry is an independent record of where a
-  /// message belongs, so it can reveal a corrupt row. An entry that is rebuilt from the row at
-  /// startup would just repeat the corruption.
+  /// Storing the index entries also helps to detect corruption. A stored entry is an independent
+  /// record of a message's conversation and seq, so it can reveal a corrupt `message` row. An entry
+  /// that was not stored is rebuilt from that row at startup, and would just repeat the corruption.
   public void mergeAll() {
     if (memtables.older.weight() + memtables.filling.weight() == 0) {
       return;

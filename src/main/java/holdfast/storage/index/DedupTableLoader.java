@@ -19,7 +19,8 @@ public final class DedupTableLoader {
 
   /// See `ChatState.newestRequests`.
   public static long load(Sqlite main, long since, int limit, Consumer<DedupEntry> into) {
-    // Time never decreases as the id increases, even across the two tables.
+    // A row with a higher id never has an earlier time, even if one row is in the table `message`
+    // and the other in `request`.
     long recent = Math.max(firstSince(main, "message", since), firstSince(main, "request", since));
     // The id range is a cheap upper bound on the number of rows. Counting them exactly would need a
     // second scan.
@@ -87,7 +88,8 @@ public final class DedupTableLoader {
     return from;
   }
 
-  /// Returns the lowest request id that is at least `fromId`, or 0 if there is none.
+  /// Returns the lowest command id of at least `fromId` in the tables `message` and `request`, or 0
+  /// if there is none.
   private static long oldest(Sqlite main, long fromId) {
     return main.query(
             """
@@ -99,7 +101,8 @@ public final class DedupTableLoader {
         .orElse(0L);
   }
 
-  /// Returns the highest request id between `fromId` and `toId`, or 0 if there is none.
+  /// Returns the highest command id between `fromId` and `toId` in the tables `message` and
+  /// `request`, or 0 if there is none.
   ///
   /// @param skipped the number of ids to ignore at the top of the range; 1 selects the
   ///   second-highest id

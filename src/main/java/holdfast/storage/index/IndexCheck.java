@@ -139,10 +139,11 @@ public final class IndexCheck {
         });
   }
 
-  /// Checks the entry of a reply in the `reply` table. A reply after the merge point is allowed to
-  /// have no entry, because a backup is not indexed until a server first starts from it. If the
-  /// conversation has ended (`ConversationIndex.hasEnded`), a mismatch is tolerated, because the
-  /// parent message may have been purged.
+  /// Checks the entry of a reply in the `reply` table. A reply after the merge point (see
+  /// `ConversationIndex`) may have no entry. That is the case in a backup, which is not indexed
+  /// until a server first starts from it. If the conversation has ended
+  /// (`ConversationIndex.hasEnded`), a mismatch is tolerated, because the parent message may have
+  /// been purged.
   private void reply(
       Key key, long id, long seq, ReplyIndex.Entry expected, String broadcastColumn) {
     boolean agrees =

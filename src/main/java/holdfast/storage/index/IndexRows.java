@@ -29,7 +29,7 @@ public final class IndexRows {
     this.corruption = corruption;
   }
 
-  /// Returns the object to notify if a lookup disagrees with the rows.
+  /// Returns the object to which callers report a mismatch between this index and a `message` row.
   public IndexCorruption corruption() {
     return corruption;
   }

@@ -77,9 +77,11 @@ final class Memtable {
     }
   }
 
-  /// An account's read position, which the command `id` set to `seq`. A query that cannot see that
-  /// command yet gets the position `before`. That is the last position that had been committed to
-  /// the database when the command was applied, or 0 if this memtable held no such position.
+  /// An account's read position, which the command `id` set to `seq`.
+  ///
+  /// @param before the position for queries that cannot see the command `id` yet. It is the last
+  ///   position that was committed when that command was applied, or 0 if this memtable held no
+  ///   such position
   private record Position(long id, long seq, long before) {
     long upTo(long lastId) {
       return id <= lastId ? seq : before;

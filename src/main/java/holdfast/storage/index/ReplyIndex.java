@@ -79,7 +79,8 @@ public final class ReplyIndex {
         .first(row -> new Entry(row.getLong(1), row.getLong(2), row.getBoolean(3)));
   }
 
-  /// Returns the seqs of the replies from `first` to `last` that are not broadcasts.
+  /// Returns the seqs, from `first` to `last`, of the replies that appear only in their threads.
+  /// Omits replies that were also broadcast to the room.
   public List<Long> onlyInThreads(ConversationId conversation, long first, long last) {
     return main.query(
             "SELECT seq FROM reply WHERE low = ? AND high = ? AND seq BETWEEN ? AND ? AND NOT "

@@ -154,12 +154,14 @@ public final class SearchIndexer implements AutoCloseable {
     }
   }
 
-  /// Returns whether the backlog is larger than one step.
+  /// Returns whether the full-text index lags behind the main database by more than `STEP_ROWS`
+  /// ids, the work of one indexing step.
   private boolean isBehind() {
     return appliedId() - index.searchedId() > STEP_ROWS;
   }
 
-  /// Indexes `first` and the following batches, up to the limit of one step.
+  /// Indexes the batch `first` and the batches after it, until about `STEP_ROWS` messages are
+  /// indexed or none are left.
   private void put(Batch first) {
     Batch found = first;
     int rows = putWords(found);

@@ -358,7 +358,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
     file.eraseTail();
   }
 
-  /// Deletes the files of a replaced log, and any files after the newest.
+  /// Deletes the files of an earlier log that a snapshot has replaced. Also deletes any files
+  /// numbered above the current file, `newest()`, because they never became part of the log.
   private void deleteObsoleteFiles() throws IOException {
     for (long number : numbers()) {
       if (number < header.firstFile() || number > newest().number) {
@@ -506,9 +507,10 @@ public final class LogFiles implements LogReader, AutoCloseable {
     return found;
   }
 
-  /// The file from which to read an entry.
+  /// The log file from which to read a requested entry, and how far that file may be read.
   ///
-  /// @param lastIndex the index of the last entry in the file that no later file replaces
+  /// @param lastIndex the index of the file's last valid entry; later files have replaced any
+  ///   entries after it
   private record Span(LogFile file, long lastIndex) {}
 
   private synchronized Optional<Span> spanOf(long index) {
@@ -665,8 +667,8 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// @param entries consecutive entries, which replace all entries from their first index on
   public void append(HardState state, List<LogEntry> entries, long committed) {
     // Skip any committed entries that are already in the log. The caller passes such entries when
-    // it retries a step that was in fact saved: this happens if the disk filled up only while the
-    // empty step after it was being written.
+    // it retries a step that was saved but reported as failed. That happens if the disk filled up
+    // during the second write: the empty step that follows a change of term, vote or membership.
     List<LogEntry> added =
         needsEmptyStep
             ? entries.stream()

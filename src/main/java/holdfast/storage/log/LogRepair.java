@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Opens the log at startup, and makes it consistent with the database if corruption has destroyed
-/// entries. Identity, term and vote are in the newest file, and are preserved. If the server
-/// crashes during the repair, the next startup repeats it.
+/// entries. The repair preserves the server's identity, term and vote, which are stored in the
+/// newest log file. If the server crashes during the repair, the next startup repeats the repair.
 public final class LogRepair {
   private static final Logger log = LoggerFactory.getLogger(LogRepair.class);
 

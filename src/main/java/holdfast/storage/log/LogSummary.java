@@ -47,7 +47,8 @@ public final class LogSummary {
     return positionAt(lastIndex);
   }
 
-  /// Returns the first index whose term is known, or 0 if all terms are known.
+  /// Returns the lowest log index whose term this summary knows, or 0 if it knows the terms back to
+  /// the beginning of the log.
   public long firstKnown() {
     return terms.isEmpty() || terms.firstKey() == 1 ? 0 : terms.firstKey();
   }

@@ -78,11 +78,11 @@ final class LogTail {
     return false;
   }
 
-  /// Classifies these bytes.
+  /// Classifies this tail as empty, torn or corrupt.
   ///
   /// @param known the term and vote of the last intact record
-  /// @param wasErased whether earlier torn records were erased. Release 1.0.0 did not erase them,
-  ///   so its files may contain their remains
+  /// @param wasErased whether the release that wrote the file erases torn records. Release 1.0.0
+  ///   did not, so its files may contain the remains of earlier torn records
   Kind kind(HardState known, boolean wasErased) {
     byte[] written = written();
     if (written.length == 0) {

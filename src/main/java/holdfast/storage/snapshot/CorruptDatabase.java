@@ -26,7 +26,7 @@ final class CorruptDatabase implements AutoCloseable {
   private static final int UTF_8 = 1;
   private static final int HEADER_BYTES = 100;
 
-  /// The header of a table's leaf page without cells (§1.6).
+  /// The page header of an empty table leaf page: sqlite.org/fileformat.html, §1.6.
   private static final byte[] EMPTY_LEAF = {13, 0, 0, 0, 0, Schema.PAGE_BYTES >> Byte.SIZE, 0, 0};
 
   private final Sqlite sqlite;
@@ -78,8 +78,9 @@ final class CorruptDatabase implements AutoCloseable {
     }
   }
 
-  /// Replaces an unreadable schema table. Every database creates its tables in the same order, so
-  /// their root pages are the same as in `model`.
+  /// Replaces an unreadable schema table with the table definitions of the intact database `model`.
+  /// Every database creates its tables in the same order, so each table has the same root page in
+  /// `file` as in `model`.
   private static void replaceSchema(Path file, Sqlite model) throws IOException {
     repairHeader(file);
     try (RandomAccessFile firstPage = new RandomAccessFile(file.toFile(), "rw")) {
