@@ -160,7 +160,7 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Joins the room of an invite code.
+  /// Adds the caller to the room for which an invite code was issued.
   record UseInviteCode(RequestHeader header, @Secret String inviteCode) implements AccountWrite {
     public UseInviteCode {
       inviteCode = Rules.inviteCode(inviteCode);
@@ -798,8 +798,8 @@ public sealed interface ClientRequest {
       Rules.page(limit);
     }
 
-    /// Creates a request with `timeline` set to false, so replies in threads count like other
-    /// messages.
+    /// Creates a request with `timeline` set to false, so replies in threads are treated like any
+    /// other message.
     public Conversations(RequestHeader header, Optional<String> after, int limit) {
       this(header, after, limit, false);
     }

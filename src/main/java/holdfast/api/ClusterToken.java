@@ -65,7 +65,7 @@ record ClusterToken(String tag, List<Long> numbers) {
   static final class Base36 {
     private static final int BASE = 36;
 
-    /// The number of digits of `Long.MAX_VALUE`.
+    /// The number of digits of `Long.MAX_VALUE` in base 36.
     private static final int DIGITS_MAX = 13;
 
     private Base36() {}

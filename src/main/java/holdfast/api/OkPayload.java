@@ -151,7 +151,8 @@ public sealed interface OkPayload {
   /// @param ended when the primary was last heard from
   record PrimaryLoss(long ended, String why) {}
 
-  /// The response to a write that has no other result. `acked` is present only with `ack: all`.
+  /// The response to a write that has no other result. `acked` is the number of voters that have
+  /// stored the write, and is present only if the request had `ack: all`.
   record Written(String index, OptionalInt acked) implements OkPayload {}
 
   /// The response to any write with `ack: primary`.
@@ -728,7 +729,8 @@ public sealed interface OkPayload {
   /// A ban from a room. `by` is the account that imposed it.
   record BanInfo(String username, String by, long time) {}
 
-  /// The response to SYNC. `cursor` is absent if `reset` is set.
+  /// The response to SYNC. `reset` means that the client cannot resume from its cursor, and must
+  /// reload its conversations. In that case `cursor` is absent.
   record Synced(@JsonInclude(ALWAYS) Optional<String> cursor, boolean more, boolean reset)
       implements OkPayload {}
 

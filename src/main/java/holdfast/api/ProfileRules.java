@@ -92,7 +92,7 @@ final class ProfileRules {
       int marker = jpeg.getChar();
       while (TABLES.contains(marker)
           || (marker >= APPLICATION_FIRST && marker <= APPLICATION_LAST)) {
-        // The length includes its own two bytes.
+        // Skips a JPEG segment. The segment's length includes the two bytes of the length field.
         jpeg.position(jpeg.position() + Math.max(Short.BYTES, jpeg.getChar()));
         marker = jpeg.getChar();
       }

@@ -65,7 +65,7 @@ final class Rules {
   private static final int PAGE_MAX = 200;
   private static final int SYNC_PAGE_MAX = 1_000;
 
-  /// The maximum length of a pattern, including a room's `#`.
+  /// The maximum length of a wildcard pattern for account or room names, including a room's `#`.
   private static final int PATTERN_CHARACTERS_MAX = NameSyntax.LENGTH_MAX + 1;
 
   /// The maximum number of `*` wildcards in a pattern. Each one multiplies the cost of matching.

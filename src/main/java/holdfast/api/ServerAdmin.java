@@ -96,8 +96,8 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Tells the receiving server that the operator has declared the database of the server
-  /// `serverId` to be correct.
+  /// Tells the receiving server that the operator has chosen the database on server `serverId` as
+  /// the correct copy.
   record AcceptDatabase(RequestHeader header, ServerId serverId) implements ServerAdmin {}
 
   /// Asks for the digest of a slice, which is a range of rows in `table`.

@@ -161,8 +161,8 @@ public sealed interface ServerEvent {
   /// An operator's announcement to all accounts.
   record Announcement(String text, long time, String cursor) implements ServerEvent {}
 
-  /// A contact of the receiver has come online or gone offline. This event has no cursor and is not
-  /// replayed.
+  /// Another user has come online or gone offline. This event has no cursor, so a client that
+  /// misses it does not receive it later.
   record Presence(String username, boolean online) implements ServerEvent {}
 
   /// A contact of the receiver, or a member of one of its rooms, has changed its profile. This
@@ -171,11 +171,11 @@ public sealed interface ServerEvent {
       implements ServerEvent {}
 
   /// The receiving client's account has marked messages in this conversation as seen (MARK_SEEN).
-  /// This event has no cursor and is not replayed.
+  /// This event has no cursor, so a client that misses it does not receive it later.
   record Seen(String conversation) implements ServerEvent {}
 
-  /// The receiver's account has changed a preference to `value`. This event has no cursor and is
-  /// not replayed.
+  /// The receiving client's account has changed a preference to `value`. This event has no cursor,
+  /// so a client that misses it does not receive it later.
   record Preference(String name, Optional<String> value) implements ServerEvent {}
 
   record Cluster(

@@ -43,8 +43,8 @@ public record ServerStatus(
   /// @param electionTimeoutMs the minimum election timeout, which adapts to the round-trip time
   public record Distance(long roundTripMs, long electionTimeoutMs) {}
 
-  /// The first word of the `why` text for a server that is not reported as `up` even though its
-  /// process is running.
+  /// The word with which the `why` text begins if a server's process is running, but the server is
+  /// not reported as `up`.
   public static final String RUNS = "runs";
 
   /// The `why` text for a server whose process is not running.

@@ -115,9 +115,9 @@ public final class ChatMachine {
   }
 
   /// Returns an id that can be compared with the ids of applied commands. Normally that is `id`
-  /// itself. If the command is on a lost timeline, or on a timeline that this state has not reached
-  /// yet, its order is unknown. The result is then 0, which safely treats it as older than every
-  /// applied command.
+  /// itself. The result is 0 if the command `id` is on a lost timeline, or on a timeline that this
+  /// state has not reached yet. The order of such a command is unknown, so the safe choice is to
+  /// treat it as older than every applied command.
   private long comparableId(long id) {
     Timelines timelines = state.timelines();
     return timelines.isLost(id) || timelines.isAhead(id) ? 0 : id;

@@ -289,8 +289,8 @@ final class ChatRules {
   }
 
   /// Adds a message to the account's list of saved messages, or removes it from that list. If the
-  /// list already has `SAVED_MAX` entries, space is freed by dropping the messages that the account
-  /// can no longer read. The user could not remove those entries by hand.
+  /// list already has `SAVED_MAX` entries, the messages that the account can no longer read are
+  /// dropped to make space. This is automatic because the user has no way to remove such messages.
   private Outcome save(ChatChange change, long account, Command.Save save) {
     Optional<Outcome> rejection = checkAccess(change, account, save.conversation());
     if (rejection.isPresent()) {

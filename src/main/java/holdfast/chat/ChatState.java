@@ -68,7 +68,7 @@ public interface ChatState {
   /// Returns the account that is linked to this single sign-on identity.
   Optional<Account> accountOf(Identity identity);
 
-  /// Adds an account, which must not have an identity yet.
+  /// Adds an account. It must not be linked to a single sign-on identity yet.
   void addAccount(Account account);
 
   /// Returns whether any account has a non-empty password hash. Guests and deleted accounts have an
@@ -304,7 +304,8 @@ public interface ChatState {
   /// moderator, the longest-standing member. A guest is chosen only if all candidates are guests.
   Optional<RoomMember> successor(long room, long leaving);
 
-  /// Returns whether `account` was kicked from the room after the command `id`.
+  /// Returns whether `account` was kicked from the room at any point after the command with this
+  /// `id`.
   boolean wasKickedSince(long id, long room, long account);
 
   /// Returns the rooms that `account` is in, in ascending order.

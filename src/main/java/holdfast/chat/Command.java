@@ -79,8 +79,8 @@ public sealed interface Command {
   /// @param generation the account's token generation at the time of the login
   record SeenSession(long account, long generation, long id, String client, long begin) {}
 
-  /// Permanently deletes messages from a conversation that has been inaccessible to all accounts
-  /// for a day (see `MessageRules.purge`). The primary proposes this command.
+  /// Permanently deletes messages from a conversation that no account has been able to access for a
+  /// day (see `MessageRules.purge`). The primary proposes this command.
   record Purge(long time, @JsonUnwrapped ConversationId conversation, List<Long> messages)
       implements Command {
     public Purge {
@@ -463,7 +463,7 @@ public sealed interface Command {
       long days)
       implements InviteWrite {}
 
-  /// Joins the room of an invite code.
+  /// Adds the requesting account to the room for which an invite code was issued.
   record UseInviteCode(long time, RequestKey request, @JsonProperty("invite_code") Digest code)
       implements InviteWrite {}
 
@@ -607,8 +607,8 @@ public sealed interface Command {
       long time, RequestKey request, @JsonProperty("whom") long account, String passwordHash)
       implements ImportWrite {}
 
-  /// Encodes and decodes clients' writes in the log. The store does not know their format, so the
-  /// server supplies this codec.
+  /// Encodes and decodes clients' writes in the log. The storage layer does not know the format of
+  /// those writes, so the server passes it this codec.
   interface WriteCodec {
     /// Decodes a command of the log.
     ///

@@ -90,7 +90,8 @@ final class ImportRules {
     if (command.existing() && named.filter(Account::isPerson).isEmpty()) {
       return change.reject(RejectionCode.NO_SUCH_USER, "no account is named " + username);
     }
-    // Bots with the same name share an account, as webhooks do.
+    // A name that is already taken is not an error for a bot, because bots with the same name share
+    // an account, as webhooks do.
     if (named.isPresent() && !command.existing() && !isBot) {
       return change.reject(
           RejectionCode.USERNAME_TAKEN, username + " is taken; choose another name");

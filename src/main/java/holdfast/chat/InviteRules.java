@@ -80,8 +80,8 @@ final class InviteRules {
   /// Revokes an invite code. A room's owners may revoke the codes for that room. Administrators may
   /// revoke the codes that have no room, and operators may revoke any code.
   private Outcome revoke(ChatChange change, long actor, Command.SetInviteCode set) {
-    // A request can identify the code by its public id, which is the first half of the code's
-    // digest. In that case the second half of the digest is 0.
+    // A request may give the invite code's public id instead of the code itself. That id is only
+    // the first half of the code's digest, so the command then has 0 as the second half.
     boolean isId = set.code().low() == 0;
     Optional<InviteCode> revoked =
         (isId ? state.inviteCodeWithId(set.code().high()) : state.inviteCode(set.code()))

@@ -210,7 +210,8 @@ final class RoomRules {
     return change.done();
   }
 
-  /// Promotes a successor in each room whose only owner is `account`, which has been disabled.
+  /// Promotes another member to owner in each room whose only owner is `account`. Called when that
+  /// account has been disabled.
   void addOwners(ChatChange change, long account) {
     for (long room : state.roomsOf(account)) {
       successorOf(state.member(room, account).orElseThrow())
@@ -218,8 +219,8 @@ final class RoomRules {
     }
   }
 
-  /// Returns a rejection if the account cannot join even with an invitation. The account need not
-  /// exist yet.
+  /// Returns a rejection if the room is closed, the account is banned from it, or joining would
+  /// exceed a limit. An invitation overrides none of these checks. The account need not exist yet.
   Optional<Outcome> checkEntry(ChatChange change, long account, long roomId) {
     Optional<Room> room = openRoom(roomId);
     if (room.isEmpty()) {

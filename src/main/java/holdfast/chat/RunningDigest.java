@@ -15,8 +15,8 @@ public final class RunningDigest {
   /// The length of the value, in bytes.
   public static final int BYTES = 32;
 
-  /// The buffer space for the index, the outcome's numbers and the name of a rejection code, in
-  /// bytes.
+  /// The bytes reserved in the hash input for everything except the previous digest and the
+  /// command. They hold the log index, the command's length and the outcome.
   private static final int REST_BYTES_MAX = 256;
 
   private final MessageDigest sha = Digest.sha256();

@@ -241,7 +241,7 @@ final class ClientLoop {
     return current.isPresent() && current.get() == link;
   }
 
-  /// Adopts the connection that the search has found, if any.
+  /// Switches to a new connection if the search for a server has produced one.
   private void afterSearching(long now) {
     finder.takeFound().ifPresent(link -> adopt(link, now));
     if (!finder.loggingIn() && !held.isEmpty()) {
@@ -668,7 +668,7 @@ final class ClientLoop {
       retried += newlyRetried;
     }
 
-    /// Records that the new connection was lost as well.
+    /// Records that the client has lost its new connection too, before the outage was over.
     void interrupted() {
       to = Optional.empty();
     }

@@ -38,7 +38,8 @@ final class Dispatcher {
     Thread.ofVirtual().name("client-listener").start(this::run);
   }
 
-  /// Returns the event permits. A reader acquires one for each event.
+  /// Returns the semaphore that limits the number of queued events. A connection's reading thread
+  /// acquires one permit for each event.
   Semaphore eventPermits() {
     return eventPermits;
   }
@@ -48,7 +49,8 @@ final class Dispatcher {
     eventPermits.release();
   }
 
-  /// Queues an event, for which the reader has taken a permit.
+  /// Queues an event for the listener. The connection's reading thread must have acquired a permit
+  /// for it.
   void deliver(ServerEvent event) {
     items.add(new Item.Event(event));
   }

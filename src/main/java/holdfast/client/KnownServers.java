@@ -14,7 +14,7 @@ final class KnownServers {
   /// Maximum number of addresses. If the cluster has more, only the first ones are kept.
   static final int TARGETS_MAX = 256;
 
-  /// Maximum number of simultaneous attempts.
+  /// Maximum number of simultaneous connection attempts.
   static final int ATTEMPTS_MAX = 16;
 
   private final Map<HostPort, KnownServer> targets = new LinkedHashMap<>();

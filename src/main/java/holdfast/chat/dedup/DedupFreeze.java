@@ -36,7 +36,7 @@ public record DedupFreeze(long id, long since, long until) {
         until);
   }
 
-  /// Returns whether a member may still have writes from another timeline to resubmit.
+  /// Returns whether a cluster member may still have writes from another timeline to resubmit.
   public boolean outside() {
     return id != 0;
   }

@@ -42,7 +42,7 @@ public final class RequestTable {
     capacity = limits.requestsKept();
   }
 
-  /// Sets the freeze, which suspends expiry.
+  /// Sets the state that determines whether the expiry of entries is suspended.
   public void setFreeze(DedupFreeze newFreeze) {
     freeze = newFreeze;
   }

@@ -69,7 +69,8 @@ public record Account(
   public static final String RESET_EXPIRED =
       "this one-time password has expired; ask for a new one";
 
-  /// Creates an enabled, invited account without a one-time password or an identity.
+  /// Creates an enabled account that has no one-time password and no single sign-on identity. Its
+  /// `uninvited` flag is false.
   public Account(
       long id,
       String username,
@@ -92,7 +93,7 @@ public record Account(
         Optional.empty());
   }
 
-  /// Creates an enabled, invited account that is not deleted.
+  /// Creates an account that is neither disabled nor deleted. Its `uninvited` flag is false.
   public Account(
       long id, String username, String passwordHash, long generation, long created, long lastSeen) {
     this(id, username, passwordHash, generation, created, lastSeen, 0);

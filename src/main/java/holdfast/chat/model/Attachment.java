@@ -36,12 +36,13 @@ public record Attachment(
     this(content, name, type, preview, width, height, false);
   }
 
-  /// Returns the content and the preview, or nothing if they have been removed.
+  /// Returns the attached file and its thumbnail, if any. Returns nothing if they have been
+  /// removed.
   public Stream<StoredFile> stored() {
     return removed ? Stream.empty() : sent();
   }
 
-  /// Returns the content and the preview, even if they have been removed.
+  /// Returns the attached file and its thumbnail, if any, even if they have been removed.
   public Stream<StoredFile> sent() {
     return Stream.concat(Stream.of(content), preview.stream());
   }

@@ -36,7 +36,7 @@ public record InviteCode(Digest code, long room, long by, long uses, long until,
     return idOf(code.high());
   }
 
-  /// Returns the id of the code whose digest has this first half.
+  /// Returns an invite code's public id, given the first half of the code's digest.
   public static String idOf(long high) {
     return ID_PREFIX + HexFormat.of().toHexDigits(high);
   }

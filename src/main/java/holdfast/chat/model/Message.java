@@ -120,7 +120,9 @@ public record Message(
     return sentAt(request.requestId(), time, originalTime);
   }
 
-  /// Computes [#sentAt()] from the columns of a row. Returns `time` if the request id is corrupt.
+  /// Computes [#sentAt()] from the columns of a message's row. Messages imported before command
+  /// version 3 have their original time embedded in the request id. If that embedded time is
+  /// corrupt, returns `time`.
   public static long sentAt(String requestId, long time, long originalTime) {
     if (!requestId.startsWith(IMPORTED_ID_PREFIX)) {
       return time;

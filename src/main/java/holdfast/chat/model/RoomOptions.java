@@ -16,7 +16,8 @@ public record RoomOptions(String title, Posting posting) {
     MEMBERS,
     /// A read-only room: only moderators, owners and webhooks can post, but all members can react.
     MODERATORS,
-    /// An archived room. It stays open even without members, so its messages are never purged.
+    /// No one may post, which means that the room is archived. An archived room stays open even
+    /// without members, so its messages are never purged.
     NOBODY;
 
     /// Returns the name in the protocol.

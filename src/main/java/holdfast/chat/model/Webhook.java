@@ -35,7 +35,8 @@ public record Webhook(Digest secret, long room, long account, long by, long used
         && membership.filter(member -> member.role() == RoomRole.OWNER).isPresent();
   }
 
-  /// Returns the first half of the digest, which identifies the webhook to the room's owners.
+  /// Returns the webhook's public id, which is the first half of its secret's digest. The room's
+  /// owners refer to the webhook by this id.
   public String id() {
     return HexFormat.of().toHexDigits(secret.high());
   }
