@@ -12,7 +12,8 @@ const CAUSE_MS = 3_000;
 const ACTIONS = { kill: 'is killed', pause: 'is paused', cut: 'is cut off', start: 'is started' };
 
 /**
- * Returns the last completed failover as { from, to, gap }, with a margin before and after, or null if there was none.
+ * Returns the last completed failover as { from, to, gap }, or null if there was none. `gap` is the period without a
+ * primary. The range from `from` to `to` covers that period and a margin on each side.
  */
 export function lastFailover(terms, actions) {
   const gap = gaps(terms).findLast(({ to, from }) => to !== null && from >= (actions[0]?.time ?? Infinity) - CAUSE_MS);

@@ -55,7 +55,7 @@ const pageLoader = (() => {
   }
 
   /**
-   * Watches a load that the user is waiting for. Reloads the page if it stalls, or after `fail()`.
+   * Watches a download that the user is waiting for. Reloads the page if the download stalls or `fail()` is called.
    *
    * @param {(problem: string) => void} show
    */

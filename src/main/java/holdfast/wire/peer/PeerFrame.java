@@ -52,8 +52,8 @@ public sealed interface PeerFrame {
     }
   }
 
-  /// The progress of push notifications. They have been sent for all messages up to the message id
-  /// `upTo`, except to the accounts listed in `backlogs`.
+  /// How far the sending of push notifications has progressed. Notifications have been sent for all
+  /// messages up to the message id `upTo`, except to the accounts listed in `backlogs`.
   record PushProgress(long upTo, List<PushBacklog> backlogs) {}
 
   /// A backlog of push notifications: `account` has not yet been notified of the messages whose id
@@ -76,7 +76,7 @@ public sealed interface PeerFrame {
   ///
   /// @param time the backup's wall-clock time, in milliseconds since the epoch
   /// @param digestIndex the last log index included in `digest`: a multiple of 1,000, or 0
-  /// @param digest the running digest up to `digestIndex`, in hex
+  /// @param digest the running digest at `digestIndex`, in hex; used to detect diverging replicas
   /// @param syncMs the backup's fsync latency in milliseconds, rounded down
   /// @param rescue counts the backup's writes from an earlier timeline, if it has any
   /// @param doubt known or suspected corruption of the backup's database, if any
@@ -148,19 +148,19 @@ public sealed interface PeerFrame {
   /// The response to READ_INDEX. `index` is -1 if the request was rejected.
   record ReadIndexReply(long term, long readId, long index) implements RequestFrame {}
 
-  /// The primary's offer to send a snapshot to a member.
+  /// The primary's offer to send a snapshot to another server.
   ///
-  /// @param logIndex together with `logTerm`, identifies a log entry. A member that already has
-  ///   this entry needs no snapshot. For a member on an earlier timeline, this is the last entry
-  ///   before the start of the current timeline
-  /// @param replaces true if the member's log is complete, and the snapshot only replaces its lost
-  ///   or corrupt database. `logIndex` is then 0, except that a primary running release 1.0.0 sends
-  ///   the log index at which it decided to replace the database
+  /// @param logIndex together with `logTerm`, identifies a log entry. If the receiver already has
+  ///   this entry, it needs no snapshot. If the receiver is on an earlier timeline, the primary
+  ///   names the last entry before the start of the current timeline
+  /// @param replaces true if the receiver's log is complete, and the snapshot only replaces its
+  ///   lost or corrupt database. `logIndex` is then 0, except that a primary running release 1.0.0
+  ///   sends the log index at which it decided to replace the database
   record SnapshotOffer(
       @JacksonInject("term") long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}
 
-  /// The part of the snapshot that the member requested.
+  /// One part of a snapshot, sent to the server that requested this part.
   record SnapshotRows(@JacksonInject("term") long term, @JsonUnwrapped SnapshotPart part)
       implements PeerFrame {}
 
@@ -172,7 +172,7 @@ public sealed interface PeerFrame {
       implements PeerFrame {
     /// The state of the transfer.
     public enum State {
-      /// The receiver requests the part after `reached`.
+      /// The receiver requests the next part of the snapshot, which follows the position `reached`.
       RECEIVING,
       /// The snapshot is complete and is being verified.
       PREPARING,
@@ -241,9 +241,9 @@ public sealed interface PeerFrame {
     long term();
   }
 
-  /// Requests the digest of a slice of rows from `table`. The slice begins at the key `from`, and
-  /// is read as of the applied index `index`. The field `version` names a Holdfast release, and
-  /// only servers that run that release respond.
+  /// Requests the digest of a slice of rows from `table`. The slice begins at the key `from`. The
+  /// receiver reads the rows as they are when its applied index equals `index`. It responds only if
+  /// it runs the Holdfast release named in `version`.
   record ScrubAsk(long term, long number, String version, long index, String table, String from)
       implements ScrubFrame {
     public ScrubAsk {

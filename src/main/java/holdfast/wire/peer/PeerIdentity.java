@@ -66,8 +66,8 @@ public record PeerIdentity(
     return frameVersion >= KEEPALIVE_VERSION;
   }
 
-  /// Returns whether the server belongs to a cluster, or has a log entry of a cluster that is being
-  /// bootstrapped.
+  /// Returns whether the server belongs to a cluster. A server that has log entries but no cluster
+  /// id yet also counts, because its cluster is still being bootstrapped.
   public boolean hasCluster() {
     return clusterId.isPresent() || content.logEntries() > 0;
   }

@@ -28,9 +28,9 @@ export function emptyModel() {
 }
 
 /**
- * Adds a server's ELECTIONS response to the model. Terms that it reported before a restart are kept.
+ * Adds a server's ELECTIONS response to the model. Terms that the server reported before it restarted are kept.
  *
- * @param offset the offset from that server's clock to local time
+ * @param offset the value to add to that server's timestamps to convert them to local time
  */
 export function addElections(model, id, elections, offset) {
   const next = elections.map(election => ({
@@ -151,9 +151,9 @@ export function writeRates(commits, gaps, from, to, count) {
 }
 
 /**
- * Returns the commit index samples with two points added for each period without a primary that lies between two
- * samples. The points mark the start and the end of the period. Both have the same commit index, so that the chart
- * shows no writes in between.
+ * Returns the commit index samples, with extra points for the periods without a primary (`gaps`). If such a period lies
+ * between two samples, one point is added at its start and one at its end. Both points have the same commit index, so
+ * that the chart shows no writes during the period.
  */
 function withGaps(commits, gaps) {
   return commits.flatMap((point, i) => {
@@ -168,7 +168,10 @@ function withGaps(commits, gaps) {
   });
 }
 
-/** Returns a function that interpolates the commit index at a time. It must be called with ascending times. */
+/**
+ * Returns a function that estimates the commit index at a given time, by interpolating between the samples. Successive
+ * calls to that function must pass ascending times.
+ */
 function indexReader(commits) {
   let i = 0;
   return time => {
@@ -189,8 +192,8 @@ function indexReader(commits) {
  * Returns the tail of each server's log as `count` boxes: { last, step, logs: [{ id, last, boxes }] }. A box covers
  * `step` entries, and is 'final' (committed), 'stored' (not yet committed) or '' (missing).
  *
- * The servers are polled at slightly different times, so even healthy logs differ. `step` is made large enough to hide
- * those differences.
+ * The servers are polled at slightly different times, so even healthy servers report different log lengths. `step` is
+ * made large enough to hide those differences.
  */
 export function lastEntries(model, now, count) {
   const view = bestView(model, now);

@@ -86,7 +86,7 @@ function linkTo(web, browser, onReply) {
     let id = 0;
     let server = null;
     let lastFrameAt = browser.now();
-    let known = ''; // the primary and term of the last ELECTIONS
+    let known = ''; // the primary and term at the time of the last ELECTIONS request
     let electionsAt = -Infinity;
     let isOpen = true;
 

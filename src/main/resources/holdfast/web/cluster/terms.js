@@ -47,7 +47,7 @@ function oneTerm(term, reporters, nextReporters, silent) {
   const begin = Math.min(...all.map(reported => reported.begin));
   const next = nextReporters && [...nextReporters.values()];
   const nextBegin = next ? Math.min(...next.map(reported => reported.begin)) : Infinity;
-  // Prefer the next primary's report of how this term ended.
+  // To determine when and why this term ended, prefer the report of the server that became the next primary.
   const successor = next && reporters.get(next[0].primary);
   const loss = next
     ? successor && successor.end !== null

@@ -242,7 +242,8 @@ class Client {
     this.#load(response);
   }
 
-  // Waits briefly for pending writes, then signs out. The token is revoked on the next connection to a server.
+  // Waits briefly for pending writes, then signs out. The session's token is revoked later, when the client next
+  // connects to a server.
   async signOut() {
     const end = this.#env.monotonic() + SIGN_OUT_TIMEOUT_MS;
     while (this.#requests.hasWrites && this.#env.monotonic() < end) {
@@ -590,7 +591,8 @@ class Client {
   }
 
   // Keeps the timeline's unread messages unread when the user replies in a thread. Every SEND moves the sender's read
-  // position to the end of the conversation, so this method sets a "Mark as unread" mark at the first unread message.
+  // position to the end of the conversation, which would mark those messages as read. This method therefore applies
+  // "Mark as unread" to the first of them.
   #keepUnread(name) {
     const { preferences } = this.state;
     const unread = unreadOf(this.state, name);

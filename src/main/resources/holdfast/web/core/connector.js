@@ -27,7 +27,7 @@ const RESUME_MAX_MS = 5 * 60_000;
 
 // Reasons to search for another server. An existing connection stays open until the new one is signed in.
 const LOST = 'lost'; // There is no connection.
-const SILENT = 'silent'; // The server is unresponsive. The search ends if it recovers.
+const SILENT = 'silent'; // The current server is unresponsive. If it responds again, the search is cancelled.
 const SHUTTING_DOWN = 'shutting down'; // The server is shutting down, but still serves this client.
 const MOVE = 'move'; // The server cannot handle requests.
 

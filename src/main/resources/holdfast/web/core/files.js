@@ -47,7 +47,7 @@ export class Files {
   // ---- uploads
 
   // Stores attachments ({ blob, name, preview, width, height }) so that they survive a reload. Returns their
-  // descriptions.
+  // metadata, including the ids under which they are stored.
   /** @returns {FileInfo[]} */
   keep(attachments) {
     const put = blob => {

@@ -8,10 +8,10 @@ const SCREENSHOT = { side: 4096, strip: 2048 };
 const PREVIEW = { side: 640, strip: 320 };
 const STRIP_RATIO_MIN = 3;
 const CANVAS = { side: 16_383, pixels: 16_000_000 }; // The limits of WebP and of Safari.
-const PIXELS_MAX = 64_000_000; // Servers do not serve larger files as images.
+const PIXELS_MAX = 64_000_000; // Servers treat an image with more pixels as an ordinary file.
 const SCREENSHOT_BYTES_MAX = 1 << 20; // Up to this size a PNG stays a PNG, which keeps text sharp.
 const PREVIEW_FROM_BYTES = 150_000;
-const PREVIEW_FROM_PIXELS = 2_500_000; // A tenth of the servers' limit on the total pixels per message.
+const PREVIEW_FROM_PIXELS = 2_500_000; // Larger images get a preview. A tenth of the pixel limit per message.
 const HEAD_BYTES = 4096;
 const QUALITY = 0.85;
 const NAME_LENGTH_MAX = 128;
@@ -34,7 +34,8 @@ export function scaledSize({ width, height }, { side, strip } = PHOTO) {
 
 /**
  * Resolves with the attachment to send for a file: { blob, name, preview, width, height }. If the file was converted,
- * `original` describes the unmodified file in the same form. `isUnchanged` marks an image that still has its metadata.
+ * the extra field `original` is an attachment for the unmodified file. The field `isUnchanged` is true for an image
+ * whose metadata could not be removed.
  *
  * @param {File} file
  */
@@ -45,7 +46,8 @@ export async function prepare(file) {
   if (!bitmap) return { ...plain, isUnchanged: isPhoto };
   try {
     const whole = { ...plain, width: bitmap.width, height: bitmap.height };
-    // The browser derives file.type from the file name, but servers check the content.
+    // Read the first bytes to learn the real format, which is what servers check. The browser derives file.type only
+    // from the file name.
     const head = String.fromCharCode(...new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer()));
     const isAnimated = file.type === 'image/gif' || /^\x89PNG.*acTL|^RIFF.*ANIM/s.test(head);
     if (isAnimated) return whole;

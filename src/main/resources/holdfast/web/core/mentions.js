@@ -116,7 +116,8 @@ export class Mentions {
     this.#loads++;
     try {
       const newest = await this.#list(this.#wanted, false);
-      // Also load older unread mentions, because the user may scroll past them in their rooms.
+      // Also load the unread mentions beyond the newest page. The user may see those messages while scrolling through a
+      // room, and they can be marked as seen only if they are in the list.
       const isComplete = newest.found.filter(item => item.unread).length >= newest.unread;
       const older = isComplete ? [] : (await this.#list(LISTED_MAX, true)).found;
       if (round === this.#round) this.#showLoaded([...newest.found, ...older], newest.more, seenBefore);

@@ -100,7 +100,8 @@ export function opened(name, visit) {
     quoted: [],
     /** @type {OpenThread} */
     thread: null,
-    // True if the user has scrolled back to older messages. Incoming messages must not evict those from `messages`.
+    // True if the user has scrolled back to older messages. Incoming messages must then not evict the older ones from
+    // `messages`.
     isReadingBack: false,
     isGoingToEnd: false,
   };
@@ -135,10 +136,10 @@ export function fromConversation(item, draft) {
     name: item.conversation,
     lastSeq: item.last_seq,
     readSeq: item.read_seq,
-    /** @type {number[]} The newest messages of the timeline that may be unread, ascending. See unread.js. */
+    /** @type {number[]} Ascending seqs of the timeline's newest messages that may be unread. See unread.js. */
     recentSeqs: item.unread_seqs ?? seqsUpTo(item.last_seq, Math.min(item.unread, UNREAD_LISTED_MAX)),
-    // The server searches backwards for unread messages, and gave up at this seq. Unread messages at or below it may be
-    // missing from `recentSeqs`.
+    // The seq at which the server stopped its backward search for unread messages, or 0 if the search was complete.
+    // Unread messages at or below this seq may be missing from `recentSeqs`.
     unsearchedSeq: item.unsearched_seq ?? 0,
     // True if the server is on release 1.1 and returned only an unread count. `recentSeqs` is then a guess, and may
     // include thread replies and messages from ignored accounts.

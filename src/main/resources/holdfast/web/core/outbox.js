@@ -18,8 +18,8 @@ export class Outbox {
   #claimed = new Set();
   #release = null;
 
-  // A record has key, requestId, since, type, payload, time and error. `onTakenOver(records)` receives the records of
-  // closed pages.
+  // Each unacknowledged write is stored as a record with key, requestId, since, type, payload, time and error.
+  // `onTakenOver(records)` is called with the records that this outbox takes over from closed pages.
   constructor(env, storage, tabStorage, onTakenOver) {
     this.#env = env;
     this.#storage = storage;

@@ -97,7 +97,7 @@ export class Requests {
     this.#cancelWriteRetry();
   }
 
-  // Resends all pending requests on a new connection. With null, requests wait for the next connection.
+  // Resends all pending requests on a new connection. If `connection` is null, they wait for the next connection.
   use(connection) {
     this.#index = this.index;
     this.#connection = connection;
@@ -205,8 +205,9 @@ export class Requests {
     this.#areWritesPaused = false;
   }
 
-  // Fails a request that has timed out. If it is a write that was already sent, the client also reconnects: the write
-  // will not be retried, and without that retry the server would reject all later writes on this connection.
+  // Fails a request that has timed out. If it is a write that was already sent, the client also reconnects. The reason
+  // is that a server rejects all later writes on a connection until a failed write is retried, and this write will
+  // never be retried.
   #onExpired(request) {
     const wasSent = request.attempts > 0;
     this.#remove(request);

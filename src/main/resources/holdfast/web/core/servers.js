@@ -63,8 +63,8 @@ export class Servers {
   }
 
   // Returns the servers that are in `running` (a set of ids) but unreachable, presumably because this browser has not
-  // accepted their certificates. If the page was loaded from an address that several servers share, servers with the
-  // same host name are skipped, because the browser already trusts that address.
+  // accepted their certificates. The page may have been loaded from an address that several servers share. In that
+  // case, servers with the page's host name are skipped, because the browser already trusts that host.
   async untrusted(running) {
     const here = new URL(this.#env.origin);
     const isShared = this.list.every(({ web }) => web !== here.origin);
@@ -189,7 +189,8 @@ export class Servers {
     }));
   }
 
-  // Returns the delay before the next probe. Probing continues while offline, because servers may run on this device.
+  // Returns the delay before the next probe. Probing continues even if the browser reports that it is offline, because
+  // servers may run on this device.
   #backoffAfter(attempts, quickAttempts) {
     const { isVisible, isOnline, random } = this.#env;
     const quick = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** Math.max(0, attempts - quickAttempts));

@@ -9,7 +9,7 @@ const CHECK_TIMEOUT_MS = 1_000;
 const IDLE_PING_VISIBLE_MS = 4_000;
 const IDLE_PING_HIDDEN_MS = 45_000;
 
-// The client also abandons a server that responds to PINGs but leaves a request pending for this long.
+// If a request has no response for this long, the client abandons the server, even if it still responds to PINGs.
 const REQUEST_TIMEOUT_MS = 10_000;
 
 const LATE_MS = 800;
@@ -203,8 +203,8 @@ export class Connection {
   }
 
   // Runs the liveness check that is due. If the timer fired late, the browser probably suspended the page, so the
-  // server gets a second PING before it is declared silent. It gets no third PING: in a hidden tab every timer is late,
-  // and a dead server would never be detected.
+  // server gets a second PING before it is declared silent. This extra chance is given only once. Every timer is late
+  // in a hidden tab, so a dead server would otherwise never be detected there.
   #onTimer() {
     const now = this.#env.monotonic();
     const check = this.#nextCheck();

@@ -38,7 +38,8 @@ export function withReply(state, name, message) {
   if (thread.hasOlder && message.seq < oldestReply(thread)?.seq) return state;
   const known = thread.messages.find(each => each.seq === message.seq);
   if (thread.hasNewer && !known) return state;
-  // Keep the server's copy, which has more fields than the local one.
+  // If the thread already has the server's copy of this message, keep it. It has fields, such as `root`, that the local
+  // copy of a sent message lacks.
   if (known?.root) return state;
   const all = merge(thread.messages, [message]);
   const isFull = !known && all.length > MESSAGES_MAX;

@@ -56,7 +56,8 @@ export class Storage {
     return [...names];
   }
 
-  // Returns the name for the key of a `storage` event, or null if the key is not ours.
+  // Converts the key of a `storage` event to a value's name by removing PREFIX. Returns null if the key does not belong
+  // to Holdfast.
   static nameOf(key) {
     return key?.startsWith(PREFIX) ? key.slice(PREFIX.length) : null;
   }

@@ -153,8 +153,9 @@ export class Sync {
     const left = type === 'PRESENCE' && !event.online && event.username;
     const met = type === 'MESSAGE' && event.conversation.startsWith('@') && event.conversation.slice(1);
     const { presence } = this.#store.state;
-    // Also look up the presence of a sender who appears to be offline. Servers send no PRESENCE event for a guest who
-    // reuses the name of an earlier guest.
+    // Look up the other user's presence in a direct conversation if it is unknown, or if that user has sent a message
+    // while shown as offline. The latter happens because servers send no PRESENCE event for a guest who reuses the name
+    // of an earlier guest.
     const isNew = met && (event.sender === met ? !own(presence, met) : !Object.hasOwn(presence, met));
     if (left || isNew) {
       this.#timers.once(`presence ${left || met}`, PRESENCE_DELAY_MS, () => this.#loadPresenceOf(left || met));

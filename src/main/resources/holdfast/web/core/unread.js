@@ -11,10 +11,10 @@ import { UNREAD_LISTED_MAX } from './model.js';
 /**
  * @typedef {object} Unread The unread messages of one conversation.
  * @property {number[]} timeline The seqs after the read position, ascending.
- * @property {boolean} isTruncated Whether older ones may be missing from `timeline`.
- * @property {Mention[]} mentions Those that notified this account, oldest first.
- * @property {number} count Messages in either list.
- * @property {number[]} alerts The seqs that deserve a notification, and count in the tab title.
+ * @property {boolean} isTruncated Whether older unread messages may be missing from `timeline`.
+ * @property {Mention[]} mentions The unread messages that notified this account, oldest first.
+ * @property {number} count The number of messages that are in `timeline`, in `mentions` or in both.
+ * @property {number[]} alerts The seqs of the messages that trigger a notification and are counted in the tab title.
  */
 
 /** @type {Unread} */
@@ -33,7 +33,7 @@ export const markedUnread = (preferences, name) => Number(preferences[`unread.${
 // Returns whether a preference affects which unread messages the servers list.
 export const affectsUnread = preference => preference === 'ignore' || preference.startsWith('unread.');
 
-// Returns the read position, moved back by "Mark as unread".
+// Returns the read position. If the user chose "Mark as unread", it is moved back to before the marked message.
 /** @param {Conversation} conversation */
 export const positionOf = ({ name, readSeq }, preferences) =>
   Math.min(readSeq, (markedUnread(preferences, name) ?? Infinity) - 1);
@@ -99,9 +99,9 @@ function compute({ conversations, mentions: { items }, preferences }) {
 
 /**
  * Computes the read position after the user has seen the messages `shown` (ascending seqs) of the open conversation.
- * Returns null if advancing the position would skip unread messages. Scrolling to the end is an exception, and marks
- * the whole timeline as read. The position also advances past messages that the timeline does not display, such as
- * thread replies.
+ * Returns null if advancing the position would skip unread messages. However, if the user has scrolled to the end,
+ * the whole timeline counts as read. The position also advances past messages that the timeline does not display, such
+ * as thread replies.
  *
  * @param {State} state
  * @param {number[]} shown

@@ -136,8 +136,8 @@ export class Writes {
     }
   }
 
-  // Uploads a message's files, and calls `request` to queue the message once they are replicated. Queuing it earlier
-  // would make later text messages wait for the upload.
+  // Uploads a message's files, waits until they are replicated, and then calls `request` to queue the message. Queuing
+  // the message before the upload would make later text messages wait for the upload.
   async #afterUpload({ key, payload }, request) {
     const check = () => {
       if (!this.#outbox.records.some(record => record.key === key))
@@ -181,7 +181,8 @@ export class Writes {
     this.#checkReach(conversation, message).catch(() => {});
   }
 
-  // Asks the server which recipients the message did not reach.
+  // Asks the server which of the users addressed in a sent message cannot receive it, for example because they are not
+  // members of the room.
   async #checkReach(conversation, { seq, text, replyTo }) {
     // Skip the request if it is unnecessary. In a room, only replies and messages with mentions have specific
     // recipients. In a direct conversation, every message has the same recipient, so it is enough to check once the
@@ -229,8 +230,8 @@ export class Writes {
     return this.#attempt({ ...record, ...renewed });
   }
 
-  // Searches the history for the record's message. Returns it, null if it was never sent, or undefined if the search
-  // limit is reached.
+  // Searches the conversation's history for the message of an outbox record. Returns the message if it is found, null
+  // if no server applied it, or undefined if the search gives up after SEARCH_PAGES_MAX pages.
   async #find(record) {
     let after = record.afterSeq;
     for (let page = 0; page < SEARCH_PAGES_MAX; page++) {

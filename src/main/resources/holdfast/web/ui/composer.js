@@ -182,7 +182,10 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
     </form>`;
 }
 
-/** Asks for confirmation before sending text that looks like a command, since it may have been meant to be private. */
+/**
+ * Asks for confirmation before sending text that looks like a slash command. The web client has no commands, so it
+ * would post the text, which the user may not have meant others to read.
+ */
 function askToSend(name, text, sendText) {
   const send = () => {
     closeDialog();
@@ -206,7 +209,7 @@ function useDraft(name) {
     clearTimeout(timer.current);
     if (waiting.current !== null) client.setDraft(name, waiting.current);
     // Keep a non-empty draft in memory, so that it is saved again when the user leaves. All tabs share the stored
-    // draft, so another tab may have deleted it by sending a message.
+    // draft, and another tab deletes it when it sends a message in this conversation.
     waiting.current ||= null;
   };
   useEffect(() => {

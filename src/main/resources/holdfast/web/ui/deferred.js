@@ -7,14 +7,14 @@ import { h, html, useEffect, useState } from '/lib/preact.js';
 const loaders = new Map();
 
 /**
- * Returns a lazy wrapper for the component that `load` resolves with. If loading has failed by the time the
- * view is needed, the page reloads: browsers never retry a module's failed dependency.
+ * Returns a lazy wrapper for the component that `load` resolves with. If loading has failed by the time the view is
+ * needed, the page reloads, because browsers do not otherwise fetch a module's failed import again.
  *
  * @template T
  * @param {(suffix: string) => Promise<T>} load receives a suffix for the module's URL
  * @param {object} [options]
  * @param {() => unknown} [options.placeholder] rendered while loading
- * @param {boolean} [options.isInAddress] whether a reload leads back to the view
+ * @param {boolean} [options.isInAddress] whether the URL identifies the view; if not, the page is not reloaded
  * @returns {T}
  */
 export function deferred(load, { placeholder = () => null, isInAddress = true } = {}) {
@@ -63,7 +63,10 @@ export const Settings = deferred(async suffix => (await import(`./settings.js${s
 /** @type {typeof import('./thread.js').ThreadPanel} */
 export const ThreadPanel = deferred(async suffix => (await import(`./thread.js${suffix}`)).ThreadPanel);
 
-/** Loads the view `first`, and only then the others, which would compete with it on a slow network. */
+/**
+ * Loads all deferred views, starting with `first`. The others wait until it has loaded, because they would slow it down
+ * on a slow network.
+ */
 export async function loadDeferredViews(first) {
   await loaders.get(first)();
   await Promise.all([...loaders].filter(([view]) => view !== first).map(([, start]) => start()));

@@ -16,8 +16,8 @@ const RESULTS_MAX = 200;
 export const skinTone = () => deviceStorage.get(TONE) ?? 0;
 
 /**
- * Returns a handler that moves the focus among an element's buttons with the arrow keys. The element is a single tab
- * stop.
+ * Returns a handler that moves the focus among an element's buttons with the arrow keys. The Tab key stops at only one
+ * of those buttons.
  */
 const arrowKeys = columns => event => {
   const step = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns }[event.key];

@@ -15,7 +15,7 @@ const BYTES_MAX = 100 << 20;
 const BOX = { width: 400, height: 280, sideMin: 48, stripMin: 160 }; // Bounds for a single image, in px.
 const SWIPE_MIN = 60; // px
 const RETRY_MS = 2_000;
-const RETRIES_MAX = 5; // Per server.
+const RETRIES_MAX = 5; // Failed attempts to load an image. The count restarts after a switch to another server.
 
 export function sizeText(bytes) {
   if (bytes < 1e6) return `${Math.ceil(bytes / 1e3)} KB`;
@@ -73,7 +73,7 @@ function useBlobAddress(load, id) {
 }
 
 /**
- * An image that keeps its source across a failover once it has loaded, and retries if loading fails.
+ * An image that retries if loading fails. Once loaded, it keeps its URL even if the client switches servers.
  *
  * @param {{ file: FileInfo, id: string, isSent: boolean }} props
  */
@@ -127,7 +127,7 @@ const isTall = file => isStrip(file) && file.height > file.width;
  */
 function Viewer({ images, first, isSent }) {
   const [at, setAt] = useState(first);
-  const [zoom, setZoom] = useState(null); // The point to center, as fractions of the image.
+  const [zoom, setZoom] = useState(null); // While zoomed: the point to center, with x and y from 0 to 1.
   const frame = useRef();
   const touched = useRef(null);
   const file = images[at];
@@ -182,7 +182,7 @@ function Player({ file }) {
     if (!address) return;
     const { time, isPlaying } = position.current;
     setFailed(false);
-    // Safari draws no frame without a start time.
+    // Add a start time to a video's URL, because Safari otherwise does not show the first frame.
     element.current.src = file.type.startsWith('video/') ? `${address}#t=0.001` : address;
     if (time > 0) element.current.currentTime = time;
     if (isPlaying) element.current.play().catch(() => {});

@@ -17,7 +17,7 @@ const SEEN_DELAY_MS = 150;
 const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room'];
 
 /**
- * With `root`, the list shows that thread, and `open` holds the thread's messages, starting with the root.
+ * The message list. If `root` is set, it shows the thread of that message, and `open` holds the thread's messages.
  *
  * @extends {Component<{ open: Open, root?: number, address: any, peerReadSeq: number, ignored: string, editing: number, actions: object }>}
  */

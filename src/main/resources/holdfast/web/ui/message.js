@@ -67,7 +67,8 @@ function MessageRow({
   const { seq, sender, text, time, edited, status } = message;
   const own = sender === me;
   const isFolded = !isUnfolded && !isTarget && !isEditing && text !== null && isLong(text, innerWidth);
-  const mentionsMe = !root && isFor(message, me); // In a thread, nearly every reply would be highlighted.
+  // Mentions are not highlighted in a thread, because nearly every reply there notifies the user.
+  const mentionsMe = !root && isFor(message, me);
   const names = [
     'message',
     grouped && 'grouped',

@@ -170,7 +170,7 @@ export function Offer() {
 const lockName = place => `shown ${place}`;
 /** @type {(value?: any) => void} */
 let release = () => {};
-/** @type {string[]} The conversation that the user is viewing, and `name/root` for its open thread. */
+/** @type {string[]} What the user is viewing: the conversation's name, and `name/root` if a thread is open. */
 let held = [];
 
 /**
@@ -242,7 +242,7 @@ async function notify(name, message) {
   if (!(await recordIfNew(name, message).catch(() => true))) return;
   const { sender, text } = message;
   const address = messageAddress(name, message);
-  // The username comes first, because a lock screen truncates the end.
+  // Put the username before the real name, because a lock screen cuts off the end of a long heading.
   const who = realName(sender) ? `@${sender} (${realName(sender)})` : senderName(sender);
   const heading = isRoom(name) ? `${who} in ${title(name)}` : who;
   const body = showsText(client.state.preferences) ? plain(text).slice(0, TEXT_MAX) : 'New message';
@@ -266,7 +266,8 @@ async function notify(name, message) {
       shown.close();
     };
   } catch {
-    // Android does not support the Notification constructor. The worker may still be installing.
+    // Android does not support the Notification constructor, so use the service worker. Wait until the worker is
+    // active, because it may still be installing.
     (await activeWorker())?.showNotification(heading, options);
   }
 }

@@ -21,7 +21,7 @@ async function cropAvatar(file) {
   const side = Math.min(image.width, image.height);
   const canvas = Object.assign(document.createElement('canvas'), { width: AVATAR_PIXELS, height: AVATAR_PIXELS });
   const context = canvas.getContext('2d');
-  // A JPEG has no transparency.
+  // Paint a white background, because a JPEG has no transparency.
   context.fillStyle = '#fff';
   context.fillRect(0, 0, AVATAR_PIXELS, AVATAR_PIXELS);
   // As a protection against fingerprinting, some browsers return noise instead of what was drawn.

@@ -38,7 +38,8 @@ export function Sidebar({ current, page, children }) {
   const isAlone = page === 'list';
   const isAdministrator = useChat(state => state.isAdministrator);
   const [isPointedAt, setPointedAt] = useState(false);
-  // A touch screen has no hover, so the order is frozen for as long as the list is open.
+  // Freeze the order while the pointer is over the list. A touch screen cannot detect that, so there the order is
+  // frozen for as long as the list is the only view shown.
   const conversations = useOrder(
     listed(useChat(state => state.conversations)),
     isPointedAt || (isAlone && !hasMouse()),

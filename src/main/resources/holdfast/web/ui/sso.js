@@ -141,7 +141,10 @@ export function askToReauthenticate() {
   );
 }
 
-/** Shows the failure of a request that requires the password or, with single sign-on, a recent sign-in. */
+/**
+ * Shows why a request that needs proof of the user's identity has failed. That proof is the password or, with single
+ * sign-on, a recent sign-in.
+ */
 export function showUnconfirmed(error) {
   if (error.code === 'SIGN_IN_AGAIN') askToReauthenticate();
   else toast(error.code === 'BAD_CREDENTIALS' ? 'The password is wrong.' : errorMessage(error));

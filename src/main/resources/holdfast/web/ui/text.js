@@ -32,7 +32,7 @@ const DESTINATION_CHARACTERS_MAX = 259; // The longest name in the DNS, with a p
 // White space and letters that look like it, with any invisible characters between them.
 const BLANK = '\\s\\p{Cc}\\u115f\\u1160\\u2800\\u3164\\uffa0\\u{1d159}';
 const PADDING = new RegExp(`[${BLANK}][${BLANK}\\p{Cf}\\p{Default_Ignorable_Code_Point}]*`, 'gu');
-const MORE_RECIPIENTS = /^(to|cc|bcc)$/i; // Fields of a mailto address (RFC 6068).
+const MORE_RECIPIENTS = /^(to|cc|bcc)$/i; // The fields of a mailto URL that add recipients (RFC 6068).
 const STACKED_MARKS = /(\p{M}{4})\p{M}+/gu;
 
 /** Returns the text with the search words highlighted. */
@@ -44,7 +44,7 @@ export function marked(text, words) {
     .map(word => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   if (parts.length === 0) return text;
   let plain = '';
-  const places = []; // Where each character of the folded text begins in the text.
+  const places = []; // For each character of `plain` (the folded text), its offset in the original text.
   let at = 0;
   for (const character of text) {
     const fold = folded(character);
@@ -159,8 +159,8 @@ function link(address, endsInvisibly) {
 }
 
 /**
- * Returns a URL's real destination: the ASCII host or the mailbox. Returns null if the URL is invalid or has additional
- * recipients.
+ * Returns a URL's real destination: its host name in ASCII, or the email address of a mailto URL. Returns null if the
+ * URL is invalid, or if it is a mailto URL that names further recipients in a to, cc or bcc field.
  */
 function destination(address) {
   try {
@@ -201,7 +201,10 @@ const withStyles = mention => text =>
     withWords(mention),
   );
 
-/** Returns the parser's tokens as elements. Items keep the numbers that were typed. */
+/**
+ * Renders the Markdown parser's tokens as elements. The items of a numbered list keep the numbers that the sender
+ * typed.
+ */
 function blocks(tokens, inline) {
   const isText = token => token && token.type !== 'blockquote' && token.type !== 'list';
   return tokens.map((token, at) => {
@@ -246,7 +249,10 @@ const CHARACTER_WIDTH = 8; // Average for body text, in px.
 const ROW_WIDTH_MAX = 880; // px
 const ROWS_MAX = 24;
 
-/** Returns whether a text is long enough to be collapsed. Lines of code do not wrap. */
+/**
+ * Returns whether a message's text is long enough to be collapsed. Each line of a code block counts as one row, because
+ * code does not wrap.
+ */
 export function isLong(text, windowWidth) {
   const width = Math.min(windowWidth, ROW_WIDTH_MAX) / CHARACTER_WIDTH;
   const lines = text.replace(FENCE, (_, code) => code.replace(/.+/g, '')).split('\n');

@@ -50,8 +50,9 @@ function Usage() {
 }
 
 /**
- * A button that deletes all files matching the filter. It deletes the page of files that was loaded to show the total,
- * and then pages back through older files. Files uploaded after the total was loaded are therefore kept.
+ * A button that deletes all files matching the filter. The first page of matching files is loaded in advance, to show
+ * their total. A click deletes the files on that page, and then those on the following, older pages. Files uploaded
+ * after the first page was loaded are therefore kept.
  */
 function DeleteAll({ filter, onDone }) {
   const [first] = useRequest('STORED_FILES', filter);
