@@ -161,8 +161,9 @@ public record ClusterStatus(
   }
 
   /// Queries the servers in the config file, and then any members that the cluster reports at other
-  /// addresses: the file may lack servers that have joined or moved. If nothing responds within
-  /// `timeout`, retries with a longer timeout, because the servers may be far away.
+  /// addresses. The second step is needed because the file may not list servers that have joined or
+  /// moved. If no server responds within `timeout`, retries with a longer timeout, because the
+  /// servers may be far away.
   public static ClusterStatus queryCluster(ServerConfig config, Duration timeout)
       throws InterruptedException {
     return queryCluster(config, config.servers(), timeout);

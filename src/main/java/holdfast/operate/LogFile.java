@@ -44,7 +44,7 @@ public final class LogFile extends OutputStream {
     return "-D" + PROPERTY + "=" + file.toAbsolutePath();
   }
 
-  /// Limits the log of this process, if it is a background server.
+  /// Limits the size of this process's log file, if the process is a background server.
   public static void limitSize() throws IOException {
     String file = System.getProperty(PROPERTY);
     if (file != null) {

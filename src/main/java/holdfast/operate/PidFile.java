@@ -89,7 +89,7 @@ public final class PidFile {
     Optional<LockHolder> user = LockHolder.of(config.directory(id));
     boolean hasLock = user.isPresent() && user.get().isProcess(process.pid());
     Optional<List<String>> words = process.info().arguments().map(Arrays::asList);
-    // The arguments are absent if the command line is very long.
+    // The JDK reports no arguments for a process whose command line is very long.
     return words.isPresent()
         ? namesThisServer(words.get()) && (hasLock || namesThisFile(words.get()))
         : hasLock;

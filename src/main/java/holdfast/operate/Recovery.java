@@ -97,8 +97,8 @@ public record Recovery(
         >= enough;
   }
 
-  /// Returns the number of log entries that are kept although they may never have been
-  /// acknowledged.
+  /// Returns how many log entries of the chosen directory are not applied yet. Recovery keeps these
+  /// entries, although they may never have been acknowledged.
   public long unconfirmed() {
     LogPosition last = chosen.last();
     return Math.max(0, last.index() - chosen.appliedIndex());

@@ -60,7 +60,7 @@ public final class RestartOrder {
   /// can proceed.
   ///
   /// @param restarted the server that was restarted last
-  /// @param committed the log index that this server must have applied
+  /// @param committed the log index that `restarted` must have applied
   public static Optional<String> unfinished(
       Member restarted, long committed, ClusterStatus status) {
     if (status.outdated().contains(restarted.id())) {

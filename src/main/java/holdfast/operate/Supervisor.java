@@ -45,7 +45,8 @@ public final class Supervisor {
   /// Number of log lines printed for a server that failed.
   private static final int LOG_LINES_SHOWN = 3;
 
-  /// Maximum number of IDs tried for a replacement server. An ID may be taken by a former member.
+  /// Maximum number of IDs tried for a replacement server. Several attempts may be needed, because
+  /// the cluster rejects the IDs of former members.
   private static final int IDS_TRIED_MAX = 8;
 
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
@@ -239,9 +240,9 @@ public final class Supervisor {
       boolean isUp =
           primary.flatMap(view -> view.row(server.member)).filter(ServerStatus::up).isPresent();
       if (primary.isEmpty() || isUp) {
-        // Downtime counts only while a primary reports the server as down. Clear the downtime timer
-        // if the server is up and its last exit was not a permanent failure. Otherwise start the
-        // timer again from zero.
+        // Downtime counts only while a primary reports the server as down, and no primary does so
+        // now. Stop counting if the server is up and its last exit was not a permanent failure.
+        // Otherwise count again from zero.
         server.deadNanos =
             isUp && !server.isRejected ? Optional.empty() : Optional.of(System.nanoTime());
       } else if (System.nanoTime() - server.deadNanos.get() >= after.toNanos()) {

@@ -169,8 +169,8 @@ public final class UnreachableServers {
         .formatted(config.file(), advice);
   }
 
-  /// Returns a message that lists the servers that know only the old secret, or empty if there are
-  /// none.
+  /// Returns a message that lists the servers that have not yet been given the new secret during a
+  /// secret rotation, or empty if there are none.
   public static Optional<String> withOldSecret(ClusterStatus status) {
     TreeSet<ServerId> servers = new TreeSet<>(status.outdated());
     servers.removeAll(status.mismatched());

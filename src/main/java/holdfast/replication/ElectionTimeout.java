@@ -99,8 +99,8 @@ final class ElectionTimeout {
   }
 
   /// Records that a voter responded at `tick` to a request sent at `requestTick`. Responses that
-  /// arrive in a burst count as one sample. Bursts occur after a pause, and when reads start extra
-  /// heartbeat rounds.
+  /// arrive in a burst count as one round-trip sample. Bursts occur after a process was paused, and
+  /// when reads start extra heartbeat rounds.
   void onResponse(ServerId peer, long requestTick, long tick) {
     Samples samples = measured.computeIfAbsent(peer, _ -> new Samples());
     if (!samples.roundTrips.isEmpty()

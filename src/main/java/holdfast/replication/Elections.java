@@ -377,8 +377,8 @@ final class Elections {
           record(votes, from, response, hardState.term());
         }
       }
-      case Backup backup -> {} // late
-      case Primary primary -> {} // late
+      case Backup backup -> {} // the response arrived after the election ended
+      case Primary primary -> {} // the response arrived after the election was won
     }
   }
 
@@ -408,7 +408,8 @@ final class Elections {
       case Candidate(var votes) -> {
         switch (votes.outcome(membership(), dead)) {
           case WON -> becomePrimary();
-          // A lost election is usually caused by a split vote, so there is no primary to follow.
+          // This server has lost the election. The usual cause is a split vote, in which no
+          // candidate wins, so assume that there is no primary to follow.
           case LOST -> endCandidacy(Backup.WITHOUT_PRIMARY, !votes.deniedForLog());
           case OPEN -> retrySoonIfSplit(votes);
         }
@@ -458,8 +459,9 @@ final class Elections {
   }
 
   /// Adopts a higher term seen in a response, stepping down if this server is primary. Also
-  /// schedules an early election, because the server that sent the response rejects all messages
-  /// from lower terms. Does nothing if this server is a backup that follows a live primary.
+  /// schedules an early election: the responding server rejects all messages from lower terms, so
+  /// it needs a primary of a new term. Does nothing if this server is a backup that follows a live
+  /// primary.
   void learnTerm(long term) {
     if (voteRules().livePrimary().filter(id -> !id.equals(self)).isEmpty()) {
       campaignSoon(term);

@@ -30,8 +30,8 @@ final class Outbox {
   }
 
   /// Returns the effects of this step, and clears the outbox. If the hard state has changed, all
-  /// messages wait for the fsync, including a REPLICATE. Otherwise a message could carry a term
-  /// that this server forgets in a crash.
+  /// messages wait for the fsync, even those queued with `sendBeforeSync`. Without that wait, a
+  /// message could carry a term that this server then forgets in a crash.
   Effects drain(
       Optional<HardState> changed,
       List<LogEntry> entries,

@@ -160,7 +160,8 @@ public sealed interface PeerMessage {
   enum VoteDenial {
     /// The candidate's term is older than the voter's.
     STALE_TERM,
-    /// The voter considers a primary alive, and this is not a take-over.
+    /// The voter considers a primary alive, and that primary did not request this election
+    /// (`RequestVote.takeOver`).
     PRIMARY_ALIVE,
     /// The voter voted for another candidate in this term.
     ALREADY_VOTED,

@@ -279,8 +279,8 @@ final class Primary implements RoleState {
   /// has entries of the conflicting term, the two logs may match up to the last of those entries.
   /// Otherwise all the backup's entries of that term will be replaced (thesis §3.5).
   ///
-  /// If that index is already compacted, the primary first probes at the compaction point. The logs
-  /// may still match there, in which case the backup needs no snapshot.
+  /// If the index found in this way is already compacted, the primary first probes at the
+  /// compaction point. The logs may still match there, in which case the backup needs no snapshot.
   private long retryNext(PeerMessage.ReplicateConflict rejection) {
     LogPosition conflict = rejection.conflict();
     long next =

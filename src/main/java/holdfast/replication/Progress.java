@@ -215,11 +215,13 @@ final class Progress {
     }
   }
 
-  /// Handles a conflict at `prevIndex` by probing again from `retryNext`.
+  /// Handles the member's report that its log does not match the primary's at `prevIndex`. Probes
+  /// again from `retryNext`, unless the report is outdated.
   void onConflict(long prevIndex, long retryNext) {
     boolean stale =
         switch (state) {
-          // Ignore responses to older REPLICATEs: a match found in this term remains valid.
+          // Ignore conflicts reported for older REPLICATEs. In particular, the logs are known to
+          // match up to `match` for the rest of this term.
           case REPLICATE -> prevIndex <= match || prevIndex >= next;
           case PROBE -> prevIndex <= match || prevIndex != next - 1;
           case SNAPSHOT -> true;
@@ -325,7 +327,8 @@ final class Progress {
     return lacksState;
   }
 
-  /// Returns whether the member is stuck on an entry at or before `index` that it cannot apply.
+  /// Returns whether the member has stopped applying its log before reaching `index`, because there
+  /// is an entry that it cannot apply.
   boolean isStoppedBefore(long index) {
     return applyStopped && appliedIndex < index;
   }

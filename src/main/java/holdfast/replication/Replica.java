@@ -372,10 +372,10 @@ public final class Replica {
   /// Returns the latest applied membership.
   ///
   /// After a restart, this server still knows that the applied membership is committed, because the
-  /// commit index is saved before entries are applied. That is not true of `committedMembership`. A
-  /// removed server may therefore be told to leave only once its removal is applied. Before that, a
-  /// restart could make it necessary to commit the removal again, which may require the removed
-  /// server's acknowledgement.
+  /// commit index is saved before entries are applied. In contrast, it may forget that
+  /// `committedMembership` is committed. A removed server may therefore be told to leave only once
+  /// its removal is applied. Before that, a restart could make it necessary to commit the removal
+  /// again, and that commit may need the removed server's acknowledgement.
   public Membership appliedMembership() {
     return log.memberships().applied();
   }
@@ -530,8 +530,8 @@ public final class Replica {
   }
 
   /// Returns the lowest match index among the other voters that are responsive and need no
-  /// snapshot. This includes all other voters that are in sync. Returns `Long.MAX_VALUE` if no
-  /// voter qualifies, and 0 if this server is not primary.
+  /// snapshot. Every other voter that is in sync meets these conditions. Returns `Long.MAX_VALUE`
+  /// if no voter meets them, and 0 if this server is not primary.
   public long minVoterMatchIndex() {
     return elections.state() instanceof Primary primary
         ? primary.members().minVoterMatchIndex()

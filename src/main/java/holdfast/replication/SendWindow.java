@@ -30,17 +30,18 @@ public final class SendWindow {
   /// The maximum factor by which the window grows in one round.
   private static final int GROWTH_MAX = 2;
 
-  /// How long a rate sample stays valid, as a multiple of `queueTime` (1 s by default).
+  /// How long a rate sample stays valid, as a multiple of `queueTime`. With the default
+  /// `queueTime`, the result is 1 s.
   private static final int RATE_QUEUE_TIMES = 10;
 
-  /// How long the minimum round-trip time stays valid, as a multiple of `queueTime` (10 s by
-  /// default).
+  /// How long the minimum round-trip time stays valid, as a multiple of `queueTime`. With the
+  /// default `queueTime`, the result is 10 s.
   private static final int ROUND_TRIP_QUEUE_TIMES = 100;
 
-  /// How long the minimum round-trip time stays valid while the estimated window is small, as a
-  /// multiple of `queueTime` (1 s by default). This is shorter than `ROUND_TRIP_QUEUE_TIMES`
-  /// because an outdated round-trip time may be the reason for the small estimate, for example
-  /// after a disk has slowed down or a route has changed.
+  /// Replaces `ROUND_TRIP_QUEUE_TIMES` while the estimated window is small, so that the minimum
+  /// round-trip time expires sooner (after 1 s by default). An outdated round-trip time may be the
+  /// reason for the small estimate, for example after a disk has slowed down or a route has
+  /// changed.
   private static final int SMALL_WINDOW_QUEUE_TIMES = 10;
 
   private static final long NONE = Long.MAX_VALUE;
@@ -82,7 +83,8 @@ public final class SendWindow {
   /// sender having too little to send.
   private boolean isSaturated;
 
-  // The current round, which ends when a message numbered above `roundNumber` is acknowledged.
+  // The following fields describe the current round. It ends when a message numbered above
+  // `roundNumber` is acknowledged.
   private long lastNumber;
   private long roundNumber;
   private long roundBytes;

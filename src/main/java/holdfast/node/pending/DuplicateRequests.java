@@ -58,8 +58,8 @@ public final class DuplicateRequests {
     return known.isPresent();
   }
 
-  /// Returns a FORGOTTEN rejection if the request may have been executed and since evicted from the
-  /// table.
+  /// Returns a FORGOTTEN rejection if the request may have been executed so long ago that its
+  /// deduplication entry has been evicted.
   public Optional<RequestRejectedException> checkForgotten(RequestKey key) {
     return machine
         .get()

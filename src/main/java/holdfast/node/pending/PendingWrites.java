@@ -78,10 +78,10 @@ public final class PendingWrites {
       Latencies.histogram(
           "holdfast_write_seconds", "Time from the arrival of a client's write to its response");
 
-  /// The key that matches an applied command with the pending writes that wait for it. The key
-  /// omits the request's content, so it also matches a different write that reuses the request id.
-  /// The state machine tells the two cases apart: a true duplicate gets the original outcome, and a
-  /// different write gets BAD_REQUEST.
+  /// The key by which the pending writes for an applied command are looked up. The key omits the
+  /// request's content, so it matches both a true duplicate and a different write that reuses the
+  /// request id. The state machine tells these apart: the duplicate gets the original outcome, and
+  /// the different write gets BAD_REQUEST.
   private record RequestName(long account, Optional<String> username, String requestId) {
     static RequestName of(RequestKey key) {
       return new RequestName(key.account(), key.username(), key.requestId());
@@ -168,8 +168,9 @@ public final class PendingWrites {
     }
   }
 
-  /// Puts a write on hold because it needs a newer command version than the locally applied log
-  /// allows. This server may just be lagging, so it catches up with the primary and checks again.
+  /// Puts a write on hold because it needs a newer command version than the cluster uses, as far as
+  /// this server knows. This server may just be lagging, so it catches up with the primary and
+  /// checks again.
   ///
   /// Rejecting the write at once could reorder the session's writes. Later writes would take effect
   /// first, and the client might then retry this write successfully on another server.
@@ -373,9 +374,9 @@ public final class PendingWrites {
     find(sessionId, number).ifPresent(w -> onRejected(w.session(), w.write(), code));
   }
 
-  /// Handles a write that the primary rejected without logging it. After NO_PRIMARY the write is
-  /// resent later. Otherwise the client gets the error, unless an earlier attempt may still be
-  /// committed.
+  /// Handles a write that the primary rejected without appending it to the log. If `code` is
+  /// NO_PRIMARY, the write is resent later. Otherwise the client gets the error, unless an earlier
+  /// attempt to send the same write may still be committed.
   void onRejected(WriteSession session, PendingWrite write, ErrorCode code) {
     onResponse(write);
     write.onRejected();
@@ -438,7 +439,8 @@ public final class PendingWrites {
     return Optional.empty();
   }
 
-  /// Responds to the writes that wait for the applied command.
+  /// Called when the command with `key` has been applied. Responds to the pending writes that were
+  /// waiting for that command.
   public void onApplied(RequestKey key, Outcome outcome, boolean duplicate) {
     List<Waiting> waiters = waiting.get(RequestName.of(key));
     if (waiters == null) {

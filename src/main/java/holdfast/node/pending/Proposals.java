@@ -158,9 +158,8 @@ final class Proposals {
       // entry in the log is a SetReadOnly.
       readOnlyIndex = replica.last().index();
       ackAllWaiters.clear();
-      // The core will reject its pending read index requests. The requests that came from other
-      // servers need no response, because those servers will ask the next primary, so drop them
-      // now.
+      // The core will reject its pending read index requests. Drop those that came from other
+      // servers now. They need no response, because those servers will ask the next primary.
       remoteReads.values().removeIf(read -> read.from().isPresent());
     }
   }
@@ -290,7 +289,8 @@ final class Proposals {
     record Remote(ServerId from, long session, long number, AckLevel ack)
         implements ProposalOrigin {}
 
-    /// This server itself. Nothing waits for the result.
+    /// The origin of a command that this server proposes on its own behalf. Nothing waits for the
+    /// result.
     record Own() implements ProposalOrigin {
       @Override
       public AckLevel ack() {

@@ -38,9 +38,9 @@ public final class ReadIndexWaiters {
 
   private record AwaitingApply(long index, CompletableFuture<Void> done, long deadlineNanos) {}
 
-  /// Requests confirmations from the primary.
+  /// Sends read index requests to the primary.
   interface Channel {
-    /// Requests a confirmation of `readId` from the primary, which may be this server. Returns
+    /// Sends the read index request `readId` to the primary, which may be this server. Returns
     /// false if no primary is reachable.
     boolean request(long readId);
   }
@@ -51,8 +51,8 @@ public final class ReadIndexWaiters {
     this.appliedIndex = appliedIndex;
   }
 
-  /// Completes `done` when every write that any server acknowledged before this call is applied
-  /// locally.
+  /// Completes `done` once this server has applied every write that was acknowledged, by any
+  /// server, before this call.
   public void confirm(CompletableFuture<Void> done, long deadlineNanos) {
     next.add(new Waiting(done, deadlineNanos));
     requestIfIdle();

@@ -42,7 +42,7 @@ final class DigestComparison {
   /// backup itself.
   private final Set<ServerId> indexMismatches = new TreeSet<>();
 
-  /// The log index at which the last round began, or 0 if no round is known.
+  /// The log index at which the last scrub round began, or 0 if no round is known.
   private long scrubIndex;
 
   private Membership membership = new Membership(0, List.of());
@@ -92,8 +92,8 @@ final class DigestComparison {
     }
   }
 
-  /// Records whether `server` has an SQL index that disagrees with its table, and is waiting for a
-  /// scrub round to confirm its rows.
+  /// Records whether `server` reports a mismatch between an SQL index and its table. Such a server
+  /// is waiting for a scrub round to confirm that its rows are correct.
   void onIndexMismatchReported(ServerId server, boolean hasMismatch) {
     if (hasMismatch && membership.member(server).isPresent()) {
       indexMismatches.add(server);

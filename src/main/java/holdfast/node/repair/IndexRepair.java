@@ -51,8 +51,8 @@ public final class IndexRepair implements Workers.Work {
   /// Whether the delay before the restart has begun.
   private boolean hasWaited;
 
-  /// @param delay how long to wait before the restart. An operator's `check` command may have found
-  ///   the corruption, and needs time to finish.
+  /// @param delay how long to wait before this server restarts. If an operator's `check` command
+  ///   found the corruption, the delay lets that command finish.
   /// @param restartIfTolerated restarts this server if the cluster can accept writes without it
   public IndexRepair(
       ServerId self, SqliteStore store, Duration delay, Runnable restartIfTolerated) {

@@ -84,9 +84,9 @@ public final class Scrubber {
   /// The last checksum request that this process has started to handle.
   private Optional<ScrubAsk> lastHandled = Optional.empty();
 
-  /// The number of this server's request for a scrub round (`DatabaseTrust.pendingRequest`), saved
-  /// when the last round began. When the round ends, only requests up to this number are confirmed,
-  /// because a round cannot satisfy a request that was made after it began.
+  /// The number of this server's pending request for a scrub round (`DatabaseTrust.pendingRequest`)
+  /// at the time when the last round began. That round satisfies only the requests up to this
+  /// number. A later request needs another round.
   private long coveredRequest;
 
   /// The last term in which this server was primary. The following fields belong to that term.
@@ -132,7 +132,8 @@ public final class Scrubber {
   public record Database(
       Supplier<TableDigests> open, Runnable commit, Executor replicaThread, DatabaseTrust trust) {}
 
-  /// The rounds that this server has completed as primary, by result.
+  /// Counts the scrub rounds that this server has completed as primary: those in which all
+  /// databases were equal, and those that found differences.
   public record Counts(long equal, long differing) {}
 
   private record SliceRequest(ServerId from, ScrubAsk ask) {}
@@ -167,7 +168,8 @@ public final class Scrubber {
       SliceRequest sliceRequest = waiting.get();
       waiting = Optional.empty();
       applier.stopAt(Long.MAX_VALUE);
-      // Drop a request from an earlier term, because its index may belong to another timeline.
+      // Drop a checksum request from an earlier term, because the log index that it names may
+      // belong to another timeline.
       if (sliceRequest.ask().term() == replica.term()) {
         respond(sliceRequest);
       }
@@ -216,9 +218,10 @@ public final class Scrubber {
     }
   }
 
-  /// Evaluates a round's result, and marks the local database as confirmed or corrupt. The database
-  /// is marked only once per round, and only if this process handled the round's final request.
-  /// Otherwise the result could describe a database that has since been replaced.
+  /// Evaluates a scrub round's result, and marks the local database as confirmed or corrupt, at
+  /// most once per round. The database is marked only if this process handled the round's final
+  /// checksum request. If an earlier process handled it, the database may have been replaced since
+  /// then.
   private void onResult(ScrubResult result) {
     boolean tookPart =
         lastHandled
@@ -367,7 +370,8 @@ public final class Scrubber {
     private final long startNanos;
     private boolean isUrgent = isWanted;
 
-    /// The number of distinct databases seen so far, excluding corrupt ones.
+    /// The number of groups of equal databases that this round has found so far. Corrupt databases
+    /// are not counted.
     private int versions = 1;
 
     /// The current slice: the table's position in `SnapshotTables.ALL`, and the first key.
@@ -526,8 +530,8 @@ public final class Scrubber {
     private final Database database;
     private final AtomicReference<SliceRequest> pending = new AtomicReference<>();
 
-    /// Hands a confirmation from the replica thread to the worker. Holds the request number to pass
-    /// to `DatabaseTrust.confirm`, or null if no confirmation is pending.
+    /// Lets the replica thread ask the worker to mark the local database as confirmed. Holds the
+    /// request number to pass to `DatabaseTrust.confirm`, or null if there is nothing to confirm.
     private final AtomicReference<Long> confirmed = new AtomicReference<>();
 
     private Optional<TableDigests> connection = Optional.empty();
@@ -538,8 +542,9 @@ public final class Scrubber {
       this.database = database;
     }
 
-    /// Begins the read transaction on the replica thread, and hands it to the worker. Does nothing
-    /// if the database is not at the requested index; the primary will retry.
+    /// Begins a read transaction for the requested slice on the replica thread, and hands the
+    /// transaction to the worker. Does nothing if the database's applied index differs from the log
+    /// index in the request; the primary will retry.
     void begin(SliceRequest sliceRequest) {
       if (isBusy) {
         return;

@@ -91,7 +91,8 @@ public final class SnapshotManager {
   /// log entries that this server has not applied yet.
   private Optional<Stall> stall = Optional.empty();
 
-  /// The commit index at the last `onTime`. A member that has reached it counts as caught up.
+  /// The commit index at the last call of `onTime`. A member that has installed a snapshot counts
+  /// as caught up once its match index reaches this value.
   private long commitIndexBefore;
 
   /// `differing` and `suspects` are copied from `digests` in each `onTime` call, so that other
@@ -175,8 +176,8 @@ public final class SnapshotManager {
     compaction.run(replica);
   }
 
-  /// Returns true if the log has reached its size limit while entries are retained for a member
-  /// that lost its vote; see `LogCompaction.isFull`.
+  /// Returns true if the log cannot be compacted and has reached its size limit. The entries are
+  /// retained for a former voter that was demoted and may still return; see `LogCompaction.isFull`.
   public boolean logIsFull() {
     return compaction.isFull();
   }
@@ -193,9 +194,9 @@ public final class SnapshotManager {
     }
   }
 
-  /// Records the state that `server` reports for its database. A pending request for a scrub round
-  /// is treated as a report that an SQL index disagrees with its table. That is valid because only
-  /// `IndexRepair` requests scrub rounds this way.
+  /// Records the state that `server` reports for its database. If the server is asking for a scrub
+  /// round, this method concludes that one of its SQL indexes disagrees with its table. The
+  /// conclusion holds because only `IndexRepair` asks for scrub rounds in such a report.
   private void onDatabaseState(ServerId server, PeerFrame.Corruption state) {
     digests.onCorruptionReported(server, state.damaged());
     digests.onIndexMismatchReported(server, state.request() != 0);
@@ -212,7 +213,8 @@ public final class SnapshotManager {
     return sending.isPresent() || catchingUp.isPresent();
   }
 
-  /// Starts and ends transfers. Returns an event for the core, if there is one.
+  /// Starts and ends snapshot transfers. Returns an event that hands over the primary role if
+  /// another voter's database is more likely to be correct, and empty otherwise.
   public Optional<Event> onTime(long nowNanos) {
     compaction.onTime(nowNanos, replica);
     // Discard the results of servers that have been removed or replaced.
@@ -379,7 +381,8 @@ public final class SnapshotManager {
     commitIndexBefore = replica.commitIndex();
   }
 
-  /// Handles the receiver's response. Returns an event for the core, if there is one.
+  /// Handles a response from the member that is receiving a snapshot. Returns `Event.SnapshotEnded`
+  /// for the core if the member reports that the transfer has ended, and empty otherwise.
   public Optional<Event> onAck(ServerId from, PeerFrame.SnapshotAck ack) {
     if (sending.filter(s -> s.transfer().to().equals(from)).isEmpty()
         || ack.term() != replica.term()) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// yet. Keeps as many parts in flight as the link can carry without delaying heartbeats. Runs on a
 /// worker thread; the replica thread reads its progress.
 final class SnapshotTransfer implements Workers.Work {
-  /// The offer is sent again if nothing has been sent to the receiver for this long.
+  /// The snapshot is offered again if nothing has been sent to the receiver for this long.
   private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// Maximum bytes in flight. The receiver has to buffer them.
@@ -43,7 +43,8 @@ final class SnapshotTransfer implements Workers.Work {
   private final Peers peers;
   private final LongSupplier nanoTime;
 
-  /// The receiver's latest request, until the worker takes it.
+  /// The receiver's latest request for snapshot parts. It is held here until the worker thread
+  /// takes it.
   private final AtomicReference<Optional<Request>> request =
       new AtomicReference<>(Optional.empty());
 
@@ -161,8 +162,9 @@ final class SnapshotTransfer implements Workers.Work {
   /// a part in flight, the report acknowledges that part and all earlier parts. Otherwise the
   /// transfer may have to restart from the reported position.
   ///
-  /// The receiver repeats a position only when it responds to an offer. Links preserve order, so a
-  /// repeated position means that the parts sent before the offer were lost.
+  /// The receiver reports the same position twice only when this server has offered the snapshot
+  /// again. Links preserve order, so any parts that were sent before that offer and are still
+  /// unacknowledged were lost.
   private void onReached(Request requested, long now) {
     Optional<Sent> arrived =
         sent.stream().filter(part -> part.to().equals(requested.reached())).findFirst();

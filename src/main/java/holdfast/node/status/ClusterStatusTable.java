@@ -56,7 +56,7 @@ public final class ClusterStatusTable {
   /// @param nanos when the ack arrived
   private record LastAck(PeerMessage.HeartbeatAck ack, PeerFrame.Report report, long nanos) {}
 
-  /// The values of this server's own row.
+  /// The values for this server's own row in the STATUS table.
   ///
   /// @param lagMs how long this server has been behind the commit index, or 0 if it is up to date
   record Own(
@@ -126,7 +126,8 @@ public final class ClusterStatusTable {
     }
   }
 
-  /// Returns true if no quorum can store entries because other servers' disks are full.
+  /// Returns true if some other server's disk is full, and the connected voters that can still
+  /// store entries are too few for a quorum.
   public boolean lacksDiskSpace(Replica replica) {
     if (full.isEmpty()) {
       return false;

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 /// @param retired the servers that a committed change has removed permanently
 /// @param clusterId empty until this server has applied the bootstrap entry
 /// @param failuresTolerated how many more voters can fail without stopping writes
-/// @param failuresAwaitingFiles how many of the `failuresTolerated` failures could lose an uploaded
-///   file, because too few members have all files
+/// @param failuresAwaitingFiles the amount to subtract from `failuresTolerated` to get the number
+///   of failures that all uploaded files survive; positive while too few members have all files
 /// @param solo whether this server continues alone, with the only copy of acknowledged writes
 /// @param why the reason for having no primary
 /// @param fault why this server cannot serve clients; unlike `avoided`, this is set even if all

@@ -272,9 +272,9 @@ public final class ClusterViews {
     return all;
   }
 
-  /// Returns how many of the `tolerated` server failures could lose an uploaded file, because too
-  /// few members have all files. If the result is positive, the primary adds a warning that lists
-  /// the members with missing files.
+  /// Returns the amount to subtract from `tolerated` to get the number of server failures that all
+  /// uploaded files survive (see `FileCoverage.withheld`). If the result is positive, the primary
+  /// adds a warning that lists the members with missing files.
   private int awaitingFiles(Replica replica, int tolerated, List<Condition> warnings) {
     files.onTime(replica.commitIndex(), nanoTime.getAsLong());
     if (replica.role() != Role.PRIMARY) {
@@ -313,7 +313,7 @@ public final class ClusterViews {
 
   private void log(List<Condition> warnings, Optional<Condition> why) {
     long now = nanoTime.getAsLong();
-    // For a server without a cluster, ClusterBootstrap logs the reason.
+    // If this server has no cluster yet, ClusterBootstrap logs why there is no primary.
     if (current.primary().isPresent() || current.clusterId().isEmpty()) {
       lostNanos = Optional.empty();
     } else if (lostNanos.isEmpty()) {

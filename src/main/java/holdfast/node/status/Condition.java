@@ -231,7 +231,7 @@ public sealed interface Condition {
     }
   }
 
-  /// An index is corrupt, but the rows are intact.
+  /// An SQL index is corrupt, but the rows of its table are intact.
   record IndexCorrupt(ServerId server) implements Condition {
     @Override
     public String text() {
@@ -240,7 +240,8 @@ public sealed interface Condition {
     }
   }
 
-  /// An index and the rows disagree, and it is not yet known which of them is corrupt.
+  /// An SQL index disagrees with the rows of its table, and it is not yet known whether the index
+  /// or the table is corrupt.
   ///
   /// @param restoreFrom the database file if the cluster has no other member, otherwise empty
   record IndexMismatch(ServerId server, String fault, Optional<Path> restoreFrom)
@@ -479,8 +480,8 @@ public sealed interface Condition {
     }
   }
 
-  /// Only two voters are left, because the members listed in `absent` are down and have lost their
-  /// votes.
+  /// Only two voters are left, because the members listed in `absent` are down and have been
+  /// demoted to learners.
   record WithoutVote(
       ServerId server, List<ServerId> absent, List<ServerId> voters, Duration takeover)
       implements SeenByPrimary {
@@ -646,9 +647,10 @@ public sealed interface Condition {
     }
   }
 
-  /// The server has no data, but there is older data on its machine.
+  /// The server's data directory is empty, but there is older data on its machine.
   ///
-  /// @param data describes the data next to its directory (`DirectoryContent`)
+  /// @param data describes the older data, which was found next to the data directory
+  ///   (`DirectoryContent`)
   record OldDataPresent(ServerId server, String data) implements Condition {
     @Override
     public String text() {
@@ -657,10 +659,10 @@ public sealed interface Condition {
     }
   }
 
-  /// The server has no data, and `peer` belongs to a cluster.
+  /// The server has no data, and another server, `peer`, already belongs to a cluster.
   ///
   /// @param address the address of `server`, if it is in the config file
-  /// @param rejection why `peer` rejects the server, or empty if it accepts it as a member
+  /// @param rejection why `peer` rejects `server`, or empty if `peer` accepts `server` as a member
   record ClusterExists(
       ServerId server,
       Optional<Member> address,
@@ -699,7 +701,7 @@ public sealed interface Condition {
     }
   }
 
-  /// The peer `server` rejects the local server, although other members accept it.
+  /// The peer `server` rejects the local server, although other members accept the local server.
   record RejectedByPeer(ServerId server, PeerLinks.Rejection rejection) implements Condition {
     @Override
     public String text() {

@@ -47,9 +47,9 @@ public final class ElectionLog {
   /// Whether the process of `primary` is known to have exited.
   private boolean hasExited;
 
-  /// The server to which `primary` is transferring its role, or empty if no transfer is in
-  /// progress. While this server is the primary, the successor is not tracked: the field then holds
-  /// this server's own id, only to mark that a transfer is in progress.
+  /// The server to which `primary` is handing over its role, or empty if no hand-over is in
+  /// progress. If this server is the one handing over, the field holds this server's own id instead
+  /// of the target's, and only shows that a hand-over is in progress.
   private Optional<ServerId> successor = Optional.empty();
 
   /// The voters that granted their vote to this server, in `votesTerm`.

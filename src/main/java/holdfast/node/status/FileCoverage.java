@@ -14,16 +14,17 @@ import java.util.concurrent.TimeUnit;
 ///
 /// The `files` thread reports this server's files. Everything else is owned by the replica thread.
 public final class FileCoverage {
-  /// Interval at which the commit index is sampled. A file becomes due between one and two
-  /// intervals after it was committed. Members normally fetch it much sooner.
+  /// Interval at which the commit index is sampled. Every member is expected to have an uploaded
+  /// file between one and two intervals after the commit of the entry that references it. Members
+  /// normally fetch the file much sooner.
   static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private volatile boolean hasFiles;
   private volatile long heldIndex;
 
-  /// The commit index at the second most recent sample. Every member should by now have the files
-  /// that the log references up to this index. `sampledIndex` is the commit index at the most
-  /// recent sample.
+  /// The commit index is sampled every `GRACE_NANOS`. `sampledIndex` is the latest sample, and
+  /// `dueIndex` is the one before. Every member should by now have the files that the log
+  /// references up to `dueIndex`.
   private long dueIndex;
 
   private long sampledIndex;
@@ -68,9 +69,11 @@ public final class FileCoverage {
     return !hasFiles || held >= Math.max(dueIndex, membershipIndex);
   }
 
-  /// Returns how many of the `tolerated` server failures could lose an uploaded file, because too
-  /// few members have all files.
+  /// Returns the amount by which missing copies of uploaded files reduce the cluster's fault
+  /// tolerance. For example, if the log survives two server failures but the files survive only
+  /// one, the result is 1.
   ///
+  /// @param tolerated the number of server failures that the log survives
   /// @param held the `heldIndex` of each member that is up
   int withheld(int tolerated, Collection<Long> held, long membershipIndex) {
     long complete = held.stream().filter(index -> isComplete(index, membershipIndex)).count();

@@ -36,7 +36,9 @@ public final class HealthMonitor {
   /// `LAG_NANOS_MIN`.
   private final Map<ServerId, Goal> goals = new HashMap<>();
 
-  /// @param sinceNanos when the entry `index` was seen to be committed
+  /// A committed log index that a backup is expected to reach.
+  ///
+  /// @param sinceNanos when this server saw that the entry at `index` was committed
   /// @param held the backup's match index at that time
   private record Goal(long index, long sinceNanos, long held) {}
 

@@ -41,8 +41,8 @@ public final class WarningText {
         .filter(text -> !text.isEmpty());
   }
 
-  /// Merges warning lines that have the same body into one line. If this server reports the warning
-  /// too, its line must be last in `equal`, and may lack the `server N:` prefix.
+  /// Merges the warning lines in `equal`, which all have the same body, into one line. If one of
+  /// them is this server's own warning, it must come last, and it may lack the `server N:` prefix.
   private static String merge(List<String> equal) {
     String others =
         equal.subList(0, equal.size() - 1).stream()

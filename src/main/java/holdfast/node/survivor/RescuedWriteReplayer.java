@@ -210,7 +210,8 @@ public final class RescuedWriteReplayer {
     }
   }
 
-  /// Returns the unreplayable writes after `position`, oldest first.
+  /// Returns up to `max` of the rescued writes that could not be replayed, oldest first, starting
+  /// after `position`.
   public List<UnreplayableWrite> unreplayable(long position, int max) {
     return rescue.unreplayable(position, max);
   }

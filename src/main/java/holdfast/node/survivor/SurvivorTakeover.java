@@ -58,7 +58,8 @@ public final class SurvivorTakeover {
     this.stamp = stamp;
   }
 
-  /// Returns an event for the core, if this server must continue alone now.
+  /// Returns the event that makes the core create a new timeline if this server must now continue
+  /// alone, and empty otherwise.
   public Optional<Event> onTime(long now) {
     completeRequest(now);
     if (takeover.isEmpty() || replica.role() == Role.PRIMARY) {
@@ -142,7 +143,8 @@ public final class SurvivorTakeover {
                 : Optional.empty());
   }
 
-  /// Returns true if this server continues alone and has recorded that on disk.
+  /// Returns true if this server is the primary and only voter of a timeline, and has committed an
+  /// entry of its own term.
   private boolean isAlone() {
     return replica.isSolo() && replica.committedInOwnTerm();
   }

@@ -20,7 +20,7 @@ public record JointMembership(Membership before, Membership latest) {
     return !before.equals(latest);
   }
 
-  /// Returns whether `id` is in either membership.
+  /// Returns whether `id` is a member of `latest` or of `before`.
   public boolean contains(ServerId id) {
     return latest.member(id).isPresent() || before.member(id).isPresent();
   }

@@ -24,7 +24,8 @@ public final class ReplicatedLog {
 
   private final EntryWindow window;
 
-  /// Entries appended since `takeUnsaved`: the tail of `window`.
+  /// The entries appended since the last call of `takeUnsaved`. They are also the last entries of
+  /// `window`.
   private final List<LogEntry> unsaved = new ArrayList<>();
 
   private final boolean hasState;
@@ -50,7 +51,7 @@ public final class ReplicatedLog {
   /// The last index that `cachedBytes` accounts for. All entries up to it are applied and synced.
   private long cachedIndex;
 
-  /// Bytes of commands in the window that are applied and synced.
+  /// The total size of the commands in `window` that are both applied and synced.
   private long cachedBytes;
 
   public ReplicatedLog(
@@ -340,8 +341,8 @@ public final class ReplicatedLog {
   }
 
   private List<LogEntry> entriesOnDisk(long fromIndex, int entriesMax, long bytesMax) {
-    // Read only the entries before the in-memory window. From there on, the disk may still hold old
-    // entries that have been replaced in memory.
+    // Read from disk only the entries before the in-memory window. At the indexes that the window
+    // covers, the disk may still hold old entries that have been replaced in memory.
     int max = (int) Math.min(entriesMax, window.firstIndex() - fromIndex);
     List<LogEntry> found = reader.read(fromIndex, max, bytesMax);
     Check.that(

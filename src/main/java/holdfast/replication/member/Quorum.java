@@ -27,8 +27,8 @@ public final class Quorum {
     return count >= membership.quorum();
   }
 
-  /// Returns the highest index that is stored on a quorum of each of the two memberships. The
-  /// commit index may advance at most to this index.
+  /// Returns the highest log index that is stored on a quorum of `joint.latest()` and also on a
+  /// quorum of `joint.before()`. The commit index may advance at most to this index.
   public static long index(JointMembership joint, ToLongFunction<ServerId> match) {
     long index = index(joint.latest(), match);
     return joint.pending() ? Math.min(index, index(joint.before(), match)) : index;
