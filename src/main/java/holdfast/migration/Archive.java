@@ -67,8 +67,8 @@ final class Archive implements Closeable {
   private static final Pattern MAC_METADATA =
       Pattern.compile("^__MACOSX/|(^|/)\\.(_[^/]*|DS_Store)$");
 
-  /// The maximum length of a file's path. Longer paths are not converted to Unicode NFC. The value
-  /// matches the path limit of macOS, because only file names from macOS need that conversion.
+  /// The length of the longest path that is converted to Unicode NFC. The value matches the path
+  /// limit of macOS, because only file names from macOS need that conversion.
   private static final int PATH_CHARACTERS_MAX = 1_024;
 
   private static final JsonMapper JSON =

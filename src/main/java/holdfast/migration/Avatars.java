@@ -85,7 +85,7 @@ final class Avatars {
     BufferedImage small = scale(reader.read(0, middle));
     String original = Base64.getEncoder().encodeToString(file);
     if (width == height && ImportAdmin.isAvatar(original)) {
-      // Re-encoding would only lose quality.
+      // The original is already a valid avatar, so re-encoding it would only lose quality.
       return Optional.of(original);
     }
     for (float quality : QUALITIES) {

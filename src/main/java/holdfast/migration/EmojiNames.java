@@ -36,8 +36,9 @@ final class EmojiNames {
 
   private EmojiNames() {}
 
-  /// Registers the names of one emoji. GitHub's names are included because Mattermost accepts them
-  /// too. If a name is in both sets, Slack's meaning takes precedence.
+  /// Registers the Slack and GitHub names of one emoji. GitHub's names are included because
+  /// Mattermost accepts them too. If Slack and GitHub use a name for different emoji, Slack's
+  /// meaning takes precedence.
   private static void learn(JsonNode item) {
     String emoji = item.path("emoji").asString();
     for (JsonNode alias : item.path("slackAliases")) {

@@ -11,9 +11,9 @@ final class HeapBudget {
   /// the parser copies it several times.
   private static final int HEAP_BYTES_PER_RECORD_BYTE = 14;
 
-  /// The heap to allow for each token of a JSON record, in bytes. A parsed token takes at most 100
-  /// bytes. This value is larger because the token limit is computed from the size of the whole
-  /// heap, although a record may use only part of the heap.
+  /// The size of the whole heap is divided by this value to get the maximum number of tokens in a
+  /// JSON record. A parsed token takes at most 100 bytes. This value is larger because a record may
+  /// use only part of the heap.
   private static final int HEAP_BYTES_PER_RECORD_TOKEN = 450;
 
   private final long heapBytes;

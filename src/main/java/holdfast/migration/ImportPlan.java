@@ -58,7 +58,8 @@ final class ImportPlan {
   private final NameTable table;
   private final String owner;
 
-  /// Usernames, `#rooms` and pairs of usernames that this plan has assigned.
+  /// The names that this plan has assigned: usernames, `#room` names and, for direct conversations,
+  /// pairs of usernames.
   private final Set<String> assigned = new HashSet<>();
 
   /// The highest numeric suffix tried so far for each name. The search for a free name resumes
@@ -100,7 +101,8 @@ final class ImportPlan {
     planConversations();
   }
 
-  /// Returns the id of an item. Clusters store these ids, so the formula must not change.
+  /// Returns the id of an imported item, such as an account or a conversation. Clusters store these
+  /// ids, so the formula must not change.
   static long item(long source, String kind, String key) {
     return Workspace.hash(source + " " + kind + " " + key);
   }
@@ -350,7 +352,8 @@ final class ImportPlan {
         .toList();
   }
 
-  /// Returns the usernames of the known people, sorted.
+  /// Returns the usernames for the person keys in `people`, sorted. Skips keys that are not in the
+  /// workspace.
   private List<String> usernames(Collection<String> people) {
     return people.stream()
         .filter(workspace.people::containsKey)

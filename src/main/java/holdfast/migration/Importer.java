@@ -39,8 +39,8 @@ import java.util.stream.Stream;
 /// changing the cluster. `write` then imports everything that is not in the cluster yet. All
 /// progress is stored in the cluster, so a new run can resume an interrupted run.
 public final class Importer implements Closeable {
-  /// The estimated overhead of one message in the database and its indexes, in bytes. The total
-  /// estimate is this value plus twice the length of the text.
+  /// The estimated overhead of one message in the database, including SQL indexes, in bytes. A
+  /// message's total size is estimated as this value plus twice the length of its text.
   private static final int MESSAGE_BYTES = 160;
 
   private final Cluster cluster;
@@ -290,8 +290,8 @@ public final class Importer implements Closeable {
     return filesNotDownloaded;
   }
 
-  /// Returns the number of linked files that can no longer be imported. An earlier run has already
-  /// imported their messages, with placeholders instead of the files.
+  /// Returns the number of linked files that can no longer be imported, because an earlier run has
+  /// already imported their messages with placeholders instead of the files.
   public long filesTooLate() {
     return filesTooLate;
   }
@@ -385,8 +385,8 @@ public final class Importer implements Closeable {
     return all;
   }
 
-  /// Adds the members and unlocks the conversation. Members join last, so that no imported message
-  /// is unread.
+  /// Adds a conversation's members, and unlocks the conversation. The members join after the
+  /// messages have been imported, so that no imported message counts as unread.
   private void open(Conversation conversation) throws IOException, InterruptedException {
     for (boolean owners : List.of(true, false)) {
       List<String> usernames = owners ? conversation.owners() : conversation.members();

@@ -430,9 +430,9 @@ final class MattermostReader {
         return Texts.reference('@', name, sigil + label) + word.substring(end);
       }
       if (sigil == (isOwn ? '#' : '~') && workspace.channels.containsKey(team + "/" + name)) {
-        // If the channel turns out to be private, the reference is replaced by the name as the
-        // author typed it. This reveals nothing new, because the readers of the post have already
-        // seen that name.
+        // If the mentioned channel turns out to be private, the post shows the channel's name as
+        // the author typed it. This reveals nothing new, because the readers of the post have
+        // already seen that name in Mattermost.
         return Texts.reference('#', name, sigil + label) + word.substring(end);
       }
       if (Character.isLetterOrDigit(word.charAt(end - 1))) {

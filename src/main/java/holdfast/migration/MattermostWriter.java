@@ -90,7 +90,7 @@ public final class MattermostWriter {
   private final Map<Long, String> usernames = new HashMap<>();
   private final Map<Long, String> channels = new HashMap<>();
 
-  /// Maps the old usernames of renamed users to their new ones.
+  /// The Mattermost usernames of the accounts that had to be renamed, by Holdfast username.
   private final Map<String, String> renamed = new HashMap<>();
 
   private final Findings changed = new Findings();

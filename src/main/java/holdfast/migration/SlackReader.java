@@ -456,8 +456,8 @@ final class SlackReader {
               String label = Objects.toString(found.group(2), "");
               boolean isCode = code.get(found.start());
               String shown = linkOrMention(target, label, isCode);
-              // If a word follows directly, insert a space. Otherwise the word would become part of
-              // the URL or the name.
+              // If a word directly follows the link or mention, insert a space. Otherwise the word
+              // would become part of the URL or of the mentioned name.
               int next = found.end() < text.length() ? text.codePointAt(found.end()) : ' ';
               boolean wouldJoin =
                   Character.isLetterOrDigit(next) && (next <= 'z' || shown.equals(target));

@@ -44,9 +44,10 @@ final class Texts {
     return "\u0002" + sigil + key + "\u001f" + fallback + "\u0003";
   }
 
-  /// Resolves references, and removes characters that a message must not contain.
+  /// Replaces the placeholders created by [#reference] with names, and removes characters that a
+  /// message must not contain.
   ///
-  /// @param names returns the name, including its sigil, for a sigil and a key
+  /// @param names maps a sigil (`@` or `#`) and a key to the name, including its sigil
   static String resolve(String text, BiFunction<Character, String, Optional<String>> names) {
     String resolved =
         text.indexOf('\u0002') < 0
@@ -128,8 +129,8 @@ final class Texts {
     List<String> parts = new ArrayList<>();
     int start = 0;
     while (start < text.length()) {
-      // Examine only as much text as one part can need. A code point takes at most two chars, so
-      // this many chars contain more than `max` code points, unless the text ends first.
+      // Examine only enough text for one part. A code point takes at most two chars, so `2 * max +
+      // 2` chars contain more than `max` code points, unless the text ends first.
       String rest = text.substring(start, Math.min(text.length(), start + 2 * max + 2));
       String part = cut(rest, max);
       int lineEnd = part.length() == rest.length() ? -1 : rest.lastIndexOf('\n', part.length());

@@ -120,7 +120,7 @@ final class Workspace implements Closeable {
   /// Who could read a channel besides its members.
   enum Access {
     EVERYBODY,
-    /// The members of its team, which was not open to everyone.
+    /// Only the members of the channel's team, because that team was not open to everyone.
     TEAM,
     NOBODY
   }
@@ -140,7 +140,8 @@ final class Workspace implements Closeable {
     String title = "";
     String topic = "";
 
-    /// Its Mattermost team or Enterprise Grid workspace, or an empty string if it has none.
+    /// The channel's Mattermost team or Enterprise Grid workspace, or an empty string if it has
+    /// none.
     String team = "";
 
     Access access = Access.NOBODY;
@@ -150,7 +151,7 @@ final class Workspace implements Closeable {
     /// authors of its posts become its members.
     boolean isListed;
 
-    /// Whether its key is the same in every export of this workspace.
+    /// Whether the channel's key is the same in every export of this workspace.
     boolean hasStableKey;
 
     boolean hasPosts;
@@ -241,8 +242,8 @@ final class Workspace implements Closeable {
   /// may supply their profile.
   void addMember(Channel channel, String key, boolean isOwner) throws ImportException {
     Person person = people.get(key);
-    // Reuse the person's own `String` instance for the key, which halves the memory that a
-    // membership takes.
+    // Reuse the person's own `String` instance for the key. This halves the memory needed for each
+    // member of a channel.
     String shared = person != null && person.key().equals(key) ? person.key() : key;
     if (channel.members.add(shared)) {
       budget.charge(

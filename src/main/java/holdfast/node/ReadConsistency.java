@@ -106,9 +106,9 @@ public final class ReadConsistency {
   public void awaitApplied(long id, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     try {
-      // `reads` sees only committed SQL transactions, but it still knows every timeline that has
-      // been applied. That is because the transaction is committed as soon as a new timeline
-      // begins.
+      // `reads` sees only committed SQL transactions, so it can lag behind the applied log. It
+      // still knows every applied timeline, because the replica thread commits its open SQL
+      // transaction as soon as it applies the start of a timeline.
       awaitIndex(() -> reads.timelines().indexOf(id), timeout);
     } catch (RequestRejectedException e) {
       if (e.code() != ErrorCode.BEHIND || !reads.timelines().isAhead(id)) {

@@ -169,8 +169,8 @@ public final class ReplicaDriver {
   private MembershipManager newMembershipManager() {
     DedupFreezePolicy freeze =
         new DedupFreezePolicy(
-            // Without a database, the next two conditions cannot be evaluated. Assuming that they
-            // are true is safe, because it only retains deduplication entries for longer.
+            // Without a database, the next two conditions cannot be evaluated, so they count as
+            // true. That is safe: at worst, deduplication entries are kept for longer.
             () -> !store.hasState() || store.chat().dedupFreeze().outside(),
             () -> !store.hasState() || mayRescue(),
             () ->
@@ -558,7 +558,7 @@ public final class ReplicaDriver {
       case PeerFrame.Presence presence -> clients.onPresence(from, presence);
       case PeerFrame.Obsolete _ -> {}
       case PeerFrame.ScrubFrame scrub -> scrubber.ifPresent(one -> one.onFrame(from, scrub));
-      // PeerLinkHandler passes these to the file service.
+      // PeerLinkHandler passes file frames directly to the file service.
       case PeerFrame.FileFrame _ -> {}
     }
   }
@@ -599,7 +599,8 @@ public final class ReplicaDriver {
     bootstrap.onLinkUp(peer, identity);
     events.add(new Event.PeerAlive(peer));
     clients.onLinkUp(peer);
-    // Send this even if the disk is not full: the last update may have been lost with the old link.
+    // Send the disk state even if the disk is not full, because the last update may have been lost
+    // when the previous link closed.
     sendDiskState(peer);
     requests.onLinkUp(peer);
   }

@@ -224,7 +224,8 @@ public final class ReplicaExecutor {
   }
 
   private void onReadWaiting() {
-    // The replica thread cannot wait for itself, so it commits immediately.
+    // A read is waiting for the open SQL transaction to commit. If that read runs on the replica
+    // thread, commit immediately, because the thread cannot wait for itself.
     if (Thread.currentThread().equals(thread)) {
       loop.commitStore();
     } else {

@@ -59,7 +59,7 @@ public final class ReplicaLoop {
   /// The retry delay is reset after this long without a failure.
   private static final long DISK_RETRY_RESET_NANOS = 60 * DISK_FULL_RETRY_NANOS;
 
-  /// A warning is logged if a pass starts at least this much later than planned.
+  /// A warning is logged if a pass of the event loop starts at least this much later than planned.
   private static final long LATE_NANOS = 1_000_000_000L;
 
   private static final Logger log = LoggerFactory.getLogger(ReplicaLoop.class);
@@ -145,7 +145,7 @@ public final class ReplicaLoop {
     return startNanos + (ticks + count) * tickNanos;
   }
 
-  /// Runs one pass.
+  /// Runs one pass, which is one iteration of the event loop.
   public void pass() {
     long deadline = nanoTime.getAsLong() + PASS_NANOS_MAX;
     boolean isFirst = ticks == 0;
@@ -275,7 +275,8 @@ public final class ReplicaLoop {
       return false;
     }
     // Decide whether the commit index must be saved now. It must be on disk before removed members
-    // are disconnected, and before a rescued write is marked as done.
+    // are disconnected, and before a rescued write (a write from a lost timeline) is marked as
+    // done.
     boolean hasRows = driver.hasRows();
     boolean savesCommit =
         hasRows || replica.committedMembership().index() > store.savedCommitIndex();

@@ -18,10 +18,10 @@ import org.eclipse.jetty.http2.frames.HeadersFrame;
 /// per connection would not be enough: if a client stops reading, Jetty still accepts its frames
 /// and queues them without limit. The charges are generous upper bounds. Thread-safe.
 final class Http2Backlog implements HTTP2Session.FrameListener {
-  /// The charge for a control frame or a header field.
+  /// The bytes charged to the memory budget for a control frame or a header field.
   static final int ITEM_BYTES = 256;
 
-  /// The charge for a stream, excluding its headers.
+  /// The bytes charged to the memory budget for a stream, excluding its headers.
   static final int STREAM_BYTES = 8 << 10;
 
   /// The number of times that a URI's length is charged, because Jetty keeps each URI in several

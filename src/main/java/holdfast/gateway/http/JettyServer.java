@@ -65,7 +65,7 @@ final class JettyServer {
   /// the memory budget. Further sockets wait in the kernel's backlog.
   private static final int HAND_OVERS_MAX = 64;
 
-  /// Interval between two checks of the connections' deadlines and charges.
+  /// Interval at which each connection's deadlines and charged memory are checked.
   private static final Duration SWEEP_INTERVAL = Duration.ofMillis(500);
 
   /// How often a thread that waits to hand a socket to Jetty checks whether the selector has

@@ -34,8 +34,8 @@ final class ReadScheduler implements AutoCloseable {
   private long turns;
   private int busyThreads;
 
-  /// @param backPressure is called after every `TASKS_PER_BATCH` tasks. It blocks until other
-  ///   threads have caught up with the work that the turns have passed to them.
+  /// @param backPressure is called after every `TASKS_PER_BATCH` tasks. The tasks pass work to
+  ///   other threads, and `backPressure` blocks until those threads have caught up.
   ReadScheduler(String threadName, int threadsMax, Runnable backPressure) {
     this.backPressure = backPressure;
     this.threadsMax = threadsMax;
@@ -45,7 +45,7 @@ final class ReadScheduler implements AutoCloseable {
 
   /// Queues a connection's turn, which must not block or throw.
   ///
-  /// @param origin see `Origin`
+  /// @param origin the client's address; see `Origin`
   synchronized void submit(String origin, Runnable turn, boolean isFirst) {
     (isFirst ? firstTurns : laterTurns).add(origin, turn);
     startThread();

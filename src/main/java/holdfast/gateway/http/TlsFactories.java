@@ -111,9 +111,8 @@ final class TlsFactories {
       try {
         limits.onControl(result.bytesProduced() == 0 ? result.bytesConsumed() : 0);
       } catch (SSLException e) {
-        // Close the socket first. Jetty would otherwise wait until the client has read the
-        // responses
-        // to all key updates, and keep them in memory meanwhile.
+        // Close the socket before throwing. Otherwise Jetty would keep its responses to the
+        // client's TLS key updates in memory until the client has read them all.
         getEndPoint().close(e);
         throw e;
       }

@@ -329,7 +329,7 @@ record EventLines(
         .toList();
   }
 
-  /// Returns the IRC target (a channel or a nick) for an action of `sender` in a conversation.
+  /// Returns the IRC target (a channel or a nick) of a line that `sender` sends to a conversation.
   String target(String conversation, String sender) {
     if (conversation.startsWith("#")) {
       return conversation;

@@ -46,7 +46,8 @@ final class EventStream {
 
   /// Starts delivering events.
   ///
-  /// @param until the cursor of the last event that precedes the client's list of rooms
+  /// @param until the cursor of the last event that happened before the client was sent its list of
+  ///   rooms
   void open(String until) {
     missedUntil = until;
     isOpen = true;
@@ -116,7 +117,8 @@ final class EventStream {
       lines = join(lines, show(message.cursor(), personal));
     }
     if (client.has(Capability.CHATHISTORY)) {
-      // A client with CHATHISTORY tracks its own position, so it needs no PING.
+      // A client with CHATHISTORY tracks its own position in the event stream. It needs no PING to
+      // confirm which messages it has received.
       return lines;
     }
     Optional<ServerLine> ping = deviceCursor.onWritten(message.cursor());
@@ -170,8 +172,8 @@ final class EventStream {
         : client.isOwn(request) && !isToSelf;
   }
 
-  /// Returns whether the client was already sent this user's QUIT. IRC sends QUIT once, not once
-  /// per room.
+  /// Returns whether the client was already sent the QUIT line for this event. A user who is gone
+  /// causes one event per room, but an IRC client expects only one QUIT.
   private boolean isQuitShown(ServerEvent.Room room) {
     if (!room.gone()) {
       return false;
@@ -195,7 +197,8 @@ final class EventStream {
           if (!client.rooms().add(room.room())) {
             return NOTHING;
           }
-          // The account joined from another client. Send the topic and names after the JOIN line.
+          // The user joined the room from another of their clients. Send this client the room's
+          // topic and member names after the JOIN line.
           client.sendUnsolicited(reply -> {
             reply.awaitEvents(() -> {});
             new RoomCommands(reply).topicAndNames(room.room());

@@ -166,7 +166,7 @@ final class History {
             return row.last().isEmpty() || time.applyAsLong(row) > since;
           });
     } catch (RejectedException _) {
-      // Send the conversations found so far.
+      // Ignore the rejection, and send the conversations found so far.
     }
     String server = reply.client().server();
     batch(

@@ -179,7 +179,8 @@ final class IrcClient {
     isRegistered = true;
     shared.profiles().add(this);
     if (channel.isClosed()) {
-      // `onClosed` may have run before the client was added, so remove it here.
+      // `onClosed` may have run before this client was added to the profiles. Remove the client
+      // here, because nothing else would.
       shared.profiles().remove(this);
     }
   }
@@ -303,7 +304,7 @@ final class IrcClient {
         task = tasks.poll();
       }
       if (task == null) {
-        return; // A nested call has already run the rest.
+        return; // A nested `runWaiting` has run the remaining tasks.
       }
       try {
         task.run();
@@ -336,7 +337,7 @@ final class IrcClient {
       try {
         return result.get(CHECK_MS, TimeUnit.MILLISECONDS);
       } catch (TimeoutException | ExecutionException _) {
-        // The loop condition handles both.
+        // After a timeout, keep waiting. After a failure, the loop ends and `join` throws.
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         break;

@@ -51,7 +51,7 @@ final class MessageCommands {
           send(to.get(), text.get(), repliedTo(line, to.get()), true);
         }
       } catch (InvalidRequestException | RejectedException _) {
-        // NOTICE gets no error reply either.
+        // Ignore the failure, because NOTICE never gets a reply, not even an error.
       }
     }
   }

@@ -22,7 +22,8 @@ final class Multiline {
     String name = line.param(0).orElse("");
     if (name.startsWith("+")) {
       if (line.param(1).orElse("").equals("draft/multiline") && line.param(2).isPresent()) {
-        // The labeled reply is sent at the end of the batch.
+        // Do not reply to this line's label yet. The labeled reply is sent when the client ends the
+        // batch.
         reply.setLabel(Optional.empty());
         open = Optional.of(new Batch(name.substring(1), line, new ArrayList<>()));
       } else {

@@ -81,7 +81,7 @@ final class Profiles {
 
   private void notifyAway(IrcClient client, Connected account) {
     if (account.clients().isEmpty()) {
-      return; // A presence event reports the disconnect.
+      return; // The account is now offline, which a presence event reports.
     }
     ServerLine line =
         of(client.nick())

@@ -30,7 +30,7 @@ import java.util.function.Function;
 /// is changing its primary or is busy, it is retried with the same request_id for up to a minute.
 /// No further line is read from the client meanwhile, so commands stay in order.
 final class Reply {
-  /// The page size of requests.
+  /// The number of rows to request at a time when a list is fetched in pages.
   static final int PAGE = 200;
 
   /// How long a request is retried.
@@ -63,7 +63,8 @@ final class Reply {
 
   private Optional<String> label = Optional.empty();
 
-  /// The name of the batch, once part of a labeled reply has been sent.
+  /// The name of the IRC batch that wraps a labeled reply. Empty until the first part of the reply
+  /// has been sent.
   private Optional<String> batch = Optional.empty();
 
   /// For a labeled reply, the log position of the last write made by the command. The events caused

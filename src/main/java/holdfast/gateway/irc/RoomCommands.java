@@ -127,8 +127,8 @@ final class RoomCommands {
   /// a creation fails because the room already exists.
   private boolean enter(ClientRequest.RoomWrite write, String room) throws RejectedException {
     try {
-      // Send the JOIN line as soon as the OK arrives. The event for this join follows the OK, and
-      // is suppressed because the room is then already in `client.rooms()`.
+      // Send the JOIN line as soon as the OK arrives. The event for this join arrives after the OK.
+      // It causes no second JOIN line, because the room is by then in `client.rooms()`.
       reply.request(
           write,
           () -> {
@@ -344,7 +344,8 @@ final class RoomCommands {
 
   private void invite(String room, String who) {
     if (write(new ClientRequest.Invite(client.newWrite(), room, who), room, who)) {
-      // Inviting a member is allowed in Holdfast, but is an error on IRC.
+      // Holdfast accepts an invitation for a user who is already in the room, but IRC clients
+      // expect an error in that case.
       List<String> members = new ArrayList<>();
       members(room, member -> members.add(member.username()));
       reply.numeric(

@@ -120,8 +120,8 @@ final class ServerQueries {
     reply.line("PONG", reply.client().server(), line.params().getFirst());
   }
 
-  /// Handles QUIT. The session closes the connection right after the OK, so the reply is sent from
-  /// the callback.
+  /// Handles QUIT. The session closes the connection right after it responds with OK. The reply is
+  /// therefore sent from the request's callback, which runs before the connection closes.
   static void quit(Reply reply) {
     try {
       reply.request(

@@ -436,8 +436,7 @@ final class SignIn {
       events.deviceCursor().onWritten(own.cursor()).ifPresent(reply::line);
     }
     // Log in a second time, because only a LOGIN can restart the event stream at a chosen cursor.
-    // The client gets no duplicates, because `EventStream` has dropped all events since the first
-    // LOGIN.
+    // The client gets no duplicates, because `EventStream` has delivered no events to it yet.
     String cursor = tracksOwnCursor ? own.cursor() : storedCursor.orElse(own.cursor());
     reply.request(
         new ClientRequest.Login(

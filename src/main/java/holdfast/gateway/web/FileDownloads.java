@@ -166,7 +166,8 @@ public final class FileDownloads {
             "Content-Disposition",
             (type.isImage() ? "inline" : "attachment") + "; filename*=UTF-8''" + name)
         .with("Content-Security-Policy", "default-src 'none'; sandbox")
-        // Make browsers revalidate their copy, so that access ends when the session does.
+        // Make browsers revalidate their cached copy, so that a user loses access to the file when
+        // their session ends.
         .with("Cache-Control", "private, no-cache")
         .with("Accept-Ranges", "bytes");
   }

@@ -277,7 +277,7 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private final class Messages implements FrameWriter.Sink {
     @Override
     public void write(List<byte[]> lines) throws IOException {
-      // The last line of a closing connection may be empty.
+      // Skip empty lines. The last line queued for a closing connection may be empty.
       List<byte[]> texts = lines.stream().filter(line -> line.length > 0).toList();
       for (int i = 0; i < texts.size(); i++) {
         writeFrame(textFrame(texts.get(i)), i < texts.size() - 1);

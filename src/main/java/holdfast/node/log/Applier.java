@@ -33,7 +33,8 @@ public final class Applier {
 
   private static final long BYTES_MAX = 4L << 20;
 
-  /// The number of periodic digests kept for comparison with backups that lag a little.
+  /// A periodic digest is recorded every `DIGEST_INTERVAL` entries. This many of them are kept, for
+  /// comparison with the digests of backups that lag a little.
   private static final int DIGESTS_KEPT = 256;
 
   /// The number of recent entries for which a digest is kept, in addition to the periodic digests.

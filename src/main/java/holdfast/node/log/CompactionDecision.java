@@ -15,7 +15,8 @@ record CompactionDecision(long upTo, Reason reason) {
     APPLIED_BY_ALL,
     /// The entries are old, and the grace period for members that lack them has ended.
     GRACE_PERIOD_OVER,
-    /// The entries are old, but a member lacks them and may still fetch them.
+    /// The entries exceed the maximum age, but are kept because a cluster member lacks them and may
+    /// still fetch them.
     KEPT_FOR_MEMBER
   }
 

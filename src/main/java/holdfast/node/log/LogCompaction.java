@@ -130,8 +130,8 @@ public final class LogCompaction {
             gracePeriod.fetchable()));
   }
 
-  /// Returns the index of the last old entry between `first` and `last`, or 0 if there is none. A
-  /// binary search works because entry times never decrease.
+  /// Returns the index of the last entry between `first` and `last` that exceeds the maximum age,
+  /// or 0 if there is none. A binary search works because entry times never decrease.
   private long lastOld(long first, long last) {
     if (first > last || !isOld(first, last)) {
       return 0;

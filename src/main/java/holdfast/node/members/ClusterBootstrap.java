@@ -36,8 +36,8 @@ public final class ClusterBootstrap {
   /// How long an operator's bootstrap request stays in effect.
   static final long REQUEST_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /// The reason why this server is waiting for a cluster is logged only after it has applied for
-  /// this long. A short wait is normal, because servers never start at exactly the same time.
+  /// How long this server must wait for a cluster, for one and the same reason, before it logs that
+  /// reason. A short wait is normal, because servers never start at exactly the same time.
   static final long LOG_AFTER_NANOS = 3_000_000_000L;
 
   /// A single-server cluster counts as unused only if its log has at most this many entries. An
@@ -229,7 +229,8 @@ public final class ClusterBootstrap {
         : Optional.empty();
   }
 
-  /// Completes or expires an operator's request, and logs why this server is waiting.
+  /// Completes or expires an operator's bootstrap request, and logs why this server is still
+  /// waiting for a cluster.
   public void onTime(long now) {
     request
         .flatMap(pending -> resultOf(pending, now))

@@ -26,7 +26,8 @@ public final class ClusterClock {
   /// A voter's clock reading is valid for this long.
   private static final long READING_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-  /// If the time is ahead of the median by more than this, it runs `SLOWDOWN_FACTOR` times slower.
+  /// If the cluster time is ahead of the median of the voters' clocks by more than this, the
+  /// cluster time runs `SLOWDOWN_FACTOR` times slower.
   private static final long AHEAD_MAX_MS = 100;
 
   private static final int SLOWDOWN_FACTOR = 10;

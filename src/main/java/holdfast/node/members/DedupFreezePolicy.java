@@ -27,9 +27,9 @@ public final class DedupFreezePolicy {
     return frozen.getAsBoolean();
   }
 
-  /// Returns true if expiry must be frozen once the membership `next` replaces `current`. Expiry is
-  /// frozen while a member has no vote, and until that member has regained its vote and replayed
-  /// all its writes.
+  /// Returns true if the expiry of deduplication entries must be frozen once the membership `next`
+  /// replaces `current`. The freeze starts when a member has no vote. It lasts until that member
+  /// has regained its vote and replayed all its writes.
   ///
   /// The freeze ends early if the retained log or the deduplication table reaches its size limit.
   /// It does not start again until the next membership change.

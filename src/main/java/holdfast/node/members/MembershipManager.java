@@ -42,7 +42,7 @@ public final class MembershipManager {
   /// How long a change may take before its outcome is reported as unknown.
   static final long CHANGE_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /// Interval between two requests to the primary.
+  /// Interval at which a pending membership change is sent to the primary again.
   static final long RETRY_INTERVAL_NANOS = 100_000_000L;
 
   /// How long STATUS keeps showing a warning about a server from another cluster, counted from that
@@ -309,7 +309,8 @@ public final class MembershipManager {
   /// Logs what has changed in the committed membership.
   private void logCommitted() {
     Membership now = replica.appliedMembership();
-    // The initial membership comes from the config file, and was never committed.
+    // Do not log the change from the initial membership, which comes from the config file and was
+    // never committed.
     if (logged.filter(Membership::isBootstrapped).isPresent() && !logged.get().equals(now)) {
       List<String> changes = now.changesSince(logged.get());
       if (!changes.isEmpty()) {

@@ -19,7 +19,7 @@ final class SlowDiskMonitor {
   /// How many times faster the successor's disk must be.
   static final long FASTER_FACTOR_MIN = 4;
 
-  /// Minimum interval between attempts.
+  /// Minimum interval between attempts to transfer the primary role.
   static final long ATTEMPT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final Logger log = LoggerFactory.getLogger(SlowDiskMonitor.class);
