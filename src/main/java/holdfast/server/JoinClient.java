@@ -62,11 +62,11 @@ public final class JoinClient {
         own, seed.substring(0, colon).replaceAll("[\\[\\]]", ""), port.getAsInt());
   }
 
-  /// Returns the new member with the address from the command line.
+  /// Creates the `Member` for a new server from the address given on the command line.
   ///
   /// @param address HOST:CLIENT_PORT:PEER_PORT
   /// @throws ConfigException if the address is malformed, or the host is another machine and there
-  ///   is no secret
+  ///   is no cluster secret
   public static Member at(ServerConfig config, ServerId id, String address) throws ConfigException {
     return MemberReader.newMember(
         new ConfigValue("server " + id, address, "on the command line"),
@@ -107,8 +107,9 @@ public final class JoinClient {
     };
   }
 
-  /// Sends JOIN, and retries after a failure. The seed may still be starting, and a cold JVM may be
-  /// too slow for the handshake timeout.
+  /// Sends JOIN to the seed (the member that this server contacts to join), and retries after a
+  /// failure. An attempt can fail because the seed is still starting, or because a JVM that has
+  /// just started is too slow to finish the handshake in time.
   private HandshakeFrame sendJoin(
       ServerConfig config, ClusterSecret secret, SqliteStore store, int attempt)
       throws StartException {

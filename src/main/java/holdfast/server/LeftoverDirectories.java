@@ -69,8 +69,8 @@ public final class LeftoverDirectories {
       throw new StartException(StartException.FAILED, FileOwner.describe(e));
     }
     // Allow this server to start without data if the config file lists servers on other machines.
-    // This server then cannot bootstrap a new cluster on its own, and it may be a legitimate
-    // replacement for the unlisted server.
+    // This server then cannot bootstrap a new cluster on its own. It may also be a legitimate
+    // replacement for the server whose data is ignored.
     if (!ignored.isEmpty()
         && named.stream().noneMatch(LeftoverDirectories::isUsed)
         && config.servers().stream().allMatch(config::isLocal)) {

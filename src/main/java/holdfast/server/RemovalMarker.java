@@ -20,7 +20,9 @@ final class RemovalMarker {
 
   private RemovalMarker() {}
 
-  /// @param message the cluster's rejection message
+  /// Writes the marker file into `directory`.
+  ///
+  /// @param message the message with which the cluster rejected this server
   static void write(Path directory, String message) {
     Path file = directory.resolve(FILE);
     try {
@@ -40,7 +42,8 @@ final class RemovalMarker {
     }
   }
 
-  /// Returns the cluster's rejection message if the server of this directory was removed.
+  /// Returns the message with which the cluster rejected the server that owns `directory`. Returns
+  /// empty if the directory has no marker file.
   static Optional<String> read(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     return Files.exists(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();

@@ -41,9 +41,9 @@ final class StartingPeerPort implements AutoCloseable {
   static Optional<StartingPeerPort> open(
       ServerConfig config, ServerId self, ClusterSecret secret, InstantSource clock) {
     try {
-      // Do not open the port if the data directory has no accounts. Such a directory opens quickly.
-      // Its cluster must also not be announced, because this server may still discard that cluster
-      // as unused.
+      // Do not open the port if the data directory has no accounts. Such a directory opens quickly,
+      // so the port is not needed. The port would also tell other servers about the directory's
+      // cluster, which this server may still discard as unused.
       Optional<DirectorySummary> summary =
           DirectorySummary.inspect(config.directory(self)).filter(stored -> stored.accounts() > 0);
       if (summary.isEmpty()) {

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 /// Opens a server's data directory. While that is in progress, a [StartingPeerPort] tells the other
 /// servers which cluster this server belongs to.
 final class StoreOpener {
-  /// Maximum number of recent messages whose index entries are kept only in memory. A higher value
-  /// means less work per message, but a slower server start. At this limit, the entries take about
-  /// 30 MB if each message is in a different conversation.
+  /// Maximum number of recent messages that are indexed only in memory, and not yet in the
+  /// database. A higher value means less work per message, but a slower server start. At this
+  /// limit, the in-memory index takes about 30 MB if each message is in a different conversation.
   private static final int INDEX_TAIL_MAX = 524_288;
 
   /// Maximum number of reads queued for the read pool. Further reads fail with BUSY.

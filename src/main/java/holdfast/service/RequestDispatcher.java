@@ -261,9 +261,9 @@ final class RequestDispatcher implements ChatService {
   private void write(Responder responder, ClientRequest.Write write) {
     ClientConnection connection = responder.connection();
     if (gate.isStalled()) {
-      // Close the connection, so that none of its later writes can be applied before this rejected
-      // write. Closing is not normally needed, because the replica thread holds back later writes
-      // until the client has retried the rejected write. A stalled replica thread cannot do that.
+      // Reject the write and close the connection, so that the connection's later writes cannot be
+      // applied before the client retries this write. Normally, the replica thread preserves that
+      // order by holding back the later writes, but it cannot do so while it is stalled.
       responder.reject(RequestGate.diskStalled());
       connection.closeWith(
           ErrorCode.SHUTTING_DOWN, "the disk of this server does not respond; use another server");

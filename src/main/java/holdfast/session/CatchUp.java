@@ -133,15 +133,16 @@ final class CatchUp {
     return retryWhileBusy(
         connection,
         () -> {
-          // The position may refer to a command whose SQL transaction is still open, so wait for
-          // that transaction to commit.
+          // The position `after` may refer to a command that is applied but not yet committed to
+          // SQLite. Wait for the SQL commit, so that the read sees that command.
           reads.awaitAnnounced();
           return reads.missed(
               login.account(), after.id(), after.part(), reads.appliedId(), PAGE_EVENTS);
         });
   }
 
-  /// Queues the page's events while there is room. Returns the position reached.
+  /// Queues the page's events until the client's queue is full. Returns the position from which the
+  /// catch-up must continue.
   private EventCursor.Position send(
       ClientConnection connection, Login login, MissedEvents.Page page, EventCursor.Position before)
       throws InterruptedException {

@@ -87,7 +87,8 @@ public final class ClientConnection {
   /// thread only.
   private boolean live;
 
-  /// The last missed event that was sent. Replica thread only.
+  /// How far the catch-up has progressed. During catch-up, the client receives the events that it
+  /// missed while disconnected. This is the position of the last such event. Replica thread only.
   private EventCursor.Position position = new EventCursor.Position(0, 0);
 
   /// The position after which the current login receives events. Written by the replica thread.
@@ -206,7 +207,8 @@ public final class ClientConnection {
     channel.memory().markAuthenticated(0);
   }
 
-  /// Takes away the privileges that a signed-in client has when memory or connections are scarce.
+  /// Marks the client as unauthenticated again, unless it is an operator. When memory or
+  /// connections are scarce, unauthenticated clients are evicted first.
   void markSignedOut() {
     if (!isOperator && !channel.isClosed()) {
       channel.memory().markUnauthenticated();
@@ -281,7 +283,8 @@ public final class ClientConnection {
     return window.isEmpty();
   }
 
-  /// Waits until at most `left` requests are open, but no longer than `LAST_RESPONSES_TIMEOUT`.
+  /// Waits until at most `left` requests still have no response. Gives up after
+  /// `LAST_RESPONSES_TIMEOUT`.
   public void awaitResponses(int left) {
     if (!window.awaitAtMost(left, LAST_RESPONSES_TIMEOUT)) {
       log.debug("client {} is being closed while it still has open requests", number);
@@ -378,7 +381,8 @@ public final class ClientConnection {
     live = true;
   }
 
-  /// Returns the position of the last event sent while catching up. Replica thread only.
+  /// Returns how far the catch-up has progressed: the position of the last event that the client
+  /// received during catch-up. Replica thread only.
   public EventCursor.Position position() {
     return position;
   }

@@ -151,8 +151,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     return keys.keys(ClusterSecret.Use.CERTIFICATES);
   }
 
-  /// Returns the cluster's shared host name, followed by the names of the servers that are up. The
-  /// CA connects to each of them.
+  /// Returns the host names for the certificate: the name that all servers share, followed by the
+  /// name of each server that is up. The CA validates each name by connecting to it.
   private List<String> names() {
     return Stream.concat(
             config.web().url().stream(),
@@ -201,7 +201,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     }
   }
 
-  /// Returns true if the cluster's shared host name has no certificate yet.
+  /// Returns true if no certificate covers the host name that all servers share, so that the next
+  /// order is the first for that name.
   private boolean isFirst(Optional<X509Certificate> used) {
     return used.filter(present -> AcmeState.namesOf(present).contains(names().getFirst()))
         .isEmpty();

@@ -363,8 +363,9 @@ final class ImportRequests {
     return new OkPayload.Empty();
   }
 
-  /// Waits for the writes and throws the first rejection. LIMIT is ignored: it can only mean that a
-  /// member could not be added to a room, and the import continues without that member.
+  /// Waits for the pending writes, and throws if one was rejected. A LIMIT rejection is ignored: it
+  /// can only mean that a user could not be added to a room, and the import continues without
+  /// adding that user.
   private static void await(List<WriteFuture> pending)
       throws RequestRejectedException, InterruptedException {
     for (WriteFuture future : pending) {

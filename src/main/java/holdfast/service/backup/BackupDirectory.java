@@ -162,9 +162,9 @@ final class BackupDirectory {
     BackupFiles.prune(FileDirectory.in(directory), usersOfFiles());
   }
 
-  /// Returns all backups that may refer to files in `files/`, including manual backups and the
-  /// backups of other clusters. An unreadable backup is assumed to refer to such files, unless it
-  /// has its own file directory.
+  /// Returns all backups that may refer to the shared directory `files/`, including manual backups
+  /// and the backups of other clusters. A backup that cannot be read is included too, unless it has
+  /// its own directory for attached files.
   private List<Path> usersOfFiles() throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files

@@ -30,7 +30,8 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   /// Grace period after startup in which STATUS does not warn about an overdue backup.
   static final long STARTUP_GRACE_MS = TimeUnit.HOURS.toMillis(1);
 
-  /// Maximum lag of a server that counts as up to date when the order of turns is decided.
+  /// Maximum replication lag at which a server still counts as up to date. Up-to-date servers get
+  /// their turn to make the backup before lagging servers.
   private static final long LAG_MAX_MS = TimeUnit.SECONDS.toMillis(10);
 
   private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);

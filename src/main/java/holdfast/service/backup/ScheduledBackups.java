@@ -203,8 +203,8 @@ public final class ScheduledBackups {
       if (!isOurTurn()) {
         return CHECK_INTERVAL.toNanos();
       }
-      // Rescan the directory first. If the order of turns has changed, another server that shares
-      // the directory may already have made the backup.
+      // Rescan the directory before starting a backup. The order in which the servers take turns
+      // can change, so another server that shares the directory may already have made the backup.
       scan(backups);
       if (!isOurTurn()) {
         return CHECK_INTERVAL.toNanos();
@@ -239,8 +239,9 @@ public final class ScheduledBackups {
       return failure.get().filter(Condition.BackupSkipped.class::isInstance).isPresent();
     }
 
-    /// Clears the warning about a skipped backup once there is enough space. A later backup would
-    /// clear it too, but another server may be making the backups by then.
+    /// Clears the warning about a skipped backup once there is enough disk space. This server's
+    /// next backup would also clear the warning, but that backup may never happen if another server
+    /// makes the backups from now on.
     private void recheckSpace() {
       try {
         if (wasSkipped() && backups.space(dataDirectory).isSufficient()) {

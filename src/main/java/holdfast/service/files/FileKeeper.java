@@ -332,7 +332,8 @@ final class FileKeeper implements Workers.Work {
     retryUnavailable();
     long slot = settings.clock().millis() / SCRUB_SHARD_MS;
     if (slot != scrubbedSlot && toScrub.isEmpty()) {
-      // Derive the shard from the clock, so that a restart does not reset the scrub's progress.
+      // Choose the shard to scrub from the wall clock, so that the scrub does not begin again with
+      // the first shard after a restart.
       scrubbedSlot = slot;
       toScrub.addAll(directory.list(HexFormat.of().toHexDigits((byte) (slot % SHARDS))));
     }
@@ -657,7 +658,7 @@ final class FileKeeper implements Workers.Work {
     private final StoredFile file;
     private final Deque<ServerId> sources = new ArrayDeque<>(peers.linked());
 
-    /// The sources that have no intact copy.
+    /// The servers that were asked for the file and have no intact copy of it.
     private final Set<ServerId> withoutCopy = new HashSet<>();
 
     private FileDirectory.PartialFile draft = directory.createPartial();

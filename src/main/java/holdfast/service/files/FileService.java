@@ -81,7 +81,8 @@ public final class FileService {
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The key under which the tasks of backups and imports are queued in a `WorkerPool`.
+  /// The owner name for the `WorkerPool` tasks of backups and imports. A pool queues its tasks by
+  /// owner.
   private static final String OPERATOR = "operator";
 
   private static final int NEARLY_FULL_PERCENT = 80;
@@ -187,7 +188,7 @@ public final class FileService {
 
   // ---- clients
 
-  /// Stores the piece of an UPLOAD.
+  /// Stores the piece of a file that an UPLOAD request carries.
   public Receipt upload(long account, ClientRequest.Upload request)
       throws RequestRejectedException, InterruptedException {
     return upload(account, request, false);

@@ -22,7 +22,8 @@ public record MediaType(String name, long pixels) {
   /// The type of all files that browsers must download rather than display.
   public static final MediaType OTHER = new MediaType("application/octet-stream", 0);
 
-  /// Maximum size of an image. Phones take photos of 50 megapixels.
+  /// Maximum number of pixels in a file that is treated as an image. The limit is high enough for
+  /// the 50-megapixel photos that phones take.
   static final long PIXELS_MAX = 64_000_000;
 
   private static final int HEAD_BYTES = 32;

@@ -246,9 +246,9 @@ final class Uploads {
         own.add(upload.size);
       }
     });
-    // An unsent file can outlive the retention period, either because its lease was renewed or
-    // because a SEND from another timeline may still be replayed. Such older files count against
-    // the account's quota, but not against its daily limit.
+    // An unsent file can outlive the retention period for two reasons: its lease was renewed, or a
+    // SEND that refers to it may still be replayed from another timeline. Files older than the
+    // retention period count against the account's quota, but not against its daily limit.
     Instant recent = settings.clock().instant().minus(settings.unsentRetention());
     Pending older = new Pending();
     unsent.forEach(

@@ -21,8 +21,8 @@ final class HashingThread implements AutoCloseable {
   /// tasks has one of them rejected.
   static final int QUEUE_MAX = 64;
 
-  /// The interval, in tasks, at which the queue of new passwords gets priority. Every `NEW_EVERY`th
-  /// task is taken from that queue, even if sign-ins are waiting.
+  /// Every `NEW_EVERY`th task is taken from the queue of new passwords, even if sign-ins are
+  /// waiting. Sign-ins therefore cannot starve that queue.
   private static final int NEW_EVERY = 4;
 
   /// How long a task may wait in its queue before it fails with BUSY. This is shorter than the

@@ -44,7 +44,7 @@ public final class KnownAddresses {
 
   // Guarded by `this`.
 
-  /// Hashes of the pairs, least recently used first.
+  /// Hashes of the known (account, address) pairs, least recently used first.
   private final Map<Long, Boolean> pairs = new LinkedHashMap<>(16, 0.75f, true);
 
   private List<Long> unsaved = new ArrayList<>();
@@ -98,7 +98,7 @@ public final class KnownAddresses {
     }
   }
 
-  /// Returns true if the pair is new.
+  /// Adds the hash of an (account, address) pair. Returns true if it was not known yet.
   private synchronized boolean put(long pair) {
     boolean isNew = pairs.put(pair, true) == null;
     if (pairs.size() > PAIRS_MAX) {
@@ -125,7 +125,8 @@ public final class KnownAddresses {
     return taken;
   }
 
-  /// Waits until all pairs are in the file, or `timeout` has passed.
+  /// Waits until all (account, address) pairs have been written to the file, or `timeout` has
+  /// passed.
   public synchronized void awaitSaved(Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     try {
@@ -159,8 +160,9 @@ public final class KnownAddresses {
     Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /// Formats pairs as lines. The newline is written before each line rather than after it. If a
-  /// crash leaves a line incomplete, the next pair therefore still starts on a new line.
+  /// Formats the hashes of (account, address) pairs, one per line. The newline is written before
+  /// each line rather than after it. If a crash leaves a line incomplete, the next hash therefore
+  /// still starts on a new line.
   private static String text(List<Long> pairs) {
     return pairs.stream()
         .map(pair -> "\n" + HexFormat.of().toHexDigits(pair))

@@ -115,7 +115,7 @@ public final class LoginHandler {
     return throttle;
   }
 
-  /// Issues the token of a new login session that began at `begin`.
+  /// Issues a token for a new login session, and records `begin` as the time of the sign-in.
   String newToken(Account account, long begin) throws RequestRejectedException {
     return tokens.issue(
         tokenKey(),
@@ -328,8 +328,8 @@ public final class LoginHandler {
       throws RequestRejectedException, InterruptedException {
     Optional<Account> seen = accountNamed(request);
     Optional<Account> account = attempt(request, seen, origin);
-    // Check again if the credentials did not match. Also check again if the account is disabled,
-    // because it may have been enabled by a command that this server has not applied yet.
+    // Repeat the login check if the credentials did not match. Also repeat it if the account is
+    // disabled, because a command that this server has not applied yet may have enabled it.
     if (account.map(Account::isDisabled).orElse(true)) {
       // This server's copy of the account may be missing or outdated, so confirm a read index and
       // check again. If the stored hash is unchanged, the password need not be hashed again.

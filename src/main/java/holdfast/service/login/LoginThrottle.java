@@ -88,7 +88,7 @@ final class LoginThrottle {
     }
   }
 
-  /// The attempts of one source.
+  /// The counter of one `Source`: its recent failures and its attempts in flight.
   private static final class Count {
     /// Number of failures since `firstNanos`.
     private int failures;

@@ -63,8 +63,8 @@ public final class PasswordVerifier {
   /// and counts as a failure, so that a rejection does not reveal which names exist.
   public void verifyForUnknownName(String password, String username, String origin)
       throws RequestRejectedException, InterruptedException {
-    // Count the failure under a prefixed name, so that a user who later registers this name is not
-    // locked out.
+    // Count the failure under the name with `?` prepended, so that a user who later registers the
+    // name itself is not locked out.
     try (LoginThrottle.Attempt attempt = throttle.begin("?" + username, origin)) {
       hasher.verifyAgainstDummy(password, origin);
       attempt.failed();

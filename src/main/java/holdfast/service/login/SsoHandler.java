@@ -182,7 +182,7 @@ public final class SsoHandler {
         .filter(name -> !NameSyntax.isReserved(name));
   }
 
-  /// Returns the name if SET_PROFILE would accept it.
+  /// Returns `given` as the user's real name, or empty if SET_PROFILE would reject that name.
   private static Optional<String> realName(String given) {
     try {
       return new ClientRequest.SetProfile(RequestHeader.PLAIN, Optional.of(given), Optional.empty())

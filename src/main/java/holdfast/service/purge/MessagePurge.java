@@ -46,7 +46,8 @@ public final class MessagePurge implements Workers.Work {
   private final Consumer<Command> propose;
   private final Deque<ConversationId> conversations = new ArrayDeque<>();
 
-  /// The last closed room or deleted account whose conversations have been queued.
+  /// How far the search for messages to purge has progressed: the last closed room or deleted
+  /// account whose conversations have been queued for purging.
   private Ended last = Ended.NONE;
 
   private List<Long> batch = List.of();

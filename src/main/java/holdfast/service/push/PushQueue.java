@@ -81,8 +81,8 @@ final class PushQueue {
     return cursor;
   }
 
-  /// Queues a notification for each receiver in `slice`, which covers the next messages after
-  /// `cursor`. Skips the receivers that an earlier primary has already notified.
+  /// Queues a notification for each receiver in `slice`. The slice must cover the messages that
+  /// directly follow `cursor`. Skips the receivers that an earlier primary has already notified.
   void add(Slice slice) {
     for (Receiver receiver : slice.receivers()) {
       long from = inheritedFrom.getOrDefault(receiver.account(), inherited.upTo() + 1);

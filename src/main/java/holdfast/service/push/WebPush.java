@@ -300,7 +300,7 @@ public final class WebPush implements AutoCloseable {
     byte[] ownPoint = bytes(own.getPublic());
     KeyAgreement ecdh = KeyAgreement.getInstance("ECDH");
     ecdh.init(own.getPrivate());
-    // This rejects a point that is not on the curve.
+    // `doPhase` rejects the device's public key if its point is not on the curve.
     ecdh.doPhase(publicKey(devicePoint, ((ECPublicKey) own.getPublic()).getParams()), true);
     byte[] label = "WebPush: info\0".getBytes(UTF_8);
     ByteBuffer info = ByteBuffer.allocate(label.length + 2 * POINT_BYTES);

@@ -229,9 +229,10 @@ public final class Queries {
     return new OkPayload.History(shown.messages(), shown.more(), page.next());
   }
 
-  /// Handles UNREACHED: lists the intended recipients of a message who cannot receive it. For a
-  /// direct message, the intended recipient is the other account. For a room message, they are the
-  /// mentioned accounts and, if it is a reply, the author of the original message.
+  /// Handles UNREACHED: lists the users for whom a message is intended but who cannot receive it. A
+  /// direct message is intended for the other account. A room message is intended for the accounts
+  /// that it mentions. A reply in a room is also intended for the author of the message that it
+  /// replies to.
   private OkPayload unreached(ClientRequest.Unreached request, Login login)
       throws RequestRejectedException {
     ConversationId conversation = names.conversationOfMessage(request.conversation(), login);
@@ -697,8 +698,8 @@ public final class Queries {
             .toList());
   }
 
-  /// Describes an action for `viewer`. Omits the name of a private room unless the viewer is a
-  /// member.
+  /// Describes an administrative action for `viewer`. Omits the name of a private room unless the
+  /// viewer is a member of that room.
   ///
   /// @param viewer an account id, or 0 for an operator
   public OkPayload.ActionInfo action(AdminAction action, long viewer) {
@@ -776,7 +777,9 @@ public final class Queries {
     EventCursor.Position from = cursor.get();
     EventCursor.Position until = connection.eventsFrom();
     if (connection.accountOrZero() != login.account()) {
-      // `until` belongs to a later login, and may lie after the revocation of this one.
+      // The connection is no longer logged in to the account that sent this SYNC. `until` may
+      // belong to a later login, so events up to `until` could include some that were sent after
+      // the requester's access was revoked.
       return RESET;
     }
     if (from.compareTo(until) >= 0 && !reads.timelines().isAhead(from.id())) {

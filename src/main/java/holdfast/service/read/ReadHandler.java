@@ -133,8 +133,9 @@ public final class ReadHandler {
     if (connection.acquireReadSlot()) {
       try {
         OkPayload result = query(connection, request, login);
-        // A client can delay its reads for minutes by not reading the responses. If its access was
-        // revoked meanwhile, the result may contain messages that were sent after that.
+        // Reject the read if its login has ended. A client can delay its reads for minutes by not
+        // reading the responses. If the login was revoked during that time, the result may contain
+        // messages that were sent after the revocation.
         if (connection.epoch() != epoch) {
           throw RequestGate.notLoggedIn();
         }

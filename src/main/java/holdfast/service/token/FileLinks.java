@@ -101,8 +101,8 @@ public final class FileLinks {
     return Math.toIntExact(views.time() / WEEK_MS);
   }
 
-  /// Verifies a path that begins with `PREFIX`. A slash and any name may follow the signature. Does
-  /// not block.
+  /// Verifies the URL path of a file link, which must begin with `PREFIX`. The signature may be
+  /// followed by a slash and a file name, which are ignored. Does not block.
   public Optional<Claims> verify(String path) {
     String signed = path.substring(PREFIX.length()).split("/", -1)[0];
     return views

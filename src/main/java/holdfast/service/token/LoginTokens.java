@@ -38,7 +38,8 @@ public final class LoginTokens {
     this.secretKeys = secretKeys;
   }
 
-  /// The content of an authentic token. The caller checks generation and age.
+  /// The content of a token whose signature is valid. The caller must still check that `generation`
+  /// is the account's current generation, and that the token has not expired.
   ///
   /// @param begin the cluster time of the sign-in, in ms since the epoch
   /// @param session the id of the login session

@@ -128,8 +128,8 @@ public final class WebhookPosts {
     ClientRequest.PostWebhook post = body.read();
     Digest content = Digest.of(webhook.secret().toBytes(), Digest.bytesOf(post.text()));
     if (header.requestId().isPresent()) {
-      // Several webhooks can post under the same account, so derive a request id that is unique to
-      // this webhook.
+      // Several webhooks can post under the same account, so their senders' request ids could
+      // collide. Derive an id that is unique to this webhook.
       Digest id = Digest.of(content.toBytes(), Digest.bytesOf(header.requestId().get()));
       return submit(connection, webhook, post, HexFormat.of().formatHex(id.toBytes()), content);
     }
@@ -144,9 +144,9 @@ public final class WebhookPosts {
     }
   }
 
-  /// Returns the request ids of recent messages with this content for which the sender may not have
-  /// received a response. That is assumed if the server that handled the message has since
-  /// restarted or become unreachable.
+  /// Returns the request ids of recent messages that have this content and whose sender may not
+  /// have received a response. A response is assumed to be lost if the server that handled the
+  /// message has since restarted or become unreachable.
   private List<String> orphans(Webhook webhook, Digest content) {
     long since = time.getAsLong() - RETRY_WINDOW_MS;
     if (webhook.used() < since) {

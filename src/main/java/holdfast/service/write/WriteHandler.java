@@ -289,8 +289,8 @@ public final class WriteHandler {
       @Override
       public void failed(RequestRejectedException rejection) {
         if (rejection.code() != ErrorCode.TIMEOUT) {
-          // The write has definitely failed, so it will not revoke any tokens. After a TIMEOUT, by
-          // contrast, it may still be applied, so it must remain a pending revocation.
+          // The write has definitely failed, so it will not revoke any tokens. A write that timed
+          // out may still be applied, so it stays in `pendingRevocations`.
           connection.pendingRevocations().remove(key.requestId());
         }
         responder.reject(rejection);
@@ -317,8 +317,9 @@ public final class WriteHandler {
           responder.ok(new OkPayload.Sent(send.to(), sent.seq(), sent.time(), index, acked));
       case Outcome.Done done when write instanceof ClientRequest.Register register ->
           responder.ok(new OkPayload.Registered(register.username(), index, acked));
-      // Issue a token only if the client is logged in, in which case the request has no username.
-      // Otherwise, anyone who guessed the request id could get a token by sending a duplicate.
+      // Issue a token only if the client is logged in. (SET_PASSWORD has a username only if the
+      // client is not.) If clients without a login got a token, an attacker could get one by
+      // guessing the request id and sending a duplicate.
       case Outcome.Done(long generation)
           when write instanceof ClientRequest.SetPassword set && set.username().isEmpty() ->
           responder.handle(() ->

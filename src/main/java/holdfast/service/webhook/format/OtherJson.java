@@ -113,7 +113,7 @@ final class OtherJson {
             found.link()));
   }
 
-  /// Lists the top-level fields that have no role and a short value.
+  /// Lists the top-level fields that have a short value and whose names match no `Role`.
   private static String shortValues(Json body) {
     return join(
         ", ",
@@ -158,9 +158,9 @@ final class OtherJson {
     return join(", ", fields(role).map(field -> labelled(field.name(), field.value())).distinct());
   }
 
-  /// Returns the coloured dot for the status fields, or the empty string if they disagree. Never
-  /// returns a green dot: the meaning of an unknown sender's fields is only a guess, and a wrong
-  /// guess must not make a failure look like a success.
+  /// Returns the coloured dot for the status fields, or the empty string if those fields call for
+  /// different colours. Never returns a green dot: the meaning of an unknown sender's fields is
+  /// only a guess, and a wrong guess must not make a failure look like a success.
   private String dot() {
     List<String> dots =
         values(Role.STATUS).map(StatusDot::ofStatus).filter(d -> !d.isEmpty()).distinct().toList();

@@ -132,7 +132,8 @@ public final class SlackFormat {
     };
   }
 
-  /// Reads an element of rich text, which has no markup.
+  /// Reads one element of a rich text block. The element's text is taken literally, because Slack
+  /// does not use markup inside rich text.
   private String inline(Json element) {
     return switch (element.text("type")) {
       case "link" -> linked(element.text("text"), element.text("url"));
