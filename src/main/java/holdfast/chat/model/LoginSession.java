@@ -2,9 +2,12 @@ package holdfast.chat.model;
 
 import java.util.Optional;
 
-/// A sign-in on one device, including all later logins with the resulting token. A session is
-/// written to the log only after it has started, so a token is valid even if its session has no
-/// row. To revoke a single token, its session must have a row with `ended` set.
+/// A user's session on one device. It begins when the server issues a token, and covers every
+/// connection that uses this token.
+///
+/// The token is issued at once, and the session's row is written to the log a little later. A token
+/// is therefore valid even if its session has no row. To revoke a single token, its session must
+/// have a row with `ended` set.
 ///
 /// @param id a random number that is part of the token, and unique within the account
 /// @param client the name of the client program, from HELLO

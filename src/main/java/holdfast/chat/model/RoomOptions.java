@@ -25,7 +25,7 @@ public record RoomOptions(String title, Posting posting) {
       return name().toLowerCase(Locale.ROOT);
     }
 
-    /// Parses the name in the protocol.
+    /// Returns the value whose wire name is `text`, or empty if there is none.
     public static Optional<Posting> of(String text) {
       return Arrays.stream(values()).filter(posting -> posting.text().equals(text)).findFirst();
     }

@@ -24,7 +24,7 @@ public record PageBudget(long pageBytes) {
   /// longest names.
   private static final int NAME_BYTES = 50;
 
-  /// Size of the longest seq in a list.
+  /// The maximum number of bytes that one seq takes in a JSON array, including its comma.
   private static final int SEQ_BYTES = 17;
 
   /// Size of the longest JSON escape sequence.
