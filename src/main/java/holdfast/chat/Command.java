@@ -164,8 +164,9 @@ public sealed interface Command {
   record EndSession(long time, RequestKey request, long session, @JsonInclude(NON_DEFAULT) long own)
       implements Write {}
 
-  /// Redeems a one-time sign-in ticket by starting the login session `session`. If that session
-  /// already exists, the ticket has been used, and the command is rejected.
+  /// Redeems a one-time sign-in ticket by starting the login session `session`. The session's id
+  /// comes from the ticket. So if the session already exists, the ticket has been used before, and
+  /// the command is rejected.
   ///
   /// @param asker the session that requested the ticket
   /// @param until when the ticket expires

@@ -42,8 +42,8 @@ final class StartingPeerPort implements AutoCloseable {
       ServerConfig config, ServerId self, ClusterSecret secret, InstantSource clock) {
     try {
       // Do not open the port if the data directory has no accounts. Such a directory opens quickly,
-      // so the port is not needed. The port would also tell other servers about the directory's
-      // cluster, which this server may still discard as unused.
+      // so the port is not needed. This server may also still discard the directory as unused,
+      // so it must not tell other servers that it belongs to the cluster stored there.
       Optional<DirectorySummary> summary =
           DirectorySummary.inspect(config.directory(self)).filter(stored -> stored.accounts() > 0);
       if (summary.isEmpty()) {

@@ -27,15 +27,14 @@ final class CatchUpGracePeriod {
   private boolean hadPrimary;
   private long fetchable;
 
-  /// @param lastIndex the commit index
-  void onTime(long nowNanos, boolean hasPrimary, long lastIndex) {
+  void onTime(long nowNanos, boolean hasPrimary, long commitIndex) {
     if (hadPrimary && hasPrimary) {
       ranNanos += Math.min(nowNanos - calledNanos, GAP_NANOS_MAX);
     }
     calledNanos = nowNanos;
     hadPrimary = hasPrimary;
     if (samples.isEmpty() || ranNanos - samples.getLast().ranNanos() >= SAMPLE_INTERVAL_NANOS) {
-      samples.addLast(new Sample(lastIndex, ranNanos));
+      samples.addLast(new Sample(commitIndex, ranNanos));
     }
     while (ranNanos - samples.getFirst().ranNanos() >= MIN.toNanos()) {
       fetchable = samples.removeFirst().index();

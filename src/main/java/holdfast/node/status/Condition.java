@@ -613,7 +613,7 @@ public sealed interface Condition {
   record Abstaining(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s does not vote for the available candidates, because the end of its log was corrupt and they may lack the lost writes; start all servers, or see `check accept-loss %s`"
+      return "no primary: server %s does not vote, because the end of its log was corrupt, and the available candidates may lack the writes that were stored there; start all servers, or see `check accept-loss %s`"
           .formatted(server, server);
     }
   }
