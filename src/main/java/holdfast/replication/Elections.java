@@ -686,9 +686,9 @@ final class Elections {
           latest.voters().size() == 2
               && latest.counts(self)
               && latest.isBootstrapped()
-              // The membership must be from this server's current timeline. An older membership may
-              // mean that the log was copied from another server and ends before the current
-              // timeline begins (survivor rule 7b).
+              // The membership must be from this server's current timeline. A server that is moving
+              // to a timeline may have copied only the log from before that timeline began. Its
+              // membership is then outdated (survivor rule 7b).
               && Timeline.of(latest.term()).equals(own)
               && latest.index() <= appliedIndex;
       return isSafe && latest.voters().stream().allMatch(id -> id.equals(self) || silent.test(id))

@@ -26,7 +26,7 @@ final class ReadScheduler implements AutoCloseable {
   private final ExecutorService threads;
   private final AtomicLong tasks = new AtomicLong();
 
-  // Guarded by `this`. A connection is queued at most once for a turn, and at most once for
+  // Guarded by `this`. A connection has at most one queued turn, and at most one queued
   // eviction.
   private final Queue<Runnable> evictions = new ArrayDeque<>();
   private final FairQueue<Runnable> firstTurns = new FairQueue<>(Integer.MAX_VALUE);

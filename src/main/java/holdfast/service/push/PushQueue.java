@@ -33,9 +33,9 @@ final class PushQueue {
   private static final int DELIVERIES_MAX = 64;
 
   /// Maximum number of accounts that are listed individually in the progress report, each with its
-  /// oldest unsent notification. The remaining accounts share one position in the report: the
-  /// oldest unsent notification among them. After a failover, the new primary resumes from the
-  /// shared position, so an account that is not listed may get a notification twice.
+  /// oldest unsent notification. For the remaining accounts, the report names only the oldest
+  /// unsent notification among them. After a failover, the new primary resumes from that
+  /// notification, so an account that is not listed may get a notification twice.
   static final int BACKLOGS_MAX = 32;
 
   private final long unreadDelayMs;
