@@ -33,9 +33,8 @@ final class PeerSocketTest {
                         Optional.empty(),
                         Instant.now())));
         OutputStream out = attacker.getOutputStream();
-        // Announce a TLS record of 16,000 bytes.
-        out.write(
-            new byte[] {PeerEncryption.FIRST_BYTE, 3, 1, 0x3e, (byte) 0x80, 1, 0, 0x3e, 0x7c});
+        // Announce a TLS record of 8,000 bytes.
+        out.write(new byte[] {PeerEncryption.FIRST_BYTE, 3, 1, 0x1f, 0x40, 1, 0, 0x1f, 0x3c});
         // Send one byte per poll, until the connection is closed.
         Thread.ofVirtual().start(() -> await().until(() -> !sendsAByte(out)));
         assertThrows(
