@@ -414,7 +414,7 @@ final class FilesTest {
       }
       restartAll(cluster);
       for (int number : List.of(1, 2, 3)) {
-        awaitStatus(cluster, number, "waiting for servers 2, 3", 0, 1);
+        awaitStatus(cluster, number, "servers 2, 3", 0, 1);
       }
       List<Member> members = cluster.config().servers();
       await()
