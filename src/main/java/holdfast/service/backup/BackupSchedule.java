@@ -34,6 +34,10 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   /// their turn to make the backup before lagging servers.
   private static final long LAG_MAX_MS = TimeUnit.SECONDS.toMillis(10);
 
+  /// How long a server waits after its start for the other members to connect. Without the wait, a
+  /// newly elected primary could see no other server yet, and take the first turn itself.
+  static final long CONNECT_WAIT_MS = TimeUnit.SECONDS.toMillis(15);
+
   private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
 
   /// Returns the most recent time at which a backup was due.
@@ -58,7 +62,8 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
     // statistics. One of those servers may already have made the backup.
     boolean isKnown = primary.isPresent() && up.stream().allMatch(row -> row.vitals().isPresent());
     long due = due(now);
-    if (!isKnown || newest(last, servers) >= due) {
+    boolean isConnecting = up.size() < servers.size() && now - upSince < CONNECT_WAIT_MS;
+    if (!isKnown || isConnecting || newest(last, servers) >= due) {
       return false;
     }
     List<String> turns = new ArrayList<>();

@@ -54,6 +54,18 @@ final class BackupScheduleTest {
   }
 
   @Test
+  void serverThatHasJustStartedWaitsBrieflyForTheOtherMembers() {
+    long start = at("2026-12-22T12:00:00Z");
+    BackupSchedule primary = new BackupSchedule(new ServerId(1), 3, start);
+    Optional<Long> none = Optional.of(0L);
+    List<ServerStatus> servers =
+        List.of(row(1, true, none), row(2, false, none), row(3, false, none));
+    assertFalse(primary.isOurTurn(start + 200, 0, PRIMARY, servers, List.of()));
+    assertTrue(
+        primary.isOurTurn(start + BackupSchedule.CONNECT_WAIT_MS, 0, PRIMARY, servers, List.of()));
+  }
+
+  @Test
   void firstNonPrimaryServerStartsAtTheConfiguredHour() {
     List<ServerStatus> servers = allWith(YESTERDAY);
     assertFalse(
