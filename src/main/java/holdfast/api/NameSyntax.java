@@ -66,7 +66,10 @@ public final class NameSyntax {
     if (!text.startsWith("@")) {
       return room(text);
     }
-    int end = FORMER_GUEST.matcher(text).find() ? text.indexOf('~') : text.length();
+    int end = text.indexOf('~');
+    if (end < 0 || !FORMER_GUEST.matcher(text).find()) {
+      return prefixed(text, '@');
+    }
     return prefixed(text.substring(0, end), '@').map(name -> name + text.substring(end));
   }
 

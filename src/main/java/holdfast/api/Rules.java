@@ -289,7 +289,7 @@ final class Rules {
 
   private static void visible(String text, int charactersMax) {
     TextRules.checkText("text", text, 1, charactersMax);
-    if (text.codePoints().allMatch(TextRules::isInvisible)) {
+    if (TextRules.isBlank(text)) {
       throw invalid("`text` contains only white space and invisible characters");
     }
   }
@@ -299,7 +299,7 @@ final class Rules {
     if (emoji.codePoints().anyMatch(TextRules::isSpace)) {
       throw invalid("`emoji` must not contain white space");
     }
-    if (emoji.codePoints().allMatch(TextRules::isInvisible)) {
+    if (TextRules.isBlank(emoji)) {
       throw invalid("`emoji` contains only invisible characters");
     }
   }

@@ -56,6 +56,15 @@ final class TextRules {
         };
   }
 
+  /// Returns whether every character of `text` is invisible.
+  static boolean isBlank(String text) {
+    int i = 0;
+    while (i < text.length() && isInvisible(text.codePointAt(i))) {
+      i = text.offsetByCodePoints(i, 1);
+    }
+    return i == text.length();
+  }
+
   private static void checkLength(String field, String text, int min, int max) {
     int length = text.codePointCount(0, text.length());
     if (length < min || length > max) {

@@ -181,25 +181,19 @@ public final class AuditLog {
   /// Logs an applied write if it bans or unbans an account.
   public static void onApplied(
       ClientConnection connection, String username, ClientRequest.Write write, Outcome outcome) {
+    String what;
+    if (write instanceof ClientRequest.Ban ban) {
+      what = "ban %s from %s".formatted(ban.username(), ban.room());
+    } else if (write instanceof ClientRequest.Unban unban) {
+      what = "lift the ban of %s from %s".formatted(unban.username(), unban.room());
+    } else {
+      return;
+    }
     String result =
         outcome instanceof Outcome.Rejected rejected ? "rejected, " + rejected.message() : "done";
-    String actor = "%s from %s".formatted(username, connection.remote());
-    switch (write) {
-      case ClientRequest.Ban ban ->
-          logModeration(
-              username, "%s: ban %s from %s".formatted(actor, ban.username(), ban.room()), result);
-      case ClientRequest.Unban unban ->
-          logModeration(
-              username,
-              "%s: lift the ban of %s from %s".formatted(actor, unban.username(), unban.room()),
-              result);
-      case ClientRequest.Write _ -> {}
-    }
-  }
-
-  private static void logModeration(String username, String what, String result) {
     MODERATORS
         .next(username, System.nanoTime())
-        .ifPresent(end -> log.info("{}: {}{}", what, result, end));
+        .ifPresent(end ->
+            log.info("{} from {}: {}: {}{}", username, connection.remote(), what, result, end));
   }
 }
