@@ -210,6 +210,9 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
           ErrorCode.UNKNOWN_TYPE,
           "the command type is missing, or is unknown in command version " + VERSION);
     }
+    if (type == Command.Send.class) {
+      return MessageCodecs.readCommand(parser);
+    }
     if (type == Command.Found.class) {
       BootstrapFields fields = Json.bind(BootstrapFields.class, parser);
       byte[] tokenKey =

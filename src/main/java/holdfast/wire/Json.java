@@ -65,9 +65,6 @@ public final class Json {
   /// The maximum number of digits in a number, including fraction and exponent.
   private static final int DIGITS_MAX = 100;
 
-  /// The initial size of the buffer for a frame, in bytes.
-  private static final int FRAME_BYTES = 512;
-
   private static final JsonMapper MAPPER = mapper();
 
   /// Creates the parsers for untrusted input.
@@ -139,7 +136,8 @@ public final class Json {
   /// Encodes a frame, followed by a newline. The `type` field comes first, and the callback `rest`
   /// writes the remaining fields.
   public static byte[] frame(String type, Consumer<JsonGenerator> rest) {
-    ByteArrayOutputStream line = new ByteArrayOutputStream(FRAME_BYTES);
+    // The generator has its own buffer, so the stream usually grows only once, to the right size.
+    ByteArrayOutputStream line = new ByteArrayOutputStream(0);
     try (JsonGenerator json = MAPPER.createGenerator(line)) {
       rest.accept(json.writeStartObject().writeStringProperty("type", type));
       json.writeEndObject().writeRaw('\n');

@@ -11,6 +11,8 @@ import java.util.function.Function;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.sym.BinaryNameMatcher;
+import tools.jackson.core.sym.PropertyNameMatcher;
 
 /// Reads the value at a parser's current token, without coercion: 7 is not a string, and 1.0 is not
 /// an integer. If a value is invalid, each method throws an `InvalidRequestException` whose message
@@ -19,17 +21,52 @@ public final class JsonValues {
   private static final int SERVER_ID_DIGITS_MAX = Integer.toString(ServerId.MAX).length();
   private static final int DIGEST_CHARACTERS = 22;
 
+  /// The field names that are read for every chat message. The parser recognizes them without
+  /// allocating a string, which it otherwise does for every name because it has no symbol table
+  /// (see `IsolatedJsonFactory`). The list affects only speed: other names are read as usual.
+  private static final PropertyNameMatcher COMMON_NAMES =
+      BinaryNameMatcher.construct(
+          List.of(
+              "type",
+              "id",
+              "request_id",
+              "since",
+              "ack",
+              "payload",
+              "to",
+              "text",
+              "term",
+              "server_id",
+              "session",
+              "number",
+              "command",
+              "prev_log_index",
+              "prev_log_term",
+              "commit_index",
+              "entries",
+              "index",
+              "match_index",
+              "v",
+              "time",
+              "account",
+              "digest",
+              "room",
+              "direct"));
+
   private JsonValues() {}
 
   /// Advances to the value of the object's next field, and returns false at the object's end. The
   /// field's name is `parser.currentName()`. Skips fields that are `null`, which count as absent.
   public static boolean nextField(JsonParser parser) {
-    while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
+    while (true) {
+      parser.nextNameMatch(COMMON_NAMES);
+      if (!parser.hasToken(JsonToken.PROPERTY_NAME)) {
+        return false;
+      }
       if (parser.nextToken() != JsonToken.VALUE_NULL) {
         return true;
       }
     }
-    return false;
   }
 
   /// Returns `value`, the value of a required field. Throws an exception if it is `null`, which

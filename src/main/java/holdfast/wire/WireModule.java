@@ -68,7 +68,6 @@ final class WireModule extends SimpleModule {
     addSerializer(ConversationId.class, new UnwrappedWriter<>(CommandFields::write));
 
     addSerializer(ClientRequest.Send.class, new Writer<>(MessageCodecs::writeRequest));
-    addDeserializer(Command.Send.class, new Reader<>(MessageCodecs::readCommand));
     addDeserializer(Audience.class, new Reader<>(MessageCodecs::readAudience));
     addSerializer(Command.Send.class, new Writer<>(MessageCodecs::writeCommand));
     addSerializer(OkPayload.Sent.class, new Writer<>(MessageCodecs::writeResponse));
