@@ -37,7 +37,7 @@ final class StoreOpener {
 
   /// Maximum time between SQL commits. Delaying a commit lets many writes share its cost. A read
   /// that needs an uncommitted write triggers the commit early.
-  private static final Duration COMMIT_INTERVAL = Duration.ofMillis(20);
+  private static final Duration COMMIT_INTERVAL = Duration.ofMillis(100);
 
   private static final Logger log = LoggerFactory.getLogger(StoreOpener.class);
 

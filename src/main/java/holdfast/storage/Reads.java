@@ -125,6 +125,11 @@ public final class Reads {
     announcedId = id;
   }
 
+  /// Returns the id of the last applied command, which may not be committed to the database yet.
+  long announcedId() {
+    return announcedId;
+  }
+
   /// Records that all commands up to `id` are committed to the database. If commands after `id`
   /// were reported through `announced`, their SQL transaction has been rolled back.
   void published(long id, Timelines throughTimelines) {

@@ -181,13 +181,6 @@ public final class SqliteStore implements Store, AutoCloseable {
     index = DatabaseFile.openIndex(main, settings.indexTailMax());
     chat = new SqliteChatState(main, state, index);
     SearchFile words = register(SearchFile.open(data.search(), memberKey(), appliedId()));
-    Sqlite searched = register(Sqlite.openQueryOnly(data.main(), SEARCH_CACHE_KIB));
-    SearchIndexer search = register(new SearchIndexer(searched, words));
-    checkpointer = register(new Checkpointer(data.main(), mainFile));
-    if (settings.log().background()) {
-      search.start();
-      checkpointer.start();
-    }
     List<Connections> readers = new ArrayList<>();
     for (int i = 0; i < ReaderPool.THREADS; i++) {
       readers.add(register(Connections.open(data)));
@@ -195,6 +188,13 @@ public final class SqliteStore implements Store, AutoCloseable {
     ReaderPool pool = register(new ReaderPool(readers, settings.readsWaitingMax()));
     reads =
         new Reads(pool, index, settings, clusterId().orElse(""), appliedId(), state.timelines());
+    Sqlite searched = register(Sqlite.openQueryOnly(data.main(), SEARCH_CACHE_KIB));
+    SearchIndexer search = register(new SearchIndexer(searched, words, reads::announcedId));
+    checkpointer = register(new Checkpointer(data.main(), mainFile));
+    if (settings.log().background()) {
+      search.start();
+      checkpointer.start();
+    }
     snapshots = new Snapshots(data, space, logFiles, index);
     trust = new DatabaseTrust(data);
   }

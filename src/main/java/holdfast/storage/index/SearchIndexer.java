@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,10 +75,12 @@ public final class SearchIndexer implements AutoCloseable {
   private record Batch(SortedMap<Long, Optional<Row>> rows, long upTo, boolean more) {}
 
   /// @param main a connection for this thread only
-  public SearchIndexer(Sqlite main, SearchFile index) {
+  /// @param newestId supplies the id of the last applied command, from which the load is measured.
+  ///   The database's own applied id is not suitable, because it advances only at each SQL commit
+  public SearchIndexer(Sqlite main, SearchFile index, LongSupplier newestId) {
     this.main = main;
     this.index = index;
-    throttle = new BackgroundThrottle(this::appliedId, System::nanoTime, LockSupport::parkNanos);
+    throttle = new BackgroundThrottle(newestId, System::nanoTime, LockSupport::parkNanos);
     thread = ProcessEnd.criticalThread("search-index").daemon().unstarted(this::run);
   }
 
