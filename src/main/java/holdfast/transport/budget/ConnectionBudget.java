@@ -142,9 +142,7 @@ public final class ConnectionBudget {
   /// Finally, an address that holds more than half of all connections must give some up for clients
   /// at other addresses. Otherwise it could fill the server by registering many accounts.
   public boolean makeRoom(String origin) {
-    if (!evicting.tryLock()) {
-      return true;
-    }
+    evicting.lock();
     try {
       if (freeSlots > 0) {
         freeSlots--;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class ConnectionBudgetTest {
@@ -136,6 +137,21 @@ final class ConnectionBudgetTest {
     assertTrue(budget.makeRoom("home"));
     assertEquals(Set.of("attack"), Set.copyOf(closed));
     assertTrue(closed.size() < 10, "closed " + closed.size());
+  }
+
+  @Test
+  void connectionIsNotAdmittedMerelyBecauseAnotherPortIsEvicting() {
+    CompletableFuture<Boolean> isAdmitted = new CompletableFuture<>();
+    Thread otherPort = new Thread(() -> isAdmitted.complete(budget.makeRoom("attacker")));
+    open("attacker", "attack")
+        .onEvict(() -> {
+          otherPort.start();
+          while (otherPort.getState() == Thread.State.RUNNABLE) {
+            Thread.onSpinWait();
+          }
+        });
+    assertTrue(budget.makeRoom("home"));
+    assertFalse(isAdmitted.join());
   }
 
   @Test
