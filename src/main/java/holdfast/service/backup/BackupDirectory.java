@@ -6,14 +6,17 @@ import holdfast.storage.BackupFiles;
 import holdfast.storage.BackupFiles.Origin;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -25,7 +28,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /// The directory of the daily backups. A backup's file name contains its start time, so that the
 /// newest backup can be found after a restart, and by other servers that share the directory.
@@ -43,6 +45,7 @@ final class BackupDirectory {
   private final Path directory;
   private final String prefix;
   private final int keep;
+  private final InstantSource clock;
 
   /// The cluster that each backup was taken from. It is cached because the directory is listed
   /// every minute.
@@ -51,7 +54,8 @@ final class BackupDirectory {
   /// A daily backup.
   record Backup(Path file, Instant startTime, boolean isComplete) {}
 
-  BackupDirectory(BackupConfig config, String clusterName) {
+  BackupDirectory(BackupConfig config, String clusterName, InstantSource clock) {
+    this.clock = clock;
     this.directory = config.directory();
     this.prefix = clusterName + "-";
     this.keep = config.keep();
@@ -138,7 +142,8 @@ final class BackupDirectory {
   /// The newest complete backup of this cluster is always kept. So is the newest complete backup of
   /// every other cluster that has accounts. This protects an operator who reinstalls after losing
   /// the data disk: the empty backups of the new cluster would otherwise displace the last good
-  /// backup of the old cluster.
+  /// backup of the old cluster. A backup that cannot be read is kept too, because it may be such a
+  /// backup.
   ///
   /// @param due when the newest backup was due
   void prune(Instant due, String clusterId) throws IOException {
@@ -146,6 +151,9 @@ final class BackupDirectory {
     boolean hasComplete = false;
     Set<String> clustersSeen = new HashSet<>(Set.of(clusterId));
     for (Backup backup : newestFirst()) {
+      if (!canRead(backup.file())) {
+        continue;
+      }
       Optional<Origin> origin = BackupFiles.originOf(backup.file()).filter(Origin::hasAccounts);
       if (backup.isComplete() && origin.isPresent() && clustersSeen.add(origin.get().clusterId())) {
         continue;
@@ -162,16 +170,23 @@ final class BackupDirectory {
     BackupFiles.prune(FileDirectory.in(directory), usersOfFiles());
   }
 
+  private static boolean canRead(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      int _ = in.read();
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /// Returns all backups that may refer to the shared directory `files/`, including manual backups
   /// and the backups of other clusters. A backup that cannot be read is included too, unless it has
   /// its own directory for attached files.
   private List<Path> usersOfFiles() throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(file -> file.toString().endsWith(SUFFIX))
-          .filter(file -> Files.isReadable(file) || !hasOwnFiles(file))
-          .toList();
-    }
+    return Directories.list(directory).stream()
+        .filter(file -> file.toString().endsWith(SUFFIX))
+        .filter(file -> Files.isReadable(file) || !hasOwnFiles(file))
+        .toList();
   }
 
   private static boolean hasOwnFiles(Path backup) {
@@ -191,18 +206,19 @@ final class BackupDirectory {
         .toList();
   }
 
-  /// Returns the daily backups that have this cluster's name, newest first.
+  /// Returns the daily backups that have this cluster's name, newest first. Omits those that are
+  /// dated in the future (see `BackupSchedule.isFuture`).
   List<Backup> newestFirst() throws IOException {
     if (!Files.isDirectory(directory)) {
       return List.of();
     }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .flatMap(file -> parse(file).stream())
-          .sorted(
-              Comparator.comparing(Backup::startTime).thenComparing(Backup::isComplete).reversed())
-          .toList();
-    }
+    return Directories.list(directory).stream()
+        .flatMap(file -> parse(file).stream())
+        .filter(
+            backup -> !BackupSchedule.isFuture(backup.startTime().toEpochMilli(), clock.millis()))
+        .sorted(
+            Comparator.comparing(Backup::startTime).thenComparing(Backup::isComplete).reversed())
+        .toList();
   }
 
   private Optional<Backup> parse(Path file) {

@@ -63,7 +63,7 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
     boolean isKnown = primary.isPresent() && up.stream().allMatch(row -> row.vitals().isPresent());
     long due = due(now);
     boolean isConnecting = up.size() < servers.size() && now - upSince < CONNECT_WAIT_MS;
-    if (!isKnown || isConnecting || newest(last, servers) >= due) {
+    if (!isKnown || isConnecting || newest(now, last, servers) >= due) {
       return false;
     }
     List<String> turns = new ArrayList<>();
@@ -87,19 +87,22 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   }
 
   /// Returns the start time of the newest known backup on any server, or 0 if there is none.
-  static long newest(long last, List<ServerStatus> servers) {
-    return Math.max(
-        last,
-        servers.stream()
-            .flatMap(row -> row.vitals().flatMap(ServerStats::lastBackup).stream())
-            .mapToLong(time -> time)
-            .max()
-            .orElse(0));
+  static long newest(long now, long last, List<ServerStatus> servers) {
+    return servers.stream()
+        .flatMap(row -> row.vitals().flatMap(ServerStats::lastBackup).stream())
+        .filter(time -> !isFuture(time, now))
+        .reduce(last, Math::max);
+  }
+
+  /// Returns whether a backup is dated more than a day ahead, which means that some clock was
+  /// wrong. Such a backup is ignored. It would otherwise stop all backups until its date.
+  static boolean isFuture(long startTime, long now) {
+    return startTime - now > DAY_MS;
   }
 
   /// Returns a warning if there is no backup, or only an old one.
   Optional<Condition> warning(long now, long last, List<ServerStatus> servers) {
-    long newest = newest(last, servers);
+    long newest = newest(now, last, servers);
     if (now - newest <= AGE_MAX_MS || now - upSince <= STARTUP_GRACE_MS) {
       return Optional.empty();
     }

@@ -81,7 +81,7 @@ public final class ScheduledBackups {
   public ScheduledBackups(
       ServerId self, Optional<BackupConfig> config, String clusterName, InstantSource clock) {
     this.self = self;
-    this.directory = config.map(given -> new BackupDirectory(given, clusterName));
+    this.directory = config.map(given -> new BackupDirectory(given, clusterName, clock));
     this.schedule =
         new BackupSchedule(self, config.map(BackupConfig::hour).orElse(0), clock.millis());
     this.clock = clock;
@@ -282,7 +282,7 @@ public final class ScheduledBackups {
     /// directory. Warns if files are still missing afterwards, unless some server has a newer
     /// complete backup.
     private void completeNewest() {
-      long newestComplete = BackupSchedule.newest(last, views.current().servers());
+      long newestComplete = BackupSchedule.newest(clock.millis(), last, views.current().servers());
       Optional<Condition> problem =
           incomplete.flatMap(backup ->
               complete(backup).filter(_ -> backup.startTime().toEpochMilli() > newestComplete));

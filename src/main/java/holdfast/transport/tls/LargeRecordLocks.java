@@ -20,7 +20,8 @@ import java.util.concurrent.locks.LockSupport;
 /// until it expires.
 final class LargeRecordLocks {
   /// Records up to this size are decrypted without a lock. Sign-in requests are small, so an
-  /// attacker who holds the lock of the unauthenticated clients cannot delay them.
+  /// attacker who holds the lock of the unauthenticated clients cannot delay them, unless a client
+  /// sends further requests in the same record.
   static final int SMALL_RECORD_BYTES = 1 << 10;
 
   private static final Duration EXPIRY = Duration.ofSeconds(30);

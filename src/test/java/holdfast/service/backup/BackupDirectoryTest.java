@@ -1,18 +1,23 @@
 package holdfast.service.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.config.ServerConfig.BackupConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests which daily backups are kept.
 final class BackupDirectoryTest {
+  private static final InstantSource CLOCK =
+      InstantSource.fixed(Instant.parse("2026-12-22T08:00:00Z"));
+
   @TempDir Path directory;
 
   @Test
@@ -23,7 +28,7 @@ final class BackupDirectoryTest {
     Path yesterday = Files.createFile(directory.resolve("chat-20261221-230000.incomplete.backup"));
     Path before = Files.createFile(directory.resolve("chat-20261220-030000.backup"));
     Files.createFile(directory.resolve("chat-20261219-030000.backup"));
-    BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 3), "chat");
+    BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 3), "chat", CLOCK);
 
     backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
 
@@ -38,12 +43,44 @@ final class BackupDirectoryTest {
     Files.createFile(directory.resolve("chat-20261221-030000.incomplete.backup"));
     Path complete = Files.createFile(directory.resolve("chat-20261220-030000.backup"));
     Files.createFile(directory.resolve("chat-20261219-030000.backup"));
-    BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 1), "chat");
+    BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 1), "chat", CLOCK);
 
     backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
 
     assertEquals(
         List.of(newest, complete),
         backups.newestFirst().stream().map(BackupDirectory.Backup::file).toList());
+  }
+
+  @Test
+  void backupThatCannotBeReadIsNeverDeleted() throws IOException {
+    Path newest = Files.createFile(directory.resolve("chat-20261222-030000.backup"));
+    Path unreadable =
+        Files.createSymbolicLink(
+            directory.resolve("chat-20261219-030000.backup"), directory.resolve("not mounted"));
+    BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 1), "chat", CLOCK);
+
+    try {
+      backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
+    } catch (IOException e) {
+      // Attached files are not pruned while it is unknown which of them a backup refers to.
+    }
+
+    assertEquals(
+        List.of(newest, unreadable),
+        backups.newestFirst().stream().map(BackupDirectory.Backup::file).toList());
+  }
+
+  @Test
+  void backupFromAWrongClockNeitherCountsAsTheNewestNorDisplacesOthers() throws IOException {
+    Path future = Files.createFile(directory.resolve("chat-20270601-030000.backup"));
+    Path today = Files.createFile(directory.resolve("chat-20261222-030000.backup"));
+    BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 1), "chat", CLOCK);
+
+    backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
+
+    assertEquals(
+        List.of(today), backups.newestFirst().stream().map(BackupDirectory.Backup::file).toList());
+    assertTrue(Files.exists(future));
   }
 }

@@ -54,6 +54,14 @@ final class BackupScheduleTest {
   }
 
   @Test
+  void backupThatAnotherServerDatedInTheFutureDoesNotStopTheSchedule() {
+    long now = at("2026-12-22T12:00:00Z");
+    List<ServerStatus> servers = allWith(at("2027-06-01T03:00:00Z"));
+    assertTrue(of(3).isOurTurn(now, YESTERDAY, PRIMARY, servers, List.of()));
+    assertTrue(of(3).warning(now, YESTERDAY, servers).isPresent());
+  }
+
+  @Test
   void serverThatHasJustStartedWaitsBrieflyForTheOtherMembers() {
     long start = at("2026-12-22T12:00:00Z");
     BackupSchedule primary = new BackupSchedule(new ServerId(1), 3, start);

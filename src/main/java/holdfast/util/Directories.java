@@ -1,0 +1,23 @@
+package holdfast.util;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Lists directories.
+public final class Directories {
+  private Directories() {}
+
+  /// Returns the entries of a directory, in no particular order. Unlike `Files.list`, this method
+  /// also reports an error that occurs after the first entry as a checked exception.
+  public static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+}
