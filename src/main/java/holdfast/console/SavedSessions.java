@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import holdfast.client.HostPort;
 import holdfast.console.SavedSessions.Saved;
 import holdfast.console.SavedSessions.Unsent;
+import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import holdfast.util.TextFile;
 import holdfast.util.UserDirectories;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -116,8 +116,8 @@ final class SavedSessions {
     if (!Files.isDirectory(directory)) {
       return Optional.empty();
     }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
+    try {
+      return Directories.list(directory).stream()
           .filter(file -> file.getFileName().toString().endsWith(SERVERS))
           .filter(this::sharesServer)
           .max(Comparator.comparing(SavedSessions::changed))
@@ -159,14 +159,12 @@ final class SavedSessions {
     if (!Files.isDirectory(directory)) {
       return Optional.empty();
     }
-    try (Stream<Path> files = Files.list(directory)) {
-      Optional<Path> last =
-          files
-              .filter(file -> file.getFileName().toString().startsWith(cluster + "-"))
-              .filter(file -> file.getFileName().toString().endsWith(SUFFIX))
-              .max(Comparator.comparing(SavedSessions::changed));
-      return last.isPresent() ? read(last.get()) : Optional.empty();
-    }
+    Optional<Path> last =
+        Directories.list(directory).stream()
+            .filter(file -> file.getFileName().toString().startsWith(cluster + "-"))
+            .filter(file -> file.getFileName().toString().endsWith(SUFFIX))
+            .max(Comparator.comparing(SavedSessions::changed));
+    return last.isPresent() ? read(last.get()) : Optional.empty();
   }
 
   private static FileTime changed(Path file) {

@@ -9,6 +9,7 @@ import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Directories;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import holdfast.wire.CommandCodec;
@@ -41,12 +42,11 @@ public final class LeftoverDirectories {
     if (!Files.isDirectory(dataDir)) {
       return List.of();
     }
-    try (Stream<Path> all = Files.list(dataDir)) {
-      return all.filter(path -> path.getFileName().toString().matches("server-\\d+"))
-          .filter(Files::isDirectory)
-          .sorted()
-          .toList();
-    }
+    return Directories.list(dataDir).stream()
+        .filter(path -> path.getFileName().toString().matches("server-\\d+"))
+        .filter(Files::isDirectory)
+        .sorted()
+        .toList();
   }
 
   /// Fails if this server would start an empty cluster and ignore existing data. Data is ignored if

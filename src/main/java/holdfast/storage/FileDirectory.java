@@ -4,6 +4,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.StoredFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.util.Check;
+import holdfast.util.Directories;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// A directory of uploaded files, in a data directory or next to a backup. A file's path is
 /// `ab/KEY`, where the *shard* `ab` is the first two characters of the file's id. The key contains
@@ -166,8 +166,8 @@ public final class FileDirectory {
 
   private static List<String> names(Path directory, String prefix) throws IOException {
     checkThread();
-    try (Stream<Path> entries = Files.list(directory)) {
-      return entries
+    try {
+      return Directories.list(directory).stream()
           .map(entry -> entry.getFileName().toString())
           .filter(name -> name.startsWith(prefix))
           .sorted()

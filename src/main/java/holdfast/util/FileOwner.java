@@ -13,7 +13,6 @@ import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Checks and adjusts file ownership. The servers and commands of one cluster may be run by
 /// different users, including root.
@@ -80,13 +79,11 @@ public final class FileOwner {
     if (!exists) {
       return Optional.empty();
     }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(Files::isRegularFile)
-          .filter(file -> !Files.isReadable(file) || !Files.isWritable(file))
-          .findFirst()
-          .map(FileOwner::describeDenied);
-    }
+    return Directories.list(directory).stream()
+        .filter(Files::isRegularFile)
+        .filter(file -> !Files.isReadable(file) || !Files.isWritable(file))
+        .findFirst()
+        .map(FileOwner::describeDenied);
   }
 
   /// If root owns `path`, transfers it and its content to the owner of the parent directory.

@@ -2,17 +2,16 @@ package holdfast.node.status;
 
 import holdfast.api.ServerStats;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.util.Directories;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,12 +111,8 @@ public final class ServerStatsProbe {
   }
 
   private long used() throws IOException {
-    List<Path> files;
-    try (Stream<Path> listed = Files.list(directory)) {
-      files = listed.toList();
-    }
     long bytes = 0;
-    for (Path file : files) {
+    for (Path file : Directories.list(directory)) {
       // A file deleted in the meantime counts as empty.
       bytes += file.toFile().length();
     }

@@ -1,6 +1,7 @@
 package holdfast.storage.log;
 
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// The files that record corruption of the log:
 ///
@@ -56,11 +56,9 @@ final class CorruptionFiles {
   }
 
   private List<Path> markers() throws IOException {
-    try (Stream<Path> all = Files.list(log)) {
-      return all.filter(
-              file -> file.getFileName().toString().matches(LOST_TAIL_PREFIX + "[0-9]{1,18}"))
-          .toList();
-    }
+    return Directories.list(log).stream()
+        .filter(file -> file.getFileName().toString().matches(LOST_TAIL_PREFIX + "[0-9]{1,18}"))
+        .toList();
   }
 
   /// Returns the quarantine directory, if it exists.

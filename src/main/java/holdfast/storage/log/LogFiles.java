@@ -13,6 +13,7 @@ import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskMonitor;
 import holdfast.util.Check;
+import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import holdfast.util.ProcessEnd;
 import java.io.ByteArrayInputStream;
@@ -38,7 +39,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -293,13 +293,12 @@ public final class LogFiles implements LogReader, AutoCloseable {
   }
 
   private List<Long> numbers() throws IOException {
-    try (Stream<Path> all = Files.list(logDirectory)) {
-      return all.map(path -> path.getFileName().toString())
-          .filter(name -> name.matches("[0-9]{10}"))
-          .map(Long::valueOf)
-          .sorted()
-          .toList();
-    }
+    return Directories.list(logDirectory).stream()
+        .map(path -> path.getFileName().toString())
+        .filter(name -> name.matches("[0-9]{10}"))
+        .map(Long::valueOf)
+        .sorted()
+        .toList();
   }
 
   /// Returns whether `file`, which has no intact seal, was sealed once. If so, records it as

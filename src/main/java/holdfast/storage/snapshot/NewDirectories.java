@@ -3,6 +3,7 @@ package holdfast.storage.snapshot;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Directories;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -131,11 +132,9 @@ public final class NewDirectories {
       DataDirectory.sync(directory);
       DataDirectory.sync(ready.getParent());
       Files.delete(seeded);
-      try (Stream<Path> files = Files.list(ready)) {
-        if (files.allMatch(lockFile::equals)) {
-          Files.delete(lockFile);
-          Files.delete(ready);
-        }
+      if (Directories.list(ready).stream().allMatch(lockFile::equals)) {
+        Files.delete(lockFile);
+        Files.delete(ready);
       }
     }
     return renamed;
@@ -160,20 +159,18 @@ public final class NewDirectories {
     if (!Files.isDirectory(parent)) {
       return Optional.empty();
     }
-    try (Stream<Path> siblings = Files.list(parent)) {
-      List<Path> old =
-          siblings
-              .filter(one -> one.getFileName().toString().startsWith(directory.getFileName() + OLD))
-              .filter(DirectorySummary::hasData)
-              .sorted()
-              .toList();
-      return old.isEmpty()
-          ? Optional.empty()
-          : Optional.of(
-              "older data in %s: to use it, stop the server and rename it to %s"
-                  .formatted(
-                      directory.resolveSibling(old.getLast().getFileName()),
-                      directory.getFileName()));
-    }
+    List<Path> old =
+        Directories.list(parent).stream()
+            .filter(one -> one.getFileName().toString().startsWith(directory.getFileName() + OLD))
+            .filter(DirectorySummary::hasData)
+            .sorted()
+            .toList();
+    return old.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "older data in %s: to use it, stop the server and rename it to %s"
+                .formatted(
+                    directory.resolveSibling(old.getLast().getFileName()),
+                    directory.getFileName()));
   }
 }
