@@ -15,6 +15,7 @@ import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.StoreFixture;
+import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.index.SearchIndexer;
 import holdfast.storage.index.SearchTerms;
@@ -80,6 +81,17 @@ final class SearchTest {
   private SearchPage search(long account, String query, long before, int limit) {
     SearchQuery parsed = SearchQuery.parse(query).orElseThrow();
     return fixture.reads().search(account, parsed, Optional.empty(), before, limit);
+  }
+
+  /// Searches like `search`, but continues a page that ended early because its time was up.
+  private SearchPage fullPage(long account, String query, long before, int limit) {
+    SearchPage page = search(account, query, before, limit);
+    List<ShownMessage> messages = new ArrayList<>(page.messages());
+    while (messages.size() < limit && page.next().isPresent()) {
+      page = search(account, query, page.next().getAsLong(), limit - messages.size());
+      messages.addAll(page.messages());
+    }
+    return new SearchPage(messages, page.next());
   }
 
   /// Returns all matching messages, read page by page.
@@ -261,11 +273,11 @@ final class SearchTest {
     for (int i = 0; i < 5; i++) {
       ids.addFirst(send(TALK, "again"));
     }
-    SearchPage page = search(BOB, "again", Long.MAX_VALUE, 5);
+    SearchPage page = fullPage(BOB, "again", Long.MAX_VALUE, 5);
     assertEquals(5, page.messages().size());
     assertEquals(OptionalLong.of(ids.get(4)), page.next());
     assertEquals(ids, found(BOB, "again"));
-    assertEquals(OptionalLong.empty(), search(BOB, "again", ids.getLast(), 5).next());
+    assertEquals(OptionalLong.empty(), fullPage(BOB, "again", ids.getLast(), 5).next());
   }
 
   /// Creates a room with alice in it, bypassing the lower limits of these tests.
