@@ -4,7 +4,7 @@
     test-scripts/reconnect-times.py [CLIENTS]
 
 Starts three servers, signs CLIENTS (default 10,000) connections of 100 accounts in to server 1, and prints that server's memory.
-Then kills it with SIGKILL. Each client reconnects to one of the other two at once, with a full TLS handshake and its token.
+Then kills it with SIGKILL. Each client reconnects to one of the other two, with a full TLS handshake and its token.
 Needs Linux, and a limit on open files above CLIENTS.
 """
 import asyncio
@@ -25,6 +25,8 @@ PEER_PORT_OFFSET = 10
 ACCOUNTS = 100
 TIMEOUT_SECONDS = 600
 RETRY_SECONDS = 1
+# One thread plays all clients. With more handshakes at a time, it would answer so late that the server gives up on it.
+CONCURRENT_SIGN_INS = 200
 SETTLE_SECONDS = 15
 
 # The servers are local, so their certificates are not verified. That saves CPU time, which the clients share with the servers.
@@ -67,10 +69,15 @@ async def new_token(number):
 
 
 async def sign_in_all(servers, tokens, clients):
-    """Signs all clients in at once, prints how long that took, and returns their connections."""
+    """Signs all clients in, prints how long that took, and returns their connections."""
+    slots = asyncio.Semaphore(CONCURRENT_SIGN_INS)
+
+    async def sign_in(number):
+        async with slots:
+            return await request(servers[number % len(servers)], "LOGIN", {"token": tokens[number % ACCOUNTS]})
+
     started = time.monotonic()
-    logins = (request(servers[i % len(servers)], "LOGIN", {"token": tokens[i % ACCOUNTS]}) for i in range(clients))
-    connections = await asyncio.wait_for(asyncio.gather(*logins), TIMEOUT_SECONDS)
+    connections = await asyncio.wait_for(asyncio.gather(*map(sign_in, range(clients))), TIMEOUT_SECONDS)
     print(f"{clients} clients signed in to server {' and '.join(map(str, servers))} in {time.monotonic() - started:.1f} s", flush=True)
     return connections
 
