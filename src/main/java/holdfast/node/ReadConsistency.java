@@ -4,8 +4,10 @@ import holdfast.api.ErrorCode;
 import holdfast.api.IndexToken;
 import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.node.pending.ReadIndexWaiters;
 import holdfast.session.ClientConnection;
 import holdfast.storage.Reads;
+import holdfast.storage.RejectedReadException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,10 +68,7 @@ public final class ReadConsistency {
   /// (thesis §6.4). Fails with NO_PRIMARY if no primary confirms the read index before the timeout,
   /// or with BEHIND if this server does not catch up in time.
   public void confirm(Duration timeout) throws RequestRejectedException, InterruptedException {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    long deadline = System.nanoTime() + timeout.toNanos();
-    replicaExecutor.run((driver, _) -> driver.readIndexes().confirm(done, deadline));
-    ReplicaExecutor.await(done, timeout);
+    await(ReadIndexWaiters::confirm, timeout);
   }
 
   /// Catches up with the primary, so that the local database contains every acknowledged write.
@@ -154,10 +153,29 @@ public final class ReadConsistency {
 
   private void awaitIndex(LongSupplier index, Duration timeout)
       throws RequestRejectedException, InterruptedException {
+    await((waiters, done, deadline) -> waiters.await(index.getAsLong(), done, deadline), timeout);
+  }
+
+  /// Registers a waiter. Runs on the replica thread.
+  private interface Registration {
+    void register(ReadIndexWaiters waiters, CompletableFuture<Void> done, long deadlineNanos);
+  }
+
+  /// Waits until the waiter is released, and then until the entries that released it are visible to
+  /// reads. They are applied in an open SQL transaction, which a full disk can still roll back.
+  private void await(Registration registration, Duration timeout)
+      throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
+    // This stage runs on the replica thread when it releases the waiter, and so before a rollback.
+    CompletableFuture<Long> appliedId = done.thenApply(_ -> reads.announcedId());
     long deadline = System.nanoTime() + timeout.toNanos();
-    replicaExecutor.run(
-        (driver, _) -> driver.readIndexes().await(index.getAsLong(), done, deadline));
-    ReplicaExecutor.await(done, timeout);
+    replicaExecutor.run((driver, _) -> registration.register(driver.readIndexes(), done, deadline));
+    try {
+      reads.awaitVisible(ReplicaExecutor.await(appliedId, timeout));
+    } catch (RejectedReadException e) {
+      throw new RequestRejectedException(
+          ErrorCode.BEHIND,
+          "this server cannot catch up because its disk is full; use another server");
+    }
   }
 }

@@ -164,4 +164,8 @@ final class Gateways {
     webPort.ifPresent(WebPort::close);
     clientPorts.ifPresent(ClientPorts::close);
   }
+
+  long clientMemoryBytes() {
+    return clientPorts.map(ports -> ports.limit().budget().used()).orElse(0L);
+  }
 }

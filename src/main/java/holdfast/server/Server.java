@@ -10,6 +10,7 @@ import holdfast.config.LocalServer;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.node.Node;
+import holdfast.node.ReadConsistency;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.host.WorkerThread;
 import holdfast.node.host.Workers;
@@ -179,6 +180,15 @@ public final class Server implements AutoCloseable {
     watchdog = new Watchdog(views(), clients, gateways, config.requestTimeout());
   }
 
+  /// Returns the bytes that client connections have charged to their memory budget.
+  public long clientMemoryBytes() {
+    return gateways.clientMemoryBytes();
+  }
+
+  ReadConsistency consistency() {
+    return node.consistency();
+  }
+
   private ClusterViews views() {
     return node.views();
   }
@@ -309,7 +319,7 @@ public final class Server implements AutoCloseable {
     node.start();
     watchdog.start();
     if (store.hasState()) {
-      backups.start(views(), store.snapshots(), config.directory(own.id()), node::suspects);
+      backups.start(node, store.snapshots(), config.directory(own.id()));
       services.start();
     }
     gateways.openJson(services.chat(), encryption.certificates());

@@ -126,7 +126,8 @@ public final class Reads {
   }
 
   /// Returns the id of the last applied command, which may not be committed to the database yet.
-  long announcedId() {
+  /// Does not block.
+  public long announcedId() {
     return announcedId;
   }
 

@@ -121,6 +121,8 @@ final class DiskFullIT {
 
   private static void assertSkipsBackup(ServerProcesses servers, Path backups) throws Exception {
     Path old = Files.createFile(backups.resolve("holdfast-20200101-030000.backup"));
+    // The remains of an interrupted backup must not keep their space.
+    fill(backups.resolve("holdfast-server-1.part"));
     servers.startAll();
     servers.awaitPrimary();
     ServerProcesses.await(

@@ -1,6 +1,9 @@
 package holdfast.service.backup;
 
+import holdfast.api.service.RequestRejectedException;
 import holdfast.config.ServerConfig.BackupConfig;
+import holdfast.node.Node;
+import holdfast.node.ReadConsistency;
 import holdfast.node.host.WorkerThread;
 import holdfast.node.host.Workers;
 import holdfast.node.status.ClusterView;
@@ -13,6 +16,7 @@ import holdfast.storage.FileDirectory;
 import holdfast.storage.snapshot.BackupFile;
 import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.snapshot.StateFile;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Durations;
 import holdfast.util.FileOwner;
@@ -26,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,17 +99,10 @@ public final class ScheduledBackups {
   }
 
   /// Starts the backup thread, if backups are configured.
-  ///
-  /// @param suspects supplies the servers whose rows may be corrupt; see `SnapshotManager.suspects`
-  public void start(
-      ClusterViews views,
-      SnapshotStore snapshots,
-      Path dataDirectory,
-      Supplier<List<ServerId>> suspects) {
+  public void start(Node node, SnapshotStore snapshots, Path dataDirectory) {
     worker =
         directory.map(backups ->
-            WorkerThread.start(
-                "backup", new BackupTask(backups, views, snapshots, dataDirectory, suspects)));
+            WorkerThread.start("backup", new BackupTask(backups, node, snapshots, dataDirectory)));
   }
 
   /// Stops the backup thread, and waits until it no longer reads the store. The thread may still be
@@ -171,31 +167,25 @@ public final class ScheduledBackups {
 
   private final class BackupTask implements Workers.Work {
     private final BackupDirectory backups;
-    private final ClusterViews views;
+    private final Node node;
     private final SnapshotStore snapshots;
     private final Path dataDirectory;
-    private final Supplier<List<ServerId>> suspects;
     private long scanDueNanos = System.nanoTime();
 
-    BackupTask(
-        BackupDirectory backups,
-        ClusterViews views,
-        SnapshotStore snapshots,
-        Path dataDirectory,
-        Supplier<List<ServerId>> suspects) {
-      this.suspects = suspects;
+    BackupTask(BackupDirectory backups, Node node, SnapshotStore snapshots, Path dataDirectory) {
       this.dataDirectory = dataDirectory;
       this.backups = backups;
-      this.views = views;
+      this.node = node;
       this.snapshots = snapshots;
     }
 
     @Override
     public long step() throws InterruptedException {
-      Optional<String> currentClusterId = views.current().clusterId();
+      Optional<String> currentClusterId = node.views().current().clusterId();
       if (System.nanoTime() - scanDueNanos >= 0 || !currentClusterId.equals(clusterId)) {
         clusterId = currentClusterId;
         scan(backups);
+        deleteInterruptedCopy();
         recheckSpace();
         completeNewest();
         scanDueNanos = System.nanoTime() + SCAN_INTERVAL.toNanos();
@@ -216,11 +206,35 @@ public final class ScheduledBackups {
           skip(space);
           return RETRY_AFTER.toNanos();
         }
-        make();
+        if (isUpToDate()) {
+          make();
+        }
         return CHECK_INTERVAL.toNanos();
       } catch (IOException | StoreException e) {
         onFailure(e);
         return RETRY_AFTER.toNanos();
+      }
+    }
+
+    /// Returns true if the local database contains every acknowledged write. A server that has just
+    /// returned may be days behind, and its copy must not count as today's backup.
+    private boolean isUpToDate() throws InterruptedException {
+      try {
+        node.consistency().confirm(ReadConsistency.CATCH_UP_TIMEOUT);
+        return true;
+      } catch (RequestRejectedException e) {
+        log.debug("daily backup: waiting until this server has caught up", e);
+        return false;
+      }
+    }
+
+    /// Deletes the partial copy that remains if the server was killed during a backup. It could
+    /// otherwise occupy the space that the next backup needs.
+    private void deleteInterruptedCopy() {
+      try {
+        DataDirectory.delete(backups.temporaryFile(self.toString()));
+      } catch (IOException e) {
+        onFailure(e);
       }
     }
 
@@ -253,14 +267,14 @@ public final class ScheduledBackups {
     }
 
     private boolean isOurTurn() {
-      ClusterView view = views.current();
+      ClusterView view = node.views().current();
       Optional<String> primary = ClusterViews.name(view.primary());
       long now = clock.millis();
       return clusterId.isPresent()
           && incomplete
               .filter(backup -> schedule.waitsForFiles(now, backup.startTime().toEpochMilli()))
               .isEmpty()
-          && schedule.isOurTurn(now, last, primary, view.servers(), suspects.get());
+          && schedule.isOurTurn(now, last, primary, view.servers(), node.suspects());
     }
 
     private void make() throws InterruptedException, IOException, StoreException {
@@ -282,7 +296,8 @@ public final class ScheduledBackups {
     /// directory. Warns if files are still missing afterwards, unless some server has a newer
     /// complete backup.
     private void completeNewest() {
-      long newestComplete = BackupSchedule.newest(clock.millis(), last, views.current().servers());
+      long newestComplete =
+          BackupSchedule.newest(clock.millis(), last, node.views().current().servers());
       Optional<Condition> problem =
           incomplete.flatMap(backup ->
               complete(backup).filter(_ -> backup.startTime().toEpochMilli() > newestComplete));
