@@ -144,7 +144,7 @@ final class ClientPorts implements AutoCloseable {
         .ifPresent(more ->
             log.warn(
                 "{} clients are connected, which is the limit: further connections are rejected{}",
-                connections.size(),
+                limit.openConnections(),
                 more));
     connections.responseCounts().error(ErrorCode.BUSY);
     return new Response.Rejected(

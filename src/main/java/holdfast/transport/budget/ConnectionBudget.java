@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -80,6 +81,10 @@ public final class ConnectionBudget {
   /// attacker who connects without signing in can therefore evict only a few users.
   private static final int NEWCOMERS_MAX = 16;
 
+  /// How long `makeRoom` remembers that it found no room for an address. Each search scans all
+  /// reservations on the accepting thread, so a flood must not cause one search per connection.
+  private static final long REJECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final long bytesMax;
   private final long unauthenticatedBytesMax;
   private final AtomicLong used = new AtomicLong();
@@ -96,6 +101,12 @@ public final class ConnectionBudget {
 
   /// Slots that evictions have freed and new connections have not taken yet. Guarded by `evicting`.
   private int freeSlots;
+
+  /// The addresses for which `makeRoom` has found no room since `rejectedSinceNanos`. Both fields
+  /// are guarded by `evicting`.
+  private final Set<String> rejectedOrigins = new HashSet<>();
+
+  private long rejectedSinceNanos = System.nanoTime();
 
   /// @param unauthenticatedBytesMax the part of `bytesMax` that unauthenticated clients may use
   public ConnectionBudget(long bytesMax, long unauthenticatedBytesMax) {
@@ -149,22 +160,34 @@ public final class ConnectionBudget {
         return true;
       }
       long now = System.nanoTime();
-      List<Candidate> candidates = unauthenticated();
-      List<Candidate> excess = excessOfBusiestAddress();
-      boolean isBusiest = !excess.isEmpty() && excess.getFirst().isOf(origin);
-      boolean isOtherOrigin =
-          !isBusiest && !candidates.isEmpty() && !candidates.getFirst().isOf(origin);
-      List<Candidate> evictable =
-          candidates.stream()
-              .filter(candidate ->
-                  isOtherOrigin || now - candidate.reservation.openedNanos > SIGN_IN_GRACE_NANOS)
-              .toList();
-      return evictSome(evictable)
-          || evictSome(connectionsOfBusiestUser())
-          || (!isBusiest && candidates.size() < NEWCOMERS_MAX && evictSome(excess));
+      if (now - rejectedSinceNanos > REJECTION_NANOS) {
+        rejectedOrigins.clear();
+        rejectedSinceNanos = now;
+      }
+      boolean hasRoom = !rejectedOrigins.contains(origin) && evictFor(origin, now);
+      if (!hasRoom) {
+        rejectedOrigins.add(origin);
+      }
+      return hasRoom;
     } finally {
       evicting.unlock();
     }
+  }
+
+  private boolean evictFor(String origin, long now) {
+    List<Candidate> candidates = unauthenticated();
+    List<Candidate> excess = excessOfBusiestAddress();
+    boolean isBusiest = !excess.isEmpty() && excess.getFirst().isOf(origin);
+    boolean isOtherOrigin =
+        !isBusiest && !candidates.isEmpty() && !candidates.getFirst().isOf(origin);
+    List<Candidate> evictable =
+        candidates.stream()
+            .filter(candidate ->
+                isOtherOrigin || now - candidate.reservation.openedNanos > SIGN_IN_GRACE_NANOS)
+            .toList();
+    return evictSome(evictable)
+        || evictSome(connectionsOfBusiestUser())
+        || (!isBusiest && candidates.size() < NEWCOMERS_MAX && evictSome(excess));
   }
 
   private boolean evictSome(List<Candidate> candidates) {
