@@ -63,6 +63,25 @@ class IrcFloodTest {
             left -> left <= CONNECTIONS / 2);
   }
 
+  @Test
+  void openBatchAndMonitorListAreChargedUntilTheConnectionCloses(@TempDir Path own)
+      throws Exception {
+    int port = FreePorts.take(1).getFirst();
+    try (TestServers alone = TestServers.start(own, 1, "irc.port=" + port)) {
+      try (IrcSocket client = IrcSocket.signIn(port, alone.newUser("alice").name(), "")) {
+        client.send("BATCH +b draft/multiline #general");
+        for (int i = 0; i < 100; i += 4) {
+          client.send("MONITOR + n%d,n%d,n%d,n%d".formatted(i, i + 1, i + 2, i + 3));
+        }
+        client.send("PING 1");
+        client.until("PONG holdfast :1");
+        long used = alone.server(1).clientMemoryBytes();
+        assertTrue(used > 64 << 10, "only " + used + " bytes are charged");
+      }
+      await().until(() -> alone.server(1).clientMemoryBytes(), used -> used == 0);
+    }
+  }
+
   /// irssi delays its user's messages until it has sent nothing for 2.2 s, and each PONG restarts
   /// that delay.
   @Tag("slow")

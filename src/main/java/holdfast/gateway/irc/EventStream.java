@@ -210,6 +210,7 @@ final class EventStream {
       case "left", "kicked" -> {
         if (isOwn) {
           client.rooms().remove(room.room());
+          client.chargeState();
         }
       }
       case "invited" -> {
@@ -233,6 +234,9 @@ final class EventStream {
     String conversation = read.conversation();
     boolean isNewer =
         read.username().equals(client.nick()) && client.markers().learn(conversation, read.seq());
+    if (isNewer) {
+      client.chargeState();
+    }
     if (isNewer && client.has(Capability.READ_MARKER)) {
       client.sendUnsolicited(reply -> client.markers().show(reply, conversation));
     }

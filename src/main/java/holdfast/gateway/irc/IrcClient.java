@@ -31,6 +31,9 @@ final class IrcClient {
   /// Estimated memory of a queued or running task, including its thread's stack.
   private static final int TASK_BYTES = 3 << 10;
 
+  /// Estimated memory of one room, read marker or monitored nick.
+  private static final int ENTRY_BYTES = 160;
+
   /// Maximum number of queued tasks. A client is disconnected if it would exceed this limit.
   private static final int TASKS_MAX = 4_096;
 
@@ -43,6 +46,11 @@ final class IrcClient {
   private final ClientChannel channel;
   private final IrcConnection.Shared shared;
   private final ReadMarkers markers = new ReadMarkers();
+  private final Multiline multiline = new Multiline();
+
+  /// The bytes that `chargeState` has charged to the memory budget.
+  private final AtomicLong chargedBytes = new AtomicLong();
+
   private final AtomicLong requests = new AtomicLong();
   private final AtomicLong batches = new AtomicLong();
 
@@ -117,6 +125,21 @@ final class IrcClient {
 
   ReadMarkers markers() {
     return markers;
+  }
+
+  Multiline multiline() {
+    return multiline;
+  }
+
+  /// Charges the state that a client can enlarge to the connection's memory budget, or releases it
+  /// if the connection is closed. Call this after that state has changed. Thread-safe.
+  void chargeState() {
+    long entries = (long) rooms.size() + monitored.size() + markers.size();
+    long bytes = channel.isClosed() ? 0 : entries * ENTRY_BYTES + multiline.bytes();
+    channel.memory().add(bytes - chargedBytes.getAndSet(bytes));
+    if (bytes > 0 && channel.isClosed()) {
+      chargeState(); // `onClosed` may have run in the meantime.
+    }
   }
 
   Set<String> rooms() {
@@ -249,6 +272,7 @@ final class IrcClient {
       runWaiting();
       command.run();
     } finally {
+      chargeState();
       commandLock.unlock();
     }
   }
@@ -348,6 +372,7 @@ final class IrcClient {
   }
 
   void onClosed() {
+    chargeState();
     shared.profiles().remove(this);
   }
 

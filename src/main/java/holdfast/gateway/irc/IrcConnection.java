@@ -52,7 +52,6 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   private final IrcClient client;
   private final EventStream events;
   private final SignIn signIn;
-  private final Multiline multiline = new Multiline();
 
   /// The task that sends periodic PINGs. It must be cancelled on close, or it would prevent the
   /// connection from being garbage-collected. Owned by the connection's thread.
@@ -145,9 +144,9 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
       case "KICK" -> new RoomCommands(reply).kick(line);
       case "INVITE" -> new RoomCommands(reply).invite(line);
       case "MODE" -> new RoomCommands(reply).mode(line);
-      case "BATCH" -> multiline.batch(line, reply);
+      case "BATCH" -> client.multiline().batch(line, reply);
       case "PRIVMSG" -> {
-        if (!multiline.add(line, reply)) {
+        if (!client.multiline().add(line, reply)) {
           new MessageCommands(reply).privmsg(line);
         }
       }

@@ -16,7 +16,15 @@ final class Multiline {
   /// @param parts its lines, each with its leading separator
   private record Batch(String name, ClientLine begin, List<String> parts) {}
 
-  private Optional<Batch> open = Optional.empty();
+  /// Estimated memory of the largest batch, including its parsed BATCH line.
+  private static final int BATCH_BYTES = 48 << 10;
+
+  private volatile Optional<Batch> open = Optional.empty();
+
+  /// Returns an upper estimate of the memory that the open batch holds. Thread-safe.
+  int bytes() {
+    return open.isPresent() ? BATCH_BYTES : 0;
+  }
 
   void batch(ClientLine line, Reply reply) {
     String name = line.param(0).orElse("");

@@ -15,6 +15,10 @@ final class ReadMarkers {
 
   private static final Marker NOTHING_READ = new Marker(0, Optional.empty());
 
+  int size() {
+    return markers.size();
+  }
+
   /// Records a marker from the cluster. Returns false if it is not newer than the current one.
   boolean learn(String conversation, long seq) {
     return moved(conversation, new Marker(seq, Optional.empty()));
