@@ -52,16 +52,17 @@ public final class FileDownloads {
 
   /// Serves a request, blocking until the file has been sent.
   void serve(Exchange exchange) throws IOException, InterruptedException {
+    String origin = exchange.connection().origin();
     Optional<FileLinks.Claims> claims = links.verify(exchange.path());
     if (claims.isEmpty()) {
       notFound(exchange);
-    } else if (!slots.tryAcquire(claims.get().account())) {
+    } else if (!slots.tryAcquire(claims.get().account(), origin)) {
       unavailable(exchange);
     } else {
       try {
         download(exchange, claims.get());
       } finally {
-        slots.release(claims.get().account());
+        slots.release(claims.get().account(), origin);
       }
     }
   }
@@ -80,10 +81,11 @@ public final class FileDownloads {
 
   private void download(Exchange exchange, FileLinks.Claims claims)
       throws IOException, InterruptedException {
+    String origin = exchange.connection().origin();
     boolean hasGuestSlot = false;
     try {
       if (links.belongsToGuest(claims)) {
-        hasGuestSlot = guestSlots.tryAcquire(claims.account());
+        hasGuestSlot = guestSlots.tryAcquire(claims.account(), origin);
         if (!hasGuestSlot) {
           unavailable(exchange);
           return;
@@ -106,7 +108,7 @@ public final class FileDownloads {
       unavailable(exchange);
     } finally {
       if (hasGuestSlot) {
-        guestSlots.release(claims.account());
+        guestSlots.release(claims.account(), origin);
       }
     }
   }
