@@ -188,12 +188,19 @@ public record ClusterStatus(
     List<Member> others =
         status.view().map(Response::members).orElse(List.of()).stream()
             .filter(member -> status.of(member).isEmpty())
-            .filter(member -> members.stream().noneMatch(member::sameAddress))
+            .filter(member ->
+                members.stream()
+                    .noneMatch(
+                        asked -> asked.id().equals(member.id()) && asked.sameAddress(member)))
             .toList();
     if (others.isEmpty()) {
       return status;
     }
     List<Response> responses = new ArrayList<>(status.responses());
+    // If a server has replaced another at the same address, the first query attributed its response
+    // to the wrong member.
+    responses.removeIf(response ->
+        response.own().isEmpty() && others.stream().anyMatch(response.member()::sameAddress));
     responses.addAll(query(others, access, timeout, failures).responses());
     return of(
         responses, Stream.concat(members.stream(), others.stream()).toList(), access, failures);
