@@ -261,17 +261,17 @@ final class RestoreCommand extends ConfiguredCommand {
                 .formatted(waiting, directory));
       }
     }
-    if (!created.elsewhere().isEmpty()) {
-      printLine(
-          "then start %s on the other machines with empty data directories, to copy the database from here. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
-              .formatted(serverList(created.elsewhere())));
-    }
     printLine(
         "new cluster %s. Start %s on this machine: %s"
             .formatted(
                 created.clusterId(),
                 serverList(created.seeded()),
                 Systemd.startCommand(config, created.seeded().stream().map(Member::id).toList())));
+    if (!created.elsewhere().isEmpty()) {
+      printLine(
+          "Then start %s on the other machines with empty data directories, to copy the database from here. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
+              .formatted(serverList(created.elsewhere())));
+    }
   }
 
   /// Collects the attached files from the backup and from all old data directories.
