@@ -22,7 +22,7 @@ public final class FileOwner {
   private FileOwner() {}
 
   /// Returns an error message for an I/O failure. If access was denied, the message names the
-  /// file's owner and the command that fixes the ownership.
+  /// file's owner and a remedy.
   public static String describe(IOException failure) {
     if (failure instanceof AccessDeniedException denied && denied.getFile() != null) {
       return describeDenied(Path.of(denied.getFile()).toAbsolutePath());
@@ -50,6 +50,11 @@ public final class FileOwner {
       if (owner.equals(user)) {
         return "cannot access %s, although it belongs to the current user (%s): check its permissions"
             .formatted(wanted, user);
+      }
+      if (!file.equals(wanted)) {
+        // Never suggest chown for an ancestor, which may be a shared directory such as /home.
+        return "cannot access %s, because %s belongs to %s and this process runs as %s: run the program as %3$s, or use a directory that belongs to %4$s"
+            .formatted(wanted, file, owner, user);
       }
       Path tree = Files.isDirectory(file) ? file : file.getParent();
       if (Files.getOwner(tree).getName().equals(user)) {

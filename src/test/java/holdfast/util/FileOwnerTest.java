@@ -1,6 +1,7 @@
 package holdfast.util;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -39,6 +40,15 @@ final class FileOwnerTest {
     String message = FileOwner.describe(new AccessDeniedException(file.toString()));
     Facts.assertMentions(
         message, file + " belongs to nobody", "root", "chown -R root " + directory);
+  }
+
+  @Test
+  void accessErrorDoesNotSuggestChangingTheOwnerOfAnAncestor() throws IOException {
+    Files.setOwner(parent, other());
+    Path missing = parent.resolve("backups");
+    String message = FileOwner.describe(new AccessDeniedException(missing.toString()));
+    Facts.assertMentions(message, missing.toString(), OTHER);
+    assertFalse(message.contains("chown"), message);
   }
 
   @Test
