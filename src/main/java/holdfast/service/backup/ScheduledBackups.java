@@ -171,6 +171,7 @@ public final class ScheduledBackups {
     private final SnapshotStore snapshots;
     private final Path dataDirectory;
     private long scanDueNanos = System.nanoTime();
+    private boolean isCatchingUp;
 
     BackupTask(BackupDirectory backups, Node node, SnapshotStore snapshots, Path dataDirectory) {
       this.dataDirectory = dataDirectory;
@@ -221,11 +222,14 @@ public final class ScheduledBackups {
     private boolean isUpToDate() throws InterruptedException {
       try {
         node.consistency().confirm(ReadConsistency.CATCH_UP_TIMEOUT);
-        return true;
+        isCatchingUp = false;
       } catch (RequestRejectedException e) {
-        log.debug("daily backup: waiting until this server has caught up", e);
-        return false;
+        if (!isCatchingUp) {
+          log.info("daily backup: postponed until this server is up to date ({})", e.getMessage());
+        }
+        isCatchingUp = true;
       }
+      return !isCatchingUp;
     }
 
     /// Deletes the partial copy that remains if the server was killed during a backup. It could
@@ -234,7 +238,8 @@ public final class ScheduledBackups {
       try {
         DataDirectory.delete(backups.temporaryFile(self.toString()));
       } catch (IOException e) {
-        onFailure(e);
+        // The scan or the next backup reports an unusable directory, with a better diagnosis.
+        log.debug("daily backup: cannot delete the partial copy", e);
       }
     }
 
