@@ -162,8 +162,8 @@ public final class ReadConsistency {
   }
 
   /// Waits until the waiter is released, and then until the entries that released it are visible to
-  /// reads. They are applied in an open SQL transaction, which a full disk can still roll back.
-  /// The timeout covers only the first wait.
+  /// reads. They are applied in an open SQL transaction, which a full disk can still roll back. The
+  /// timeout covers only the first wait.
   private void await(Registration registration, Duration timeout)
       throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> done = new CompletableFuture<>();
