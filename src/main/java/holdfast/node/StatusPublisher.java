@@ -130,7 +130,8 @@ final class StatusPublisher {
   }
 
   /// Returns true if clients should use another server. That is the case if this server has no
-  /// database, or if its disk is full and the cluster has other members.
+  /// database, if it lags far behind the primary, or if its disk is full and the cluster has other
+  /// members.
   ///
   /// It is also the case if this server has stopped applying its log, but only once another server
   /// has applied more entries. Until then no other server has newer data, so clients may as well

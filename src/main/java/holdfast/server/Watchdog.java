@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Sends clients to other servers while this server cannot serve them. That is the case if the
-/// server cannot apply its log, its disk is full, or its replica thread is blocked, usually by an
-/// unresponsive disk. The watchdog also monitors the virtual thread scheduler. It runs on a
-/// dedicated thread that never accesses the disk.
+/// server cannot apply its log, lags far behind, has a full disk, or its replica thread is blocked,
+/// usually by an unresponsive disk. The watchdog also monitors the virtual thread scheduler. It
+/// runs on a dedicated thread that never accesses the disk.
 final class Watchdog implements AutoCloseable {
   /// Interval between two checks.
   private static final Duration INTERVAL = Duration.ofMillis(200);
@@ -89,7 +89,7 @@ final class Watchdog implements AutoCloseable {
       }
       boolean avoided = hangs || views.current().avoided();
       if (avoided && !sentAway) {
-        String cause = views.current().fault().isPresent() ? "apply its log" : "use its disk";
+        String cause = hangs ? "use its disk" : "keep its data up to date";
         connections.forEach(connection ->
             connection.requestReconnect("this server cannot " + cause + "; use another server"));
       }

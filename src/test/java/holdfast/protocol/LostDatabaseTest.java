@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests servers that lose their database after the log was compacted.
+/// Tests servers that lose their database, or fall behind, after the log was compacted.
 @Tag("slow")
 @Order(1)
 final class LostDatabaseTest {
@@ -108,6 +108,31 @@ final class LostDatabaseTest {
     servers.restart(1);
     assertTrue(hasQuarantinedDatabase(1), "no majority has confirmed the snapshot yet");
     assertHasAllMessages(1);
+    assertHasAllMessages(3);
+  }
+
+  /// A directory in the place of the incoming snapshot makes every transfer fail.
+  @Test
+  void serverThatWaitsForASnapshotRedirectsItsClientsUntilItHasCaughtUp() throws Exception {
+    send("on all", 3);
+    servers.server(3).close();
+    for (int i = 0; i < 100; i++) {
+      send(LONG_TEXT, 1);
+    }
+    Path obstacle = Files.createDirectories(directory(3).resolve("snapshot-arriving.db/full"));
+    servers.restart(3);
+    try (RawClient client = servers.client(3)) {
+      await().until(() -> client.ok("STATUS", "{}").has("avoided"));
+      assertTrue(client.ok("HELLO", "{}").path("primary").isNull());
+      client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
+      client.error("SHUTTING_DOWN", "SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
+    }
+    Files.delete(obstacle);
+    Files.deleteIfExists(obstacle.getParent());
+    assertEquals(Server.RESTART, servers.server(3).awaitExit());
+    servers.server(3).close();
+    servers.restart(3);
+    send("through the repaired server", 3);
     assertHasAllMessages(3);
   }
 

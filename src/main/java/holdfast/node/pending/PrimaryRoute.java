@@ -23,6 +23,7 @@ public final class PrimaryRoute {
   private final CommandVersions versions;
   private final BooleanSupplier diskFull;
   private final Applier applier;
+  private final ApplyLag lag = new ApplyLag();
   private long term;
   private Optional<ServerId> primary = Optional.empty();
 
@@ -47,6 +48,11 @@ public final class PrimaryRoute {
   void update() {
     term = replica.term();
     primary = replica.primary();
+  }
+
+  /// Measures how far this server is behind the primary.
+  void onTime(long nowNanos) {
+    lag.update(applier.appliedIndex(), statusTable.appliedByPrimary(replica), nowNanos);
   }
 
   /// Returns the term as of the last step.
@@ -104,24 +110,32 @@ public final class PrimaryRoute {
     return isDiskFull() ? Optional.of(diskFullRejection()) : Optional.empty();
   }
 
-  /// Returns true if this server has stopped at a log entry that it cannot read, and another server
-  /// has already applied that entry.
+  /// Returns true if another server has applied log entries that this server cannot apply soon.
+  /// Either this server has stopped at an entry that it cannot read, or it lags far behind the
+  /// primary (see [ApplyLag]).
   public boolean isOvertaken() {
     return applier.stopped().isPresent()
-        && statusTable.isAnotherPast(applier.appliedIndex(), replica);
+        ? statusTable.isAnotherPast(applier.appliedIndex(), replica)
+        : lag.isLagging() && !isLocal();
   }
 
-  /// Returns a rejection if this server has stopped applying its log. Its own clients' writes must
-  /// then be rejected, because it would never learn their outcome. Writes forwarded by backups are
-  /// still accepted, because a backup may be able to apply them.
+  /// Returns a rejection if this server has stopped applying its log, or lags far behind. Its own
+  /// clients' writes must then be rejected, because it would not learn their outcome in time.
+  /// Writes forwarded by backups are still accepted, because a backup may be able to apply them.
   Optional<RequestRejectedException> applyRejection() {
-    return applier
-        .stopped()
-        .map(entry ->
+    if (applier.stopped().isPresent()) {
+      return Optional.of(
+          new RequestRejectedException(
+              isOvertaken() ? ErrorCode.SHUTTING_DOWN : ErrorCode.NO_PRIMARY,
+              "write rejected: this server cannot apply log entry %d; use another server"
+                  .formatted(applier.stopped().get().index())));
+    }
+    return isOvertaken()
+        ? Optional.of(
             new RequestRejectedException(
-                isOvertaken() ? ErrorCode.SHUTTING_DOWN : ErrorCode.NO_PRIMARY,
-                "write rejected: this server cannot apply log entry %d; use another server"
-                    .formatted(entry.index())));
+                ErrorCode.SHUTTING_DOWN,
+                "write rejected: this server is far behind the primary; use another server"))
+        : Optional.empty();
   }
 
   /// Returns the rejection for a write while this server's disk is full. A backup tells the client

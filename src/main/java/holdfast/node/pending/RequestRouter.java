@@ -188,6 +188,7 @@ public final class RequestRouter {
 
   /// Fails or retries the requests that have timed out.
   public void onTime(long nowNanos) {
+    route.onTime(nowNanos);
     writes.onTime(nowNanos);
     slowWrites.onTime(replica, writes.oldestNanos(), nowNanos);
     readIndexes.onTime(nowNanos);

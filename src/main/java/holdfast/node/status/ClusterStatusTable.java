@@ -154,6 +154,16 @@ public final class ClusterStatusTable {
         .orElse(Long.MAX_VALUE);
   }
 
+  /// Returns the applied index that the primary last reported, or 0 if this server does not follow
+  /// a primary.
+  public long appliedByPrimary(Replica replica) {
+    return replica
+        .primary()
+        .filter(primary -> !primary.equals(self))
+        .map(primary -> appliedBy(primary, Role.BACKUP))
+        .orElse(0L);
+  }
+
   private long appliedBy(ServerId server, Role own) {
     return own == Role.PRIMARY
         ? Optional.ofNullable(lastAcks.get(server)).map(a -> a.ack().appliedIndex()).orElse(0L)
