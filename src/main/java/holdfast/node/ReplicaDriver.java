@@ -139,7 +139,14 @@ public final class ReplicaDriver {
             clock::stamp,
             nanoTime);
     route =
-        new PrimaryRoute(replica, clock, statusTable, members.versions(), () -> diskFull, applier);
+        new PrimaryRoute(
+            replica,
+            clock,
+            statusTable,
+            members.versions(),
+            () -> diskFull,
+            applier,
+            settings.requestTimeout());
     requests =
         new RequestRouter(
             replica, applier, peers, host, route, settings.requestTimeout(), events::add);

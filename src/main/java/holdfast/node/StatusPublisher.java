@@ -82,7 +82,8 @@ final class StatusPublisher {
             driver.bootstrap().whyWaiting(),
             driver.takeover().advice(),
             fault,
-            isAvoided());
+            isAvoided(),
+            driver.route().isLagging());
     // The warnings sent to the other members also include `host.warnings()`. The host's warnings
     // are not stored in the view, because this server adds them to each STATUS response separately.
     List<Condition> all = new ArrayList<>(host.warnings());
@@ -139,6 +140,7 @@ final class StatusPublisher {
   private boolean isAvoided() {
     return !store.hasState()
         || (driver.isDiskFull() && replica.membership().members().size() > 1)
+        || driver.route().isLagging()
         || driver.route().isOvertaken();
   }
 }

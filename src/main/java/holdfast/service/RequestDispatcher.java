@@ -17,6 +17,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
+import holdfast.node.status.ClusterViews;
 import holdfast.service.admin.AdminHandler;
 import holdfast.service.files.FileService;
 import holdfast.service.login.AccountWrites;
@@ -67,6 +68,7 @@ final class RequestDispatcher implements ChatService {
   private final WriteCommands commands;
   private final AdminHandler admin;
   private final FileService files;
+  private final ClusterViews views;
 
   /// Creates the dispatcher and its stateless handlers. Handlers that own a thread or a file are
   /// passed in.
@@ -84,6 +86,7 @@ final class RequestDispatcher implements ChatService {
     this.limits = clients.limits();
     this.replicaExecutor = node.executor();
     this.consistency = node.consistency();
+    this.views = node.views();
     this.loginHandler = loginHandler;
     this.admin = admin;
     this.files = files;
@@ -191,6 +194,9 @@ final class RequestDispatcher implements ChatService {
   private void login(Responder responder, ClientRequest.Login request) {
     responder.handle(() -> {
       gate.checkAvailable();
+      if (views.isLagging()) {
+        throw RequestRejectedException.lagging();
+      }
       responder.connection().awaitReads();
       if (request.guest()) {
         checkNewName(responder.connection(), request.username().orElseThrow());

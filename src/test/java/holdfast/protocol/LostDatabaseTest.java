@@ -35,7 +35,8 @@ final class LostDatabaseTest {
   /// Writes until no server has its first log file.
   @BeforeEach
   void start() throws Exception {
-    servers = TestServers.start(tempDir, 3, "log.keep=1MiB");
+    servers =
+        TestServers.start(tempDir, 3, "log.keep=1MiB", "irc.port=" + FreePorts.take(3).getFirst());
     alice = servers.newUser("alice");
     await()
         .until(() -> {
@@ -84,6 +85,12 @@ final class LostDatabaseTest {
     servers.restart(number);
   }
 
+  private List<Path> logFiles(int number) throws IOException {
+    try (Stream<Path> files = Files.list(directory(number).resolve("log"))) {
+      return files.filter(file -> file.getFileName().toString().matches("\\d+")).toList();
+    }
+  }
+
   private boolean hasQuarantinedDatabase(int number) throws IOException {
     try (Stream<Path> files = Files.list(directory(number))) {
       return files.anyMatch(file -> file.getFileName().toString().startsWith("damaged-"));
@@ -116,16 +123,32 @@ final class LostDatabaseTest {
   void serverThatWaitsForASnapshotRedirectsItsClientsUntilItHasCaughtUp() throws Exception {
     send("on all", 3);
     servers.server(3).close();
-    for (int i = 0; i < 100; i++) {
-      send(LONG_TEXT, 1);
-    }
+    send("not on server 3", 1);
+    List<Path> needed = Stream.concat(logFiles(1).stream(), logFiles(2).stream()).toList();
+    await()
+        .until(() -> {
+          send(LONG_TEXT, 1);
+          return needed.stream().noneMatch(Files::exists);
+        });
     Path obstacle = Files.createDirectories(directory(3).resolve("snapshot-arriving.db/full"));
     servers.restart(3);
+    String token = "{'token':'%s'}".formatted(alice.token());
     try (RawClient client = servers.client(3)) {
+      client.ok("LOGIN", token);
       await().until(() -> client.ok("STATUS", "{}").has("avoided"));
+      RawClient.errorPayload("SHUTTING_DOWN", client.push());
       assertTrue(client.ok("HELLO", "{}").path("primary").isNull());
-      client.ok("LOGIN", "{'token':'%s'}".formatted(alice.token()));
       client.error("SHUTTING_DOWN", "SEND", "{'to':'@%s','text':'x'}".formatted(alice.name()));
+    }
+    try (RawClient client = servers.client(3)) {
+      client.error("SHUTTING_DOWN", "LOGIN", token);
+    }
+    int ircPort = servers.config().ircPort(servers.config().server(new ServerId(3))).orElseThrow();
+    try (IrcSocket irc = new IrcSocket(ircPort)) {
+      irc.send("PASS :" + TestServers.PASSWORD, "NICK " + alice.name(), "USER a 0 * :a");
+      String line = irc.next();
+      assertTrue(line.matches("ERROR .*use another server.*"), line);
+      irc.assertClosed();
     }
     Files.delete(obstacle);
     Files.deleteIfExists(obstacle.getParent());

@@ -33,6 +33,13 @@ public final class RequestRejectedException extends Exception {
         ErrorCode.SHUTTING_DOWN, "this server is stopping; retry the request on another server");
   }
 
+  /// Returns the rejection of a sign-in or a write by a backup that is far behind the primary.
+  public static RequestRejectedException lagging() {
+    return new RequestRejectedException(
+        ErrorCode.SHUTTING_DOWN,
+        "request not processed: this server is far behind the primary; use another server");
+  }
+
   public ErrorCode code() {
     return code;
   }

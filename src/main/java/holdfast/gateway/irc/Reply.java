@@ -304,6 +304,13 @@ final class Reply {
   private void awaitRetry(ClientRequest request, Response.Rejected rejected, long begunNanos)
       throws RejectedException {
     boolean isLogin = request instanceof ClientRequest.Login;
+    if (isLogin && rejected.code() == ErrorCode.SHUTTING_DOWN) {
+      // Disconnect at once, so that the client tries its next server. After a reply that reports a
+      // failed sign-in, many clients would stop reconnecting.
+      RejectedException unavailable = new RejectedException(rejected);
+      end(unavailable.getMessage());
+      throw unavailable;
+    }
     long wantedMs = rejected.retryAfterMs().orElse(0);
     // Do not retry a login if the server demands a long delay, as it does after several wrong
     // passwords. The IRC client would time out before the retry.

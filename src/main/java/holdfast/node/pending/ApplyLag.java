@@ -1,5 +1,7 @@
 package holdfast.node.pending;
 
+import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /// Detects that this backup is too far behind the primary to serve clients, for example while it
@@ -7,36 +9,51 @@ import java.util.concurrent.TimeUnit;
 /// through such a backup would time out. Owned by the replica thread.
 ///
 /// The lag is measured repeatedly, as the time that this server needs to reach an index that the
-/// primary has applied. The server lags from the moment a measurement exceeds `LAG_NANOS_MAX` until
-/// a later one stays below it.
+/// primary has applied. The server lags from the moment a measurement reaches the limit until a
+/// later one stays below it. An election does not end that state. A longer time without a primary
+/// does, because this server may then be the only one that clients can read from.
 final class ApplyLag {
-  /// Equal to the default request timeout.
-  static final long LAG_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  /// The limit is the request timeout, but at least this long.
+  private static final long LIMIT_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
 
-  /// At most this much of the time between two updates counts as lag. A process that was paused
+  /// At most this much of the time between two updates is counted. A process that was paused
   /// usually catches up at once, and need not send its clients away.
   private static final long INTERVAL_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
+  private final long limitNanos;
   private long targetIndex;
   private long waitedNanos;
+  private long withoutPrimaryNanos;
   private long updatedNanos;
   private boolean isLagging;
 
+  ApplyLag(Duration requestTimeout) {
+    limitNanos = Math.max(LIMIT_NANOS_MIN, requestTimeout.toNanos());
+  }
+
   /// Continues the current measurement, or begins the next one. Call it several times a second.
   ///
-  /// @param primaryIndex the primary's applied index, or 0 if this server follows no primary
-  void update(long appliedIndex, long primaryIndex, long nowNanos) {
-    if (primaryIndex <= appliedIndex) {
+  /// @param primaryIndex the primary's applied index, or empty if this server knows no primary
+  void update(long appliedIndex, OptionalLong primaryIndex, long nowNanos) {
+    long elapsedNanos = Math.clamp(nowNanos - updatedNanos, 0, INTERVAL_NANOS_MAX);
+    updatedNanos = nowNanos;
+    withoutPrimaryNanos = primaryIndex.isEmpty() ? withoutPrimaryNanos + elapsedNanos : 0;
+    if (primaryIndex.isPresent()) {
+      measure(appliedIndex, primaryIndex.getAsLong(), elapsedNanos);
+    } else if (withoutPrimaryNanos >= limitNanos) {
       isLagging = false;
-      restart(primaryIndex);
-    } else if (targetIndex <= appliedIndex) {
-      isLagging = waitedNanos >= LAG_NANOS_MAX;
+      restart(0);
+    }
+  }
+
+  private void measure(long appliedIndex, long primaryIndex, long elapsedNanos) {
+    if (appliedIndex >= Math.min(targetIndex, primaryIndex)) {
+      isLagging = waitedNanos >= limitNanos && appliedIndex < primaryIndex;
       restart(primaryIndex);
     } else {
-      waitedNanos += Math.min(nowNanos - updatedNanos, INTERVAL_NANOS_MAX);
-      isLagging |= waitedNanos >= LAG_NANOS_MAX;
+      waitedNanos += elapsedNanos;
+      isLagging |= waitedNanos >= limitNanos;
     }
-    updatedNanos = nowNanos;
   }
 
   private void restart(long index) {

@@ -10,6 +10,7 @@ import holdfast.replication.Replica;
 import holdfast.replication.Role;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -23,7 +24,7 @@ public final class PrimaryRoute {
   private final CommandVersions versions;
   private final BooleanSupplier diskFull;
   private final Applier applier;
-  private final ApplyLag lag = new ApplyLag();
+  private final ApplyLag lag;
   private long term;
   private Optional<ServerId> primary = Optional.empty();
 
@@ -34,13 +35,15 @@ public final class PrimaryRoute {
       ClusterStatusTable statusTable,
       CommandVersions versions,
       BooleanSupplier diskFull,
-      Applier applier) {
+      Applier applier,
+      Duration requestTimeout) {
     this.replica = replica;
     this.clock = clock;
     this.statusTable = statusTable;
     this.versions = versions;
     this.diskFull = diskFull;
     this.applier = applier;
+    this.lag = new ApplyLag(requestTimeout);
     this.term = replica.term();
   }
 
@@ -110,13 +113,17 @@ public final class PrimaryRoute {
     return isDiskFull() ? Optional.of(diskFullRejection()) : Optional.empty();
   }
 
-  /// Returns true if another server has applied log entries that this server cannot apply soon.
-  /// Either this server has stopped at an entry that it cannot read, or it lags far behind the
-  /// primary (see [ApplyLag]).
+  /// Returns true if this server has stopped at a log entry that it cannot read, and another server
+  /// has already applied that entry.
   public boolean isOvertaken() {
     return applier.stopped().isPresent()
-        ? statusTable.isAnotherPast(applier.appliedIndex(), replica)
-        : lag.isLagging() && !isLocal();
+        && statusTable.isAnotherPast(applier.appliedIndex(), replica);
+  }
+
+  /// Returns true if this backup is able to apply entries, but is far behind the primary; see
+  /// [ApplyLag].
+  public boolean isLagging() {
+    return lag.isLagging() && !isLocal() && !isDiskFull() && applier.stopped().isEmpty();
   }
 
   /// Returns a rejection if this server has stopped applying its log, or lags far behind. Its own
@@ -130,12 +137,7 @@ public final class PrimaryRoute {
               "write rejected: this server cannot apply log entry %d; use another server"
                   .formatted(applier.stopped().get().index())));
     }
-    return isOvertaken()
-        ? Optional.of(
-            new RequestRejectedException(
-                ErrorCode.SHUTTING_DOWN,
-                "write rejected: this server is far behind the primary; use another server"))
-        : Optional.empty();
+    return isLagging() ? Optional.of(RequestRejectedException.lagging()) : Optional.empty();
   }
 
   /// Returns the rejection for a write while this server's disk is full. A backup tells the client

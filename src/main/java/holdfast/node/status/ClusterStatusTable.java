@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -154,14 +155,12 @@ public final class ClusterStatusTable {
         .orElse(Long.MAX_VALUE);
   }
 
-  /// Returns the applied index that the primary last reported, or 0 if this server does not follow
-  /// a primary.
-  public long appliedByPrimary(Replica replica) {
-    return replica
-        .primary()
-        .filter(primary -> !primary.equals(self))
-        .map(primary -> appliedBy(primary, Role.BACKUP))
-        .orElse(0L);
+  /// Returns the applied index that was last reported for the primary, or empty if this server is
+  /// primary or knows none.
+  public OptionalLong appliedByPrimary(Replica replica) {
+    return replica.primary().filter(primary -> !primary.equals(self)).stream()
+        .mapToLong(primary -> appliedBy(primary, Role.BACKUP))
+        .findFirst();
   }
 
   private long appliedBy(ServerId server, Role own) {

@@ -42,6 +42,7 @@ public final class ClusterViews {
   private volatile Versions commandVersions;
   private volatile Registration registration = Registration.OPEN;
   private volatile long lastIndex;
+  private volatile boolean isLagging;
   private volatile boolean hasRescuedWrites = true;
   private volatile Optional<PeerFrame.PushProgress> pushProgress = Optional.empty();
   private final LongSupplier nanoTime;
@@ -194,6 +195,12 @@ public final class ClusterViews {
     return lastIndex;
   }
 
+  /// Returns true if this backup is so far behind a working primary that it accepts no sign-ins and
+  /// no writes.
+  public boolean isLagging() {
+    return isLagging;
+  }
+
   public void onBootstrapped(String clusterId, byte[] key) {
     keySalt = Optional.of(clusterId);
     tokenKey = Optional.of(key);
@@ -205,12 +212,14 @@ public final class ClusterViews {
   /// @param advice appended to the reason for having no primary
   /// @param fault see [ClusterView#fault]
   /// @param avoided see [ClusterView#avoided]
+  /// @param lagging see [#isLagging]
   public record Diagnosis(
       List<Condition> warnings,
       Optional<Condition> waiting,
       Optional<Condition> advice,
       Optional<Condition> fault,
-      boolean avoided) {}
+      boolean avoided,
+      boolean lagging) {}
 
   /// Publishes the current state to other threads, and returns this server's warnings.
   ///
@@ -227,6 +236,7 @@ public final class ClusterViews {
             host.stats());
     time.onApplied(store.chat().time());
     lastIndex = own.lastIndex();
+    isLagging = diagnosis.lagging();
     hasRescuedWrites = rescue.waiting() > 0;
     registration = Registration.ofPreference(store.chat().preference(0, Registration.PREFERENCE));
     if (commandVersions.min() < store.chat().commandVersion()) {

@@ -3,15 +3,17 @@ package holdfast.node.pending;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /// Tests when a backup counts as too far behind to serve clients.
 final class ApplyLagTest {
-  private final ApplyLag lag = new ApplyLag();
+  private ApplyLag lag = new ApplyLag(Duration.ofSeconds(1));
 
   private boolean lagsAt(long second, long appliedIndex, long primaryIndex) {
-    lag.update(appliedIndex, primaryIndex, TimeUnit.SECONDS.toNanos(second));
+    lag.update(appliedIndex, OptionalLong.of(primaryIndex), TimeUnit.SECONDS.toNanos(second));
     return lag.isLagging();
   }
 
@@ -33,12 +35,30 @@ final class ApplyLagTest {
   }
 
   @Test
-  void lagEndsWhenThereIsNoPrimary() {
+  void longRequestTimeoutRaisesTheLimit() {
+    lag = new ApplyLag(Duration.ofSeconds(30));
+    for (int second = 10; second < 60; second++) {
+      assertFalse(lagsAt(second, second - 10, second));
+    }
+  }
+
+  @Test
+  void lagOutlastsAnElectionButNotAnOutage() {
     for (int second = 0; second < 5; second++) {
       assertFalse(lagsAt(second, 1, 100));
     }
     assertTrue(lagsAt(5, 1, 100));
-    assertFalse(lagsAt(6, 1, 0));
+    assertTrue(lagsWithoutPrimaryAt(6));
+    assertTrue(lagsAt(7, 1, 100));
+    for (int second = 8; second < 12; second++) {
+      assertTrue(lagsWithoutPrimaryAt(second));
+    }
+    assertFalse(lagsWithoutPrimaryAt(12));
+  }
+
+  private boolean lagsWithoutPrimaryAt(long second) {
+    lag.update(1, OptionalLong.empty(), TimeUnit.SECONDS.toNanos(second));
+    return lag.isLagging();
   }
 
   @Test
