@@ -37,6 +37,7 @@ public record ServerHealth(boolean healthy, String message) {
       return new ServerHealth(false, status.get().fault().get());
     }
     if (status.get().avoided()) {
+      // Of the reasons for avoiding a server, only lag may come without a warning.
       return new ServerHealth(
           false,
           "server %s responds but sends its clients to other servers: %s"
@@ -47,7 +48,7 @@ public record ServerHealth(boolean healthy, String message) {
                       .warning()
                       .map(all -> all.replace("\n", "; "))
                       .or(status.get()::why)
-                      .orElse("")));
+                      .orElse("it is far behind the primary")));
     }
     Optional<String> primary = status.get().primary();
     if (primary.isEmpty()) {

@@ -66,6 +66,26 @@ final class ServerHealthTest {
   }
 
   @Test
+  void avoidedServerWithoutWarningGivesItsLagAsTheReason() {
+    OkPayload.Status avoided =
+        new OkPayload.Status(
+            status(Optional.of("1"), 3).orElseThrow().servers(),
+            Optional.of("1"),
+            7,
+            2,
+            1,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            0,
+            Optional.empty());
+    ServerHealth health = ServerHealth.of(MEMBER, Optional.of(avoided), false);
+    assertFalse(health.healthy());
+    assertMentions(health.message(), "server 2", "behind");
+  }
+
+  @Test
   void laggingServerIsNotHealthy() {
     long max = ServerHealth.LAG_MAX.toMillis();
     assertTrue(ServerHealth.of(MEMBER, status(Optional.of("1"), max), false).healthy());
