@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 ///
 /// The lag is measured repeatedly, as the time that this server needs to reach an index that the
 /// primary has applied. The server lags from the moment a measurement reaches the limit until a
-/// later one stays below it. An election does not end that state. A longer time without a primary
-/// does, because this server may then be the only one that clients can read from.
+/// later one stays below half of it, so that a lag near the limit does not disconnect clients again
+/// and again. An election does not end that state. A longer time without a primary does, because
+/// this server may then be the only one that clients can read from.
 final class ApplyLag {
   /// The limit is the request timeout, but at least this long.
   private static final long LIMIT_NANOS_MIN = TimeUnit.SECONDS.toNanos(5);
@@ -48,7 +49,7 @@ final class ApplyLag {
 
   private void measure(long appliedIndex, long primaryIndex, long elapsedNanos) {
     if (appliedIndex >= Math.min(targetIndex, primaryIndex)) {
-      isLagging = waitedNanos >= limitNanos && appliedIndex < primaryIndex;
+      isLagging &= waitedNanos >= limitNanos / 2 && appliedIndex < primaryIndex;
       restart(primaryIndex);
     } else {
       waitedNanos += elapsedNanos;

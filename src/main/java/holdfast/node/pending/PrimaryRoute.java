@@ -12,6 +12,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /// Decides where writes and read index requests must be sent, and whether that primary is currently
@@ -55,7 +56,10 @@ public final class PrimaryRoute {
 
   /// Measures how far this server is behind the primary.
   void onTime(long nowNanos) {
-    lag.update(applier.appliedIndex(), statusTable.appliedByPrimary(replica), nowNanos);
+    long applied = applier.appliedIndex();
+    OptionalLong primaryIndex =
+        isLocal() ? OptionalLong.of(applied) : statusTable.appliedByPrimary(replica);
+    lag.update(applied, primaryIndex, nowNanos);
   }
 
   /// Returns the term as of the last step.

@@ -35,6 +35,18 @@ final class ApplyLagTest {
   }
 
   @Test
+  void lagEndsOnlyWellBelowTheLimit() {
+    for (int second = 10; second < 20; second++) {
+      lagsAt(second, second - 6, second);
+    }
+    for (int second = 20; second < 40; second++) {
+      assertTrue(lagsAt(second, second - 4, second), "second " + second);
+    }
+    lagsAt(40, 39, 40);
+    assertFalse(lagsAt(41, 40, 41));
+  }
+
+  @Test
   void longRequestTimeoutRaisesTheLimit() {
     lag = new ApplyLag(Duration.ofSeconds(30));
     for (int second = 10; second < 60; second++) {
