@@ -27,6 +27,8 @@ public final class ChatMachine {
       "this request was first sent too long ago, so it is no longer known whether it took effect;"
           + " check, and if it did not, send it with a new request_id";
 
+  private static final String REVOKED = "this session has been signed out; sign in again";
+
   private final ChatState state;
   private final ChatRules rules;
   private final RequestTable requests;
@@ -184,6 +186,9 @@ public final class ChatMachine {
                 List.of());
       };
     }
+    if (rules.isFromRevokedLogin(write.request())) {
+      return rejectRevoked(DedupEntry.ofAttempt(id, time, write.request()));
+    }
     ChatChange change = new ChatChange(id, time);
     Outcome outcome =
         checkForgotten(write.request())
@@ -196,6 +201,16 @@ public final class ChatMachine {
     }
     requests.add(request);
     return new ApplyResult(outcome, false, change.events());
+  }
+
+  /// Rejects an attempt by a revoked login. Its request id stays unused, because the user may sign
+  /// in again and retry. The rejection is still recorded, so that the attempt is never rescued from
+  /// a lost timeline (survivor rule 9).
+  private ApplyResult rejectRevoked(DedupEntry attempt) {
+    Outcome outcome = new Outcome.Rejected(attempt.id(), RejectionCode.NOT_LOGGED_IN, REVOKED);
+    state.addRequest(attempt, outcome);
+    requests.add(attempt);
+    return new ApplyResult(outcome, false, List.of());
   }
 
   /// Returns the original outcome of the command `id`.

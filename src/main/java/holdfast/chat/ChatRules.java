@@ -7,6 +7,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
+import holdfast.chat.model.RequestKey;
 import java.util.List;
 import java.util.Optional;
 
@@ -62,6 +63,11 @@ final class ChatRules {
   /// Updates the state to satisfy the rules of the new command version.
   void onVersionRaised() {
     credentials.onVersionRaised();
+  }
+
+  /// See [CredentialRules#isFromRevokedLogin].
+  boolean isFromRevokedLogin(RequestKey request) {
+    return credentials.isFromRevokedLogin(request);
   }
 
   /// Applies a write that is not a duplicate.

@@ -88,6 +88,9 @@ public interface ChatState {
 
   Optional<LoginSession> loginSession(long account, long id);
 
+  /// Returns whether the login session exists and has ended. Called for every write.
+  boolean isLoginSessionEnded(long account, long id);
+
   /// Returns the login sessions of `account`, including ended ones, ordered by id.
   List<LoginSession> loginSessions(long account);
 

@@ -2,13 +2,16 @@ package holdfast.chat;
 
 import holdfast.chat.model.Account;
 import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.LoginId;
+import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import java.util.function.LongPredicate;
 
 /// Revokes the credentials issued by an account when that account loses the right to issue them.
 /// The credentials are invite codes, invitations, webhook secrets and one-time passwords. They stay
-/// revoked even if the account regains the right. See the table in SECURITY.md.
+/// revoked even if the account regains the right. See the table in SECURITY.md. Also detects writes
+/// from revoked logins.
 ///
 /// This class does nothing before command version 3. Until then the cluster may include servers of
 /// release 1.1, which lack these rules, and all servers must reach the same state.
@@ -43,6 +46,22 @@ final class CredentialRules {
         onAdministratorAppointed(id);
       }
     }
+  }
+
+  /// Returns whether the login that sent `request` has been revoked. Returns false for a deleted or
+  /// disabled account, whose writes are rejected with a more specific error.
+  boolean isFromRevokedLogin(RequestKey request) {
+    if (request.login().isEmpty() || !isActive()) {
+      return false;
+    }
+    LoginId login = request.login().get();
+    return state
+        .account(request.account())
+        .filter(account -> !account.isDeleted() && !account.isDisabled())
+        .filter(account ->
+            login.generation() < account.generation()
+                || state.isLoginSessionEnded(account.id(), login.session()))
+        .isPresent();
   }
 
   /// Revokes the account's one-time password if an administrator set it. That administrator knows

@@ -10,7 +10,8 @@ import java.util.function.LongFunction;
 
 /// Rewrites a client's write from a lost timeline, so that it can be replayed in the current one.
 /// Ids are log positions, so the same account, room or message may have a different id in each
-/// timeline. The request id and the payload digest are unchanged.
+/// timeline. The request id and the payload digest are unchanged. The login is left out: the write
+/// may have been acknowledged, so a later sign-out must not undo it.
 public final class IdTranslation {
   private final LongFunction<Optional<Long>> ids;
   private final Optional<Long> since;

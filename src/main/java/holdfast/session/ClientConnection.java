@@ -222,6 +222,14 @@ public final class ClientConnection {
         login.map(old -> new Login(old.account(), old.username(), generation, old.session(), time));
   }
 
+  /// Moves a login of `account` to the token generation that this connection's own password change
+  /// has created. Replica thread only.
+  public void raiseGeneration(long account, long generation) {
+    login
+        .filter(old -> old.account() == account && old.generation() < generation)
+        .ifPresent(old -> renewLogin(generation, old.begin()));
+  }
+
   /// Replica thread only.
   public void logOut() {
     login = Optional.empty();

@@ -1,5 +1,7 @@
 package holdfast.session;
 
+import holdfast.chat.model.LoginId;
+
 /// The account that is logged in on a connection.
 ///
 /// @param generation the account's token generation at login; the login is revoked when the
@@ -18,5 +20,10 @@ public record Login(long account, String username, long generation, long session
   /// password rather than a token.
   public Login(long account, String username, long generation) {
     this(account, username, generation, 0, 0);
+  }
+
+  /// Returns the part of this login that its commands carry.
+  public LoginId id() {
+    return new LoginId(generation, session);
   }
 }

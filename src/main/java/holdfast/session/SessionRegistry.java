@@ -305,7 +305,7 @@ public final class SessionRegistry implements LocalClients {
   private void onSessionEnded(long account) {
     for (ClientConnection connection : publisher.connectionsOf(account)) {
       long session = connection.login().orElseThrow().session();
-      if (state.loginSession(account, session).map(LoginSession::ended).orElse(false)) {
+      if (state.isLoginSessionEnded(account, session)) {
         logOut(connection);
         connection.pushError(
             ErrorCode.NOT_LOGGED_IN, "this session was ended; sign in with your password");

@@ -5,6 +5,7 @@ import static holdfast.wire.JsonValues.required;
 import holdfast.api.InvalidRequestException;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.LoginId;
 import holdfast.chat.model.RequestKey;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ final class CommandFields {
   private String requestId;
   private Digest digest;
   private Long since;
+  private LoginId login;
   private Long room;
   private List<Long> direct = List.of();
 
@@ -39,6 +41,7 @@ final class CommandFields {
       case "request_id" -> requestId = JsonValues.string(parser);
       case "digest" -> digest = JsonValues.digest(parser);
       case "since" -> since = JsonValues.count(parser);
+      case "login" -> login = readLogin(parser);
       case "room" -> room = JsonValues.count(parser);
       case "direct" -> direct = JsonValues.list(parser, JsonValues::count);
       default -> parser.skipChildren();
@@ -51,7 +54,16 @@ final class CommandFields {
         account == null ? Optional.of(required("username", username)) : Optional.empty(),
         required("request_id", requestId),
         required("digest", digest),
-        Optional.ofNullable(since));
+        Optional.ofNullable(since),
+        Optional.ofNullable(login));
+  }
+
+  private static LoginId readLogin(JsonParser parser) {
+    List<Long> values = JsonValues.list(parser, JsonValues::count);
+    if (values.size() != 2) {
+      throw new InvalidRequestException("`login` must be a token generation and a session id");
+    }
+    return new LoginId(values.getFirst(), values.getLast());
   }
 
   ConversationId conversation() {
@@ -76,6 +88,11 @@ final class CommandFields {
     json.writeStringProperty("request_id", request.requestId());
     write(request.payload(), json.writeName("digest"));
     request.since().ifPresent(since -> json.writeNumberProperty("since", since));
+    request
+        .login()
+        .ifPresent(login ->
+            json.writeName("login")
+                .writeArray(new long[] {login.generation(), login.session()}, 0, 2));
   }
 
   static void write(Digest digest, JsonGenerator json) {

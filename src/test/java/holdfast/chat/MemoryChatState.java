@@ -1097,6 +1097,11 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public boolean isLoginSessionEnded(long account, long id) {
+    return loginSession(account, id).filter(LoginSession::ended).isPresent();
+  }
+
+  @Override
   public List<LoginSession> loginSessions(long account) {
     return sessions.values().stream()
         .filter(session -> session.account() == account)

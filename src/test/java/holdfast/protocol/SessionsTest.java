@@ -97,6 +97,24 @@ final class SessionsTest {
   }
 
   @Test
+  void writesPipelinedAroundAPasswordChangeSucceed() throws Exception {
+    for (int server = 1; server <= 3; server++) {
+      TestServers.TestUser alice = servers.newUser("alice");
+      String note = "{'to':'@%s','text':'note'}".formatted(alice.name());
+      String change = "{'old':'%s','new':'a new password'}".formatted(TestServers.PASSWORD);
+      try (RawClient script = servers.as(alice, server)) {
+        for (String id :
+            List.of(
+                script.send("SEND", note),
+                script.send("SET_PASSWORD", change),
+                script.send("SEND", note))) {
+          RawClient.okPayload(script.reply(id));
+        }
+      }
+    }
+  }
+
+  @Test
   void readsThatPrecedeALogoutSucceed() throws Exception {
     TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient script = servers.as(alice, 1)) {

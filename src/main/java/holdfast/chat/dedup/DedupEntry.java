@@ -19,6 +19,17 @@ public record DedupEntry(long id, long time, long principal, Digest key, Digest 
     return new DedupEntry(id, time, principalOf(request), keyOf(request), request.payload());
   }
 
+  /// Returns an entry that records only the attempt in command `id`. No retry has its key, so the
+  /// request id stays unused.
+  public static DedupEntry ofAttempt(long id, long time, RequestKey request) {
+    return new DedupEntry(id, time, principalOf(request), keyOfAttempt(id), request.payload());
+  }
+
+  /// Returns the key of the entry that [#ofAttempt] creates for command `id`.
+  public static Digest keyOfAttempt(long id) {
+    return Digest.of(Digest.bytesOf(id));
+  }
+
   /// Returns a number that identifies the requester, normally the account's id. A REGISTER has no
   /// account yet, so it uses the first 64 bits of the username's digest, with the sign bit set.
   static long principalOf(RequestKey request) {

@@ -15,19 +15,39 @@ import java.util.Optional;
 ///   deduplication table has dropped any entry from that part of the log, a duplicate might go
 ///   unnoticed, so the request is rejected. The value is 0 if the command is not part of this
 ///   cluster's history, and empty if the client did not send `since`
+/// @param login the login that sent this attempt, or empty if the request does not depend on one. A
+///   server that lags may accept a login that has been revoked, so it is checked again when the
+///   request is applied. It has no `Since`: earlier releases ignore the field, and the check begins
+///   with command version 3
 public record RequestKey(
     long account,
     Optional<String> username,
     String requestId,
     Digest payload,
-    Optional<Long> since) {
-  /// Creates a key without `since`.
+    Optional<Long> since,
+    Optional<LoginId> login) {
+  /// Creates a key without `login`.
+  public RequestKey(
+      long account,
+      Optional<String> username,
+      String requestId,
+      Digest payload,
+      Optional<Long> since) {
+    this(account, username, requestId, payload, since, Optional.empty());
+  }
+
+  /// Creates a key without `since` and `login`.
   public RequestKey(long account, Optional<String> username, String requestId, Digest payload) {
     this(account, username, requestId, payload, Optional.empty());
   }
 
-  /// Returns the key as it is stored, without `since`, which matters only while the request is
-  /// applied.
+  /// Returns this key for an attempt that is sent by `sender`.
+  public RequestKey sentBy(LoginId sender) {
+    return new RequestKey(account, username, requestId, payload, since, Optional.of(sender));
+  }
+
+  /// Returns the key as it is stored, without `since` and `login`, which matter only while the
+  /// request is applied.
   public RequestKey stored() {
     return new RequestKey(account, username, requestId, payload);
   }

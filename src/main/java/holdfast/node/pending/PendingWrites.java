@@ -5,6 +5,7 @@ import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.model.Outcome;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.session.PendingWrite;
 import holdfast.session.WriteReply;
@@ -448,6 +449,11 @@ public final class PendingWrites {
     }
     for (Waiting waiter : List.copyOf(waiters)) {
       PendingWrite write = waiter.write();
+      // The rejection of a revoked login says nothing about a retry by another login, which gets
+      // the outcome of its own command.
+      if (isNotLoggedIn(outcome) && !write.key.login().equals(key.login())) {
+        continue;
+      }
       if (write.forwardId > 0 && !write.wasResent()) {
         forwards.onRoundTrip(nanoTime.getAsLong() - write.sentNanos);
       }
@@ -464,6 +470,11 @@ public final class PendingWrites {
       }
       onApplied(waiter, outcome, duplicate);
     }
+  }
+
+  private static boolean isNotLoggedIn(Outcome outcome) {
+    return outcome instanceof Outcome.Rejected rejected
+        && rejected.code() == RejectionCode.NOT_LOGGED_IN;
   }
 
   private void onApplied(Waiting waiter, Outcome outcome, boolean duplicate) {

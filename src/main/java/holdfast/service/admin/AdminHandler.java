@@ -140,21 +140,22 @@ public final class AdminHandler {
   /// checks the administrator role again when it applies the command.
   private Login requireAdministrator(ClientConnection connection, ClientRequest.Operator request)
       throws RequestRejectedException, InterruptedException {
-    Optional<Login> login = connection.login();
-    if (login.isEmpty() || !(request instanceof UserAdmin.Delegated)) {
+    if (connection.login().isEmpty() || !(request instanceof UserAdmin.Delegated)) {
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "this request is only for operators; authenticate with ADMIN first");
     }
-    // This server may not yet have applied a recent grant or revocation of the role.
+    // This server may not yet have applied a recent grant or revocation of the role, or a
+    // revocation of the login.
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
-    if (!store.reads().isAdministrator(login.get().account())) {
+    Login login = RequestGate.requireLogin(connection);
+    if (!store.reads().isAdministrator(login.account())) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.NOT_ADMINISTRATOR);
     }
     if (request instanceof UserAdmin.Change) {
-      RequestGate.requireRecent(login.get(), views.time());
-      limits.onAdministratorChange(login.get().account());
+      RequestGate.requireRecent(login, views.time());
+      limits.onAdministratorChange(login.account());
     }
-    return login.get();
+    return login;
   }
 
   /// @param by the administrator's account, or `UserRequests.OPERATOR`

@@ -81,7 +81,7 @@ public final class WriteHandler {
       Responder responder, ClientRequest.Write write, Login login, CommandBuilder builder)
       throws RequestRejectedException, InterruptedException {
     long startNanos = System.nanoTime();
-    RequestKey key = key(write, login.account(), Optional.empty());
+    RequestKey key = key(write, login);
     CompletableFuture<Void> earlier = responder.connection().lastWrite();
     WriteReply reply = replyTo(responder, write, key, responder.connection().beginWrite());
     Command.Write command;
@@ -193,6 +193,13 @@ public final class WriteHandler {
         consistency.since(write.header()));
   }
 
+  /// Returns the key of a write by `login`. SET_PASSWORD does not depend on the login, because it
+  /// proves knowledge of the password.
+  private RequestKey key(ClientRequest.Write write, Login login) {
+    RequestKey key = key(write, login.account(), Optional.empty());
+    return write instanceof ClientRequest.SetPassword ? key : key.sentBy(login.id());
+  }
+
   /// Creates a request_id for a write that the client sent without an id. The id lets this server
   /// safely forward the write to the primary more than once.
   public String newRequestId() {
@@ -266,6 +273,10 @@ public final class WriteHandler {
             write instanceof ClientRequest.Logout || write instanceof ClientRequest.DeleteAccount;
         if (done && endsLogin) {
           replicaExecutor.logOut(connection);
+        }
+        if (done && !duplicate && write instanceof ClientRequest.SetPassword) {
+          // The connection's next write is built as soon as `responded` completes.
+          connection.raiseGeneration(key.account(), outcome.id());
         }
         respondWithOutcome(responder, write, key.account(), outcome, duplicate, acked);
         if (!duplicate) {

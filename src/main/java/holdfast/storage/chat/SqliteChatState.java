@@ -60,6 +60,7 @@ public final class SqliteChatState implements ChatState {
 
   private static final int ACCOUNTS_MAX = 16_384;
   private static final int NAMES_MAX = 16_384;
+  private static final int SESSIONS_MAX = 16_384;
   private static final int ROOMS_MAX = 4_096;
   private static final int MEMBERS_MAX = 32_768;
 
@@ -76,12 +77,15 @@ public final class SqliteChatState implements ChatState {
 
   private final RowCache<Long, Account> accounts;
   private final RowCache<String, Long> names;
+  private final RowCache<SessionKey, Boolean> endedSessions;
   private final RowCache<Long, Boolean> blockers;
   private final RowCache<Long, Room> rooms;
   private final RowCache<Long, RoomOptions> roomOptions;
   private final RowCache<MemberKey, RoomMember> members;
 
   private record MemberKey(long room, long account) {}
+
+  private record SessionKey(long account, long id) {}
 
   public SqliteChatState(Sqlite main, AppliedState state, ConversationIndex index) {
     this.main = main;
@@ -93,6 +97,9 @@ public final class SqliteChatState implements ChatState {
     replies = new ReplyIndex(main);
     accounts = new RowCache<>(ACCOUNTS_MAX, rows::account);
     names = new RowCache<>(NAMES_MAX, name -> rows.accountNamed(name).map(Account::id));
+    endedSessions =
+        new RowCache<>(
+            SESSIONS_MAX, key -> loginSession(key.account(), key.id()).map(LoginSession::ended));
     blockers = new RowCache<>(BLOCKERS_MAX, account -> Optional.of(blocksAnybody(account)));
     rooms = new RowCache<>(ROOMS_MAX, rows::room);
     roomOptions = new RowCache<>(ROOMS_MAX, room -> Optional.of(rows.roomOptions(room)));
@@ -230,12 +237,18 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public boolean isLoginSessionEnded(long account, long id) {
+    return endedSessions.row(new SessionKey(account, id)).orElse(false);
+  }
+
+  @Override
   public List<LoginSession> loginSessions(long account) {
     return main.query(ChatRows.SESSIONS + " ORDER BY id").with(account).list(ChatRows::readSession);
   }
 
   @Override
   public void putLoginSession(LoginSession row) {
+    endedSessions.invalidate(new SessionKey(row.account(), row.id()));
     LoginSession.Subscription subscription =
         row.subscription().orElse(new LoginSession.Subscription("", "", ""));
     main.query(
@@ -256,6 +269,7 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public void removeLoginSession(long account, long id) {
+    endedSessions.invalidate(new SessionKey(account, id));
     main.query("DELETE FROM login_session WHERE account = ? AND id = ?").with(account, id).update();
   }
 
@@ -1132,6 +1146,7 @@ public final class SqliteChatState implements ChatState {
   public void rolledBack() {
     accounts.clear();
     names.clear();
+    endedSessions.clear();
     blockers.clear();
     rooms.clear();
     roomOptions.clear();

@@ -152,7 +152,8 @@ final class TimelineMove {
     Optional<Command.Write> write = writes.writeOf(entry.command());
     return write.isPresent()
         && !isIssuedByServer(write.get())
-        && !rejected.contains(keyOf(entry, write.get()));
+        && !rejected.contains(keyOf(entry, write.get()))
+        && !rejected.contains(DedupEntry.keyOfAttempt(idOf(entry.position())));
   }
 
   /// Returns whether a server issued the write, rather than a client. These writes are not rescued,

@@ -12,7 +12,9 @@ import holdfast.chat.ChatMachine;
 import holdfast.chat.MemoryChatState;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.LoginId;
 import holdfast.chat.model.Outcome;
+import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.session.PendingWrite;
 import holdfast.session.WriteReply;
@@ -137,6 +139,18 @@ class PendingWritesTest {
         Optional.of(requestId),
         replyTo(requestId),
         new RequestRejectedException(code, "no"));
+  }
+
+  @Test
+  void rejectionOfARevokedLoginIsNotPassedToARetryByAnotherLogin() {
+    submit("a", 0);
+    pendingWrites.onApplied(
+        keyOf("a").sentBy(new LoginId(0, 1)),
+        new Outcome.Rejected(8, RejectionCode.NOT_LOGGED_IN, "revoked"),
+        false);
+    assertEquals(List.of(), applied);
+    pendingWrites.onApplied(keyOf("a"), new Outcome.Done(9), false);
+    assertEquals(List.of("a"), applied);
   }
 
   /// The first attempt fails because no primary confirms that the room is missing. The retry fails

@@ -10,6 +10,7 @@ import holdfast.chat.Command;
 import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.EntryId;
+import holdfast.chat.model.LoginId;
 import holdfast.chat.model.Timelines;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;
@@ -169,6 +170,36 @@ final class TimelineMoveTest {
       loser.moveTo(winner);
       assertEquals(List.of("mine"), texts(loser.waiting()));
     }
+  }
+
+  @Test
+  void attemptsByRevokedLoginsAreNotKeptButValidRetriesAre() throws Exception {
+    try (TimelineServer winner = server("winner");
+        TimelineServer loser = server("loser")) {
+      for (TimelineServer server : List.of(winner, loser)) {
+        server.write(TERM, beginning());
+        server.write(
+            TERM,
+            new Command.Members(1, false, Command.VERSION_1_2),
+            new Command.LogoutAll(1, TimelineServer.request(2, "logout")));
+      }
+      long generation = loser.store.chat().account(2).orElseThrow().generation();
+      Command retry = noteBy(generation, "retried");
+      loser.write(TERM, noteBy(generation - 1, "stolen"), noteBy(generation - 1, "retried"), retry);
+      winner.write(FIRST, ALONE);
+      loser.moveTo(winner);
+      assertEquals(List.of("retried"), texts(loser.waiting()));
+    }
+  }
+
+  /// Returns a message from account 2 to itself, whose request id is its text.
+  private static Command noteBy(long generation, String text) {
+    return TestCommands.send(
+        1,
+        TimelineServer.request(2, text).sentBy(new LoginId(generation, 1)),
+        ConversationId.direct(2, 2),
+        text,
+        Optional.empty());
   }
 
   /// A rejection is sent before its transaction is committed.

@@ -1,0 +1,100 @@
+package holdfast.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.protocol.RawClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/// Revokes logins while the server that they are connected to is partitioned from the others.
+@Tag("slow")
+final class RevocationIT {
+  private static final String CREDENTIALS =
+      "{'username':'%s','password':'" + Writer.PASSWORD + "'}";
+  private static final String NOTE = "{'to':'@%s','text':'note'}";
+  private static final String REQUEST_ID = "'request_id':'note'";
+
+  private enum Revocation {
+    PASSWORD_CHANGE,
+    LOGOUT_ALL,
+    END_SESSION
+  }
+
+  @Test
+  void writesOfRevokedLoginsHaveNoEffectWhenThePartitionHeals() throws Exception {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+      servers.startAll();
+      for (Revocation revocation : Revocation.values()) {
+        writeAfter(revocation, servers);
+      }
+      servers.passed();
+    }
+  }
+
+  private static void writeAfter(Revocation revocation, ServerProcesses servers) throws Exception {
+    int primary = servers.awaitPrimary();
+    int backup = servers.allBut(primary).getFirst();
+    String name = "user" + revocation.ordinal();
+    try (RawClient owner = RawClient.connect(servers.clientPort(primary));
+        RawClient thief = RawClient.connect(servers.clientPort(backup))) {
+      owner.ok("REGISTER", CREDENTIALS.formatted(name));
+      Commands.ok(servers, "user", "admin", name);
+      owner.ok("LOGIN", CREDENTIALS.formatted(name));
+      thief.ok("LOGIN", CREDENTIALS.formatted(name));
+      ServerProcesses.await("the thief's session is listed", () -> !otherSessions(owner).isEmpty());
+
+      servers.isolate(backup);
+      revoke(revocation, owner, name);
+      String stolen = thief.send("SEND", NOTE.formatted(name), REQUEST_ID);
+      String administrative = thief.send("CREATE_ACCOUNT", CREDENTIALS.formatted(name + "friend"));
+      servers.heal();
+      // The code is NOT_LOGGED_IN, unless reconnecting takes so long that the requests expire
+      // first.
+      JsonNode sent = thief.reply(stolen);
+      JsonNode created = thief.reply(administrative);
+      assertAll(
+          revocation.name(),
+          () -> assertEquals("ERROR", sent.path("type").asString(), "SEND: " + sent),
+          () ->
+              assertEquals("ERROR", created.path("type").asString(), "CREATE_ACCOUNT: " + created));
+
+      assertEquals(1, owner.ok("SEND", NOTE.formatted(name)).path("seq").asInt());
+      assertEquals(
+          2,
+          owner.ok("SEND", NOTE.formatted(name), REQUEST_ID).path("seq").asInt(),
+          "a valid login can still use the request id");
+    }
+  }
+
+  /// Revokes the account's other logins, and leaves `owner` signed in.
+  private static void revoke(Revocation revocation, RawClient owner, String name)
+      throws IOException {
+    switch (revocation) {
+      case PASSWORD_CHANGE ->
+          owner.ok(
+              "SET_PASSWORD", "{'old':'%s','new':'a new password'}".formatted(Writer.PASSWORD));
+      case LOGOUT_ALL -> {
+        owner.ok("LOGOUT", "{'all':true}");
+        owner.ok("LOGIN", CREDENTIALS.formatted(name));
+      }
+      case END_SESSION ->
+          owner.ok("END_SESSION", "{'session':%d}".formatted(otherSessions(owner).getFirst()));
+    }
+  }
+
+  private static List<Long> otherSessions(RawClient client) throws IOException {
+    List<Long> ids = new ArrayList<>();
+    for (JsonNode session : client.ok("SESSIONS", "{}").path("sessions")) {
+      if (!session.has("current")) {
+        ids.add(session.path("session").asLong());
+      }
+    }
+    return ids;
+  }
+}
