@@ -186,7 +186,7 @@ public final class ChatMachine {
                 List.of());
       };
     }
-    if (rules.isFromRevokedLogin(write.request())) {
+    if (rules.isFromRevokedLogin(write)) {
       return rejectRevoked(DedupEntry.ofAttempt(id, time, write.request()));
     }
     ChatChange change = new ChatChange(id, time);

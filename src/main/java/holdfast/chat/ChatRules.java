@@ -7,7 +7,6 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
-import holdfast.chat.model.RequestKey;
 import java.util.List;
 import java.util.Optional;
 
@@ -66,8 +65,8 @@ final class ChatRules {
   }
 
   /// See [CredentialRules#isFromRevokedLogin].
-  boolean isFromRevokedLogin(RequestKey request) {
-    return credentials.isFromRevokedLogin(request);
+  boolean isFromRevokedLogin(Command.Write write) {
+    return credentials.isFromRevokedLogin(write);
   }
 
   /// Applies a write that is not a duplicate.

@@ -48,10 +48,12 @@ final class CredentialRules {
     }
   }
 
-  /// Returns whether the login that sent `request` has been revoked. Returns false for a deleted or
-  /// disabled account, whose writes are rejected with a more specific error.
-  boolean isFromRevokedLogin(RequestKey request) {
-    if (request.login().isEmpty() || !isActive()) {
+  /// Returns whether the login that sent `write` has been revoked. Returns false for a password
+  /// change, which proves knowledge of the password, and for a deleted or disabled account, whose
+  /// writes are rejected with a more specific error.
+  boolean isFromRevokedLogin(Command.Write write) {
+    RequestKey request = write.request();
+    if (request.login().isEmpty() || write instanceof Command.SetPassword || !isActive()) {
       return false;
     }
     LoginId login = request.login().get();

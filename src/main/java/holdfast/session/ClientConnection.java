@@ -6,6 +6,7 @@ import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
+import holdfast.chat.model.RequestKey;
 import holdfast.session.limits.RateLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ public final class ClientConnection {
   /// The position after which the current login receives events. Written by the replica thread.
   private volatile EventCursor.Position eventsFrom = position;
 
-  private final Set<String> pendingRevocations = ConcurrentHashMap.newKeySet();
+  private final Set<RequestKey> pendingRevocations = ConcurrentHashMap.newKeySet();
 
   /// The ack=all writes that are applied but have no response yet. While this set is not empty,
   /// events are collected in `heldEvents`. Replica thread only.
@@ -243,9 +244,9 @@ public final class ClientConnection {
     return epoch.get();
   }
 
-  /// Returns the request ids of the token-revoking writes, such as password changes, that this
-  /// connection has sent and that this server has not applied yet.
-  public Set<String> pendingRevocations() {
+  /// Returns the keys of the token-revoking writes, such as password changes, that this connection
+  /// has sent and that this server has not applied yet.
+  public Set<RequestKey> pendingRevocations() {
     return pendingRevocations;
   }
 

@@ -315,7 +315,7 @@ public final class SessionRegistry implements LocalClients {
 
   private void onTokensRevoked(ChatEvent.TokensRevoked revoked, Command.Write cause) {
     for (ClientConnection connection : publisher.connectionsOf(revoked.account())) {
-      if (connection.pendingRevocations().remove(cause.request().requestId())) {
+      if (connection.pendingRevocations().removeIf(own -> own.isOwnAttempt(cause.request()))) {
         onOwnTokensRevoked(connection, revoked, cause);
       } else if (connection.login().orElseThrow().generation() < revoked.generation()) {
         logOut(connection);

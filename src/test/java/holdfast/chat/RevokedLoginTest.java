@@ -10,6 +10,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.LoginId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
+import holdfast.chat.model.RequestKey;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,16 @@ final class RevokedLoginTest {
     ApplyResult resent = sendBy(phone);
     assertTrue(resent.duplicate());
     assertEquals(first, resent.outcome());
+  }
+
+  @Test
+  void requestIdAloneDoesNotIdentifyAnAttempt() {
+    RequestKey change = ChatBench.request(anna, "guessed", "password change");
+    RequestKey logged = change.sentBy(phone);
+    assertTrue(change.sentBy(phone).isOwnAttempt(logged));
+    assertTrue(change.sentBy(phone).isOwnAttempt(change), "logged by release 1.1");
+    assertFalse(change.sentBy(login(2)).isOwnAttempt(logged));
+    assertFalse(ChatBench.request(anna, "guessed", "logout").sentBy(phone).isOwnAttempt(logged));
   }
 
   /// Servers of release 1.1 ignore the login, and all servers must reach the same state.

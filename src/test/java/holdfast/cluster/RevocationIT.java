@@ -16,6 +16,8 @@ import tools.jackson.databind.JsonNode;
 final class RevocationIT {
   private static final String CREDENTIALS =
       "{'username':'%s','password':'" + Writer.PASSWORD + "'}";
+  private static final String NEW_PASSWORD =
+      "{'old':'" + Writer.PASSWORD + "','new':'password %s'}";
   private static final String NOTE = "{'to':'@%s','text':'note'}";
   private static final String REQUEST_ID = "'request_id':'note'";
 
@@ -32,6 +34,45 @@ final class RevocationIT {
       servers.startAll();
       for (Revocation revocation : Revocation.values()) {
         writeAfter(revocation, servers);
+      }
+      servers.passed();
+    }
+  }
+
+  /// The thief knows the old password, and guesses the request id of the owner's password change.
+  @Test
+  void anotherLoginCannotTakeOverAPasswordChange() throws Exception {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+      servers.startAll();
+      int primary = servers.awaitPrimary();
+      int backup = servers.allBut(primary).getFirst();
+      try (RawClient owner = RawClient.connect(servers.clientPort(primary));
+          RawClient thief = RawClient.connect(servers.clientPort(backup));
+          RawClient later = RawClient.connect(servers.clientPort(primary))) {
+        owner.ok("REGISTER", CREDENTIALS.formatted("anna"));
+        owner.ok("LOGIN", CREDENTIALS.formatted("anna"));
+        thief.ok("LOGIN", CREDENTIALS.formatted("anna"));
+
+        servers.isolate(backup);
+        String stolen =
+            thief.send("SET_PASSWORD", NEW_PASSWORD.formatted("of the thief"), REQUEST_ID);
+        owner.ok("SET_PASSWORD", NEW_PASSWORD.formatted("of the owner"), REQUEST_ID);
+        servers.heal();
+        JsonNode token = thief.reply(stolen).path("payload").path("token");
+
+        if (token.isString()) {
+          later.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(token.asString()));
+        }
+        ServerProcesses.await(
+            "the thief is signed out",
+            () ->
+                thief
+                    .ask("SESSIONS", "{}")
+                    .path("payload")
+                    .path("code")
+                    .asString("")
+                    .equals("NOT_LOGGED_IN"));
       }
       servers.passed();
     }
@@ -76,9 +117,7 @@ final class RevocationIT {
   private static void revoke(Revocation revocation, RawClient owner, String name)
       throws IOException {
     switch (revocation) {
-      case PASSWORD_CHANGE ->
-          owner.ok(
-              "SET_PASSWORD", "{'old':'%s','new':'a new password'}".formatted(Writer.PASSWORD));
+      case PASSWORD_CHANGE -> owner.ok("SET_PASSWORD", NEW_PASSWORD.formatted("of the owner"));
       case LOGOUT_ALL -> {
         owner.ok("LOGOUT", "{'all':true}");
         owner.ok("LOGIN", CREDENTIALS.formatted(name));

@@ -14,6 +14,7 @@ import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Identity;
+import holdfast.chat.model.LoginId;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
@@ -256,6 +257,18 @@ public class CommandCodecTest {
     assertEquals(write, CommandCodec.decode(stamped));
     assertEquals(OptionalLong.of(TIME), CommandCodec.timeOf(stamped));
     assertTrue(new CommandCodec().membershipOf(new LogEntry(5, 1, stamped)).isEmpty());
+  }
+
+  @ParameterizedTest
+  @MethodSource("writes")
+  void everyWriteKeepsItsLoginWithoutNeedingANewerVersion(Command.Write write) throws Exception {
+    String body =
+        new String(CommandCodec.body(write), UTF_8)
+            .replaceFirst("\"digest\":\"[^\"]+\"", "$0,\"login\":[" + LARGE_ID + ",5]");
+    Command.Write read =
+        (Command.Write) CommandCodec.decode(CommandCodec.stamp(body.getBytes(UTF_8), TIME));
+    assertEquals(write.request().sentBy(new LoginId(LARGE_ID, 5)), read.request());
+    assertEquals(body, new String(CommandCodec.body(read), UTF_8));
   }
 
   @Test

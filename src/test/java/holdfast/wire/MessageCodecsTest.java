@@ -10,6 +10,7 @@ import holdfast.api.ServerEvent;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.LoginId;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.PeerMessage;
@@ -136,7 +137,8 @@ final class MessageCodecsTest {
       case "String" -> name.equals("to") ? "#room" : fileId;
       case "RequestHeader" -> RequestHeader.of(fileId);
       case "RequestKey" ->
-          new RequestKey(number, Optional.empty(), fileId, new Digest(1, 2), Optional.of(3L));
+          new RequestKey(number, Optional.empty(), fileId, new Digest(1, 2), Optional.of(3L))
+              .sentBy(new LoginId(4, number));
       case "ConversationId" -> ConversationId.room(number);
       case "StoredFile" -> new StoredFile(fileId, number, number, fileId + fileId);
       default ->

@@ -46,6 +46,18 @@ public record RequestKey(
     return new RequestKey(account, username, requestId, payload, since, Optional.of(sender));
   }
 
+  /// Returns whether the command with the key `logged` may have come from this key's login. That is
+  /// also true of a command without a login, such as one that release 1.1 has logged.
+  public boolean hasSameLoginAs(RequestKey logged) {
+    return logged.login.isEmpty() || logged.login.equals(login);
+  }
+
+  /// Returns whether the command with the key `logged` is an attempt of this request by this key's
+  /// login. The request id alone does not prove that, because another client may guess it.
+  public boolean isOwnAttempt(RequestKey logged) {
+    return stored().equals(logged.stored()) && hasSameLoginAs(logged);
+  }
+
   /// Returns the key as it is stored, without `since` and `login`, which matter only while the
   /// request is applied.
   public RequestKey stored() {

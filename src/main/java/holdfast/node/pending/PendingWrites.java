@@ -5,7 +5,6 @@ import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
 import holdfast.session.PendingWrite;
 import holdfast.session.WriteReply;
@@ -449,9 +448,7 @@ public final class PendingWrites {
     }
     for (Waiting waiter : List.copyOf(waiters)) {
       PendingWrite write = waiter.write();
-      // The rejection of a revoked login says nothing about a retry by another login, which gets
-      // the outcome of its own command.
-      if (isNotLoggedIn(outcome) && !write.key.login().equals(key.login())) {
+      if (!isDecidedBy(key, write)) {
         continue;
       }
       if (write.forwardId > 0 && !write.wasResent()) {
@@ -472,9 +469,16 @@ public final class PendingWrites {
     }
   }
 
-  private static boolean isNotLoggedIn(Outcome outcome) {
-    return outcome instanceof Outcome.Rejected rejected
-        && rejected.code() == RejectionCode.NOT_LOGGED_IN;
+  /// Returns whether the applied command with `key` decides the response to `write`, which has the
+  /// same request id. If it does not, `write` waits for its own command:
+  ///
+  /// - A write by another login must get neither the rejection of a revoked login, nor the token
+  ///   that a password change issues.
+  /// - A write with other content is a conflict only if the command has used up the request id.
+  private boolean isDecidedBy(RequestKey key, PendingWrite write) {
+    return write.key.hasSameLoginAs(key)
+        && (write.key.payload().equals(key.payload())
+            || duplicates.findEarlier(write.key).isPresent());
   }
 
   private void onApplied(Waiting waiter, Outcome outcome, boolean duplicate) {

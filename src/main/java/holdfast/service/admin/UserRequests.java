@@ -30,6 +30,7 @@ import holdfast.session.Login;
 import holdfast.session.NameCache;
 import holdfast.session.PendingWrite;
 import holdfast.session.Presence;
+import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.AdminReads.AccountRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
@@ -96,7 +97,10 @@ final class UserRequests {
             Optional.empty(),
             requestId.orElseGet(() -> "~" + UUID.randomUUID()),
             PayloadDigest.of(request),
-            consistency.since(request.header()));
+            consistency.since(request.header()),
+            by == OPERATOR
+                ? Optional.empty()
+                : Optional.of(RequestGate.requireLogin(connection).id()));
     WriteFuture pending = new WriteFuture();
     replicaExecutor.submit(
         connection.session(),

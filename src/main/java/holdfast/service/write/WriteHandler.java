@@ -81,7 +81,7 @@ public final class WriteHandler {
       Responder responder, ClientRequest.Write write, Login login, CommandBuilder builder)
       throws RequestRejectedException, InterruptedException {
     long startNanos = System.nanoTime();
-    RequestKey key = key(write, login);
+    RequestKey key = key(write, login.account(), Optional.empty()).sentBy(login.id());
     CompletableFuture<Void> earlier = responder.connection().lastWrite();
     WriteReply reply = replyTo(responder, write, key, responder.connection().beginWrite());
     Command.Write command;
@@ -168,7 +168,7 @@ public final class WriteHandler {
       long startNanos) {
     boolean needsOutcome = reply.needsOutcome() || revokesTokens(command);
     if (revokesTokens(command) && connection.accountOrZero() == key.account()) {
-      connection.pendingRevocations().add(key.requestId());
+      connection.pendingRevocations().add(key);
     }
     replicaExecutor.submit(
         connection.session(),
@@ -191,13 +191,6 @@ public final class WriteHandler {
         write.header().requestId().orElseGet(this::newRequestId),
         PayloadDigest.of(write),
         consistency.since(write.header()));
-  }
-
-  /// Returns the key of a write by `login`. SET_PASSWORD does not depend on the login, because it
-  /// proves knowledge of the password.
-  private RequestKey key(ClientRequest.Write write, Login login) {
-    RequestKey key = key(write, login.account(), Optional.empty());
-    return write instanceof ClientRequest.SetPassword ? key : key.sentBy(login.id());
   }
 
   /// Creates a request_id for a write that the client sent without an id. The id lets this server
@@ -267,7 +260,7 @@ public final class WriteHandler {
       public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {
         boolean done = outcome instanceof Outcome.Done;
         if (duplicate || !done) {
-          connection.pendingRevocations().remove(key.requestId());
+          connection.pendingRevocations().remove(key);
         }
         boolean endsLogin =
             write instanceof ClientRequest.Logout || write instanceof ClientRequest.DeleteAccount;
@@ -302,7 +295,7 @@ public final class WriteHandler {
         if (rejection.code() != ErrorCode.TIMEOUT) {
           // The write has definitely failed, so it will not revoke any tokens. A write that timed
           // out may still be applied, so it stays in `pendingRevocations`.
-          connection.pendingRevocations().remove(key.requestId());
+          connection.pendingRevocations().remove(key);
         }
         responder.reject(rejection);
         responded.complete(null);

@@ -153,6 +153,16 @@ class PendingWritesTest {
     assertEquals(List.of("a"), applied);
   }
 
+  @Test
+  void writeWithOtherContentKeepsWaitingIfTheRequestIdStaysUnused() {
+    submit("a", 0);
+    RequestKey other = new RequestKey(7, Optional.empty(), "a", new Digest(1, 2));
+    pendingWrites.onApplied(
+        other, new Outcome.Rejected(8, RejectionCode.NOT_LOGGED_IN, "revoked"), false);
+    pendingWrites.onApplied(keyOf("a"), new Outcome.Done(9), false);
+    assertEquals(List.of("a"), applied);
+  }
+
   /// The first attempt fails because no primary confirms that the room is missing. The retry fails
   /// permanently.
   @Test
