@@ -7,6 +7,7 @@ import holdfast.protocol.RawClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -81,7 +82,7 @@ final class RevocationIT {
   private static void writeAfter(Revocation revocation, ServerProcesses servers) throws Exception {
     int primary = servers.awaitPrimary();
     int backup = servers.allBut(primary).getFirst();
-    String name = "user" + revocation.ordinal();
+    String name = revocation.name().toLowerCase(Locale.ROOT);
     try (RawClient owner = RawClient.connect(servers.clientPort(primary));
         RawClient thief = RawClient.connect(servers.clientPort(backup))) {
       owner.ok("REGISTER", CREDENTIALS.formatted(name));
