@@ -55,8 +55,8 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// work, which is not measured and may happen on this machine.
   private static final int PAUSE_FACTOR = 5;
 
-  /// A value that is lower than every key.
-  private static final long NO_KEY = -1;
+  /// A value that is lower than every key. Keys that are part of a digest may be negative.
+  private static final long NO_KEY = Long.MIN_VALUE;
 
   // The columns of table `message` that hold a message's conversation and seq.
   private static final int LOW_COLUMN = 2;

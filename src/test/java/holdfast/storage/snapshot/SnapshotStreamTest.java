@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.ChatBench;
 import holdfast.chat.Command;
+import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
@@ -206,6 +208,26 @@ final class SnapshotStreamTest {
           "it may have another history in a later term");
       assertFalse(SnapshotCursor.parse("").canBeResumedBy("another", 1, same));
       assertFalse(SnapshotCursor.parse("1 2 x 4 5 6 7 8 9 0").canBeResumedBy("another", 1, same));
+    }
+  }
+
+  /// The key of an invite code is part of a digest, so it may be negative.
+  @Test
+  void smallTablesThatAreSentAgainReplaceRowsWithNegativeKeys() throws Exception {
+    try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS);
+        SqliteStore receiver = StoreFixture.open(temp.resolve("receiver"), SETTINGS)) {
+      Digest code = new Digest(-2, 0);
+      source.write(
+          List.of(new Command.SetInviteCode(1, ChatBench.request(0, "code", ""), code, 0, 9, 9)));
+      assertTrue(source.store.chat().inviteCode(code).isPresent());
+      for (SnapshotPart part : SnapshotTransfer.snapshotOf(source.store)) {
+        receiver.snapshots().add(part);
+      }
+      source.write(List.of(new Command.Noop()));
+      try (SnapshotStore.Source resumed = source.store.snapshots().source(1, false)) {
+        SnapshotPart part = resumed.next(receiver.snapshots().reached(), true).orElseThrow();
+        assertTrue(receiver.snapshots().add(part));
+      }
     }
   }
 
