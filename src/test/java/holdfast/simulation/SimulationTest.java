@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs in isolation, because it uses all cores and would make tests with real sockets time out. CI
 /// runs it at the lowest priority, so its own timeout is long.
@@ -61,6 +63,15 @@ final class SimulationTest {
   @Test
   void noRandomSeedViolatesAnInvariant() {
     assertInvariantsHold(Cases.seed(), FRESH_SEEDS);
+  }
+
+  /// Seeds that once failed. Each covers its scenario only until the simulation's random choices
+  /// change.
+  @ParameterizedTest
+  @ValueSource(longs = {827_844_608, 827_844_765})
+  void seedsThatOnceFailedPass(long seed) {
+    Queue<String> failures = new ConcurrentLinkedQueue<>();
+    assertTrue(run(seed, failures).isPresent(), failures::toString);
   }
 
   private static void assertInvariantsHold(long from, long count) {

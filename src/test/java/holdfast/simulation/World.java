@@ -28,6 +28,9 @@ final class World {
   /// refused.
   private static final long LINK_EVENT_TRIPS = 3;
 
+  /// The time until keepalives reveal that a link is dead.
+  private static final long KEEPALIVE_TIMEOUT_US = 4 * Scheduler.SECOND;
+
   private static final long REDIAL_US_MAX = 500 * Scheduler.MS;
   private static final long INSTALL_US_MAX = 300 * Scheduler.MS;
 
@@ -226,6 +229,14 @@ final class World {
     trace.line(scheduler.now(), "%s leaves", server.id());
     end(server);
     servers = servers.stream().filter(other -> other != server).toList();
+    // Partitioned servers have not noticed, and no new link will replace the dead one.
+    for (Server other : servers) {
+      if (!connected(other, server)) {
+        scheduler.after(
+            KEEPALIVE_TIMEOUT_US,
+            () -> other.process().ifPresent(process -> process.onLinkDown(server.id())));
+      }
+    }
   }
 
   /// Crashes a server, and replaces its disk with an empty one.

@@ -276,7 +276,17 @@ public final class SnapshotManager {
     if (catchingUp.isEmpty()) {
       members.stream().filter(digests::isCorrupt).forEach(wanting::add);
     }
-    return wanting.stream().distinct().filter(peer -> maySend() && isReachable(peer)).toList();
+    return wanting.stream()
+        .distinct()
+        .filter(peer -> maySend() && isReachable(peer))
+        .filter(peer -> hasAppliedOwnTimeline() || !replica.isOnLowerTimeline(peer))
+        .toList();
+  }
+
+  /// Returns true if the database has reached this server's timeline. Until then, for example while
+  /// the disk is full, a snapshot cannot move another server to that timeline.
+  private boolean hasAppliedOwnTimeline() {
+    return store.chat().timelines().latest() == EntryId.timelineOf(EntryId.of(replica.term(), 1));
   }
 
   /// Returns true if `peer` can receive a snapshot. Normally it must be up, which means that it
