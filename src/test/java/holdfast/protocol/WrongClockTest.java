@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,6 +39,7 @@ final class WrongClockTest {
     InstantSource wrong = () -> CORRECT.instant().plus(ahead);
     try (TestServers servers =
         TestServers.startWithClocks(tempDir, List.of(CORRECT, CORRECT, wrong))) {
+      awaitCorrectTime(servers);
       TestUser alice = servers.newUser("alice");
       JsonNode first = send(servers, alice, 1, "first");
       MemberChange transfer = new MemberChange.Transfer(new ServerId(3));
@@ -112,6 +114,23 @@ final class WrongClockTest {
   private static void assertBetween(Instant earliest, String time, InstantSource clock) {
     Instant actual = Instant.parse(time);
     assertTrue(actual.isAfter(earliest) && actual.isBefore(clock.instant().plusSeconds(1)), time);
+  }
+
+  /// Waits until the cluster time is correct. A new cluster whose first primary knows only two
+  /// clocks starts with the earlier one, and jumps forward when it learns the third. Tokens that
+  /// were issued before that jump expire.
+  private static void awaitCorrectTime(TestServers servers) throws IOException {
+    String name = TestServers.freshName("probe");
+    try (RawClient client = servers.client(1)) {
+      client.ok("REGISTER", TestServers.credentials(name));
+      await()
+          .until(() -> {
+            client.ask("LOGIN", TestServers.credentials(name));
+            JsonNode sent = client.ask("SEND", "{'to':'@%s','text':'probe'}".formatted(name));
+            return Math.abs(CORRECT.millis() - sent.path("payload").path("time").asLong(0))
+                < TOLERANCE_MS;
+          });
+    }
   }
 
   private static JsonNode send(TestServers servers, TestUser from, int server, String text)
