@@ -284,8 +284,15 @@ final class DiskFullIT {
       JsonNode reply = client.ask("LOGIN", credentials("nobody-at-all"));
       String code = reply.path("payload").path("code").asString("");
       assertTrue(List.of("BAD_CREDENTIALS", "BEHIND").contains(code), reply::toString);
-      return code.equals("BAD_CREDENTIALS");
+      // A server cannot confirm that a name is unknown while it has no space to apply a committed
+      // entry, because that entry may create the account.
+      return code.equals("BAD_CREDENTIALS") || hasUnappliedEntries(client);
     }
+  }
+
+  private static boolean hasUnappliedEntries(RawClient client) throws IOException {
+    JsonNode server = client.ok("STATUS", "{}").path("servers").path(0);
+    return server.path("applied_index").asLong() < server.path("commit_index").asLong();
   }
 
   /// Fills the disk to the last byte.
