@@ -33,23 +33,37 @@ final class DailyBackupTest {
     }
   }
 
+  /// Waits until a server reports a backup, and returns that server's row of STATUS.
+  private static JsonNode awaitBackup(TestServers servers) throws IOException {
+    try (RawClient client = servers.client(1)) {
+      Callable<Optional<JsonNode>> withBackup =
+          () ->
+              client
+                  .ok("STATUS", "{}")
+                  .path("servers")
+                  .valueStream()
+                  .filter(row -> row.path("last_backup").asLong() > 0)
+                  .findAny();
+      return await().until(withBackup, Optional::isPresent).orElseThrow();
+    }
+  }
+
+  /// Each server has its own directory. A server also reports the backups that others have put into
+  /// a shared one, so STATUS would not tell which server made the backup.
+  @Test
+  void thePrimaryLeavesTheBackupToAnotherServer() throws Exception {
+    try (TestServers servers =
+        TestServers.start(tempDir, 3, "backup.dir=backups-" + TestServers.SERVER_NUMBER)) {
+      assertEquals("BACKUP", awaitBackup(servers).path("role").asString());
+    }
+  }
+
   @Test
   void oneServerMakesTheFirstBackupImmediatelyAndItIsRestorable() throws Exception {
     Path backups = Files.createDirectory(tempDir.resolve("backups"));
     try (TestServers servers =
         TestServers.start(tempDir, 3, "backup.dir=backups", "backup.keep=2")) {
-      try (RawClient client = servers.client(1)) {
-        Callable<Optional<JsonNode>> withBackup =
-            () ->
-                client
-                    .ok("STATUS", "{}")
-                    .path("servers")
-                    .valueStream()
-                    .filter(row -> row.path("last_backup").asLong() > 0)
-                    .findAny();
-        Optional<JsonNode> maker = await().until(withBackup, Optional::isPresent);
-        assertEquals("BACKUP", maker.get().path("role").asString());
-      }
+      awaitBackup(servers);
     }
     List<Path> made = files(backups);
     assertEquals(1, made.size(), made.toString());

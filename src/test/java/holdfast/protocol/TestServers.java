@@ -60,6 +60,9 @@ public final class TestServers implements AutoCloseable {
   public static final Server.Dependencies CHEAP =
       with(InstantSource.system(), ChatLimits.defaults());
 
+  /// In a setting, stands for the number of the server that reads it. Not replaced on a restart.
+  static final String SERVER_NUMBER = "{server}";
+
   private static final AtomicInteger names = new AtomicInteger();
 
   /// Selects the server that a test connects to, by its current role.
@@ -219,7 +222,10 @@ public final class TestServers implements AutoCloseable {
     cluster.config = ServerConfig.load(file, Map.of(), all);
     try {
       for (int i = 0; i < count; i++) {
-        cluster.servers.add(cluster.startServer(i + 1, dependencies.get(i)));
+        String number = Integer.toString(i + 1);
+        List<String> own = all.stream().map(line -> line.replace(SERVER_NUMBER, number)).toList();
+        cluster.servers.add(
+            startServer(ServerConfig.load(file, Map.of(), own), i + 1, dependencies.get(i)));
       }
       cluster.awaitPrimary();
       return cluster;
@@ -298,10 +304,11 @@ public final class TestServers implements AutoCloseable {
 
   /// Restarts the stopped server `number`.
   void restart(int number) throws StartException {
-    servers.set(number - 1, startServer(number, dependencies.getFirst()));
+    servers.set(number - 1, startServer(config, number, dependencies.getFirst()));
   }
 
-  private Server startServer(int number, Server.Dependencies dependencies) throws StartException {
+  private static Server startServer(
+      ServerConfig config, int number, Server.Dependencies dependencies) throws StartException {
     return Processes.withoutForks(() -> Server.start(config, new ServerId(number), dependencies));
   }
 
