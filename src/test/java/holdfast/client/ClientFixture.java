@@ -11,9 +11,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /// Two fake servers, 1 and 2, and clients that know only the address of server 1 at first.
-abstract class ClientFixture {
+public abstract class ClientFixture {
   /// Long timeouts, so that a loaded machine does not look like a dead server.
-  static final ClientTimeouts LONG_TIMEOUTS =
+  public static final ClientTimeouts LONG_TIMEOUTS =
       timing(Duration.ofSeconds(30), Duration.ofSeconds(30), Duration.ofSeconds(60));
 
   /// Short timeouts, for tests with silent servers.

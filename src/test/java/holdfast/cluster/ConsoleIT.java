@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.RawClient;
 import holdfast.util.Programs;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,17 +29,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ConsoleIT {
   private static final Path GOLDEN_SCREENS = Path.of("src/test/resources/holdfast/console");
   private static final String PASSWORD = "correct horse";
+  private static final int SERVERS = 5;
 
   /// More messages than the console prints when it opens a room.
   private static final int MESSAGES = 60;
 
   private static final Pattern ON_SERVER = Pattern.compile("on server ([0-9]+)");
+
+  /// The report of a failover that lost nothing, wrapped at any space. On a busy machine a server
+  /// may miss the console's PING timeout at any time.
+  private static final Pattern HARMLESS_FAILOVER =
+      Pattern.compile(
+          "(?m)^server \\d+ is (back|gone; on server \\d+) after [0-9.]+ s; nothing lost\n"
+              .replace(" ", "\\s"));
+
   private static ServerProcesses servers;
 
   @BeforeAll
   static void start() throws Exception {
     Programs.require("tmux");
-    servers = ServerProcesses.create(5);
+    servers = ServerProcesses.create(SERVERS);
     servers.startAll();
     servers.awaitPrimary();
   }
@@ -71,19 +80,22 @@ final class ConsoleIT {
     terminal.await("Welcome, " + name + ".");
   }
 
-  private static int server(List<String> screen) {
-    for (String line : screen) {
-      Matcher on = ON_SERVER.matcher(line);
-      if (on.find()) {
-        return Integer.parseInt(on.group(1));
-      }
-    }
-    throw new AssertionError("the screen names no server:\n" + String.join("\n", screen));
+  /// Waits until the status line names a server, and returns its number.
+  private static int server(TerminalSession terminal) throws InterruptedException {
+    List<String> screen =
+        terminal.await("a server in the status line", s -> ON_SERVER.matcher(s.getLast()).find());
+    return Integer.parseInt(
+        ON_SERVER.matcher(screen.getLast()).results().findFirst().orElseThrow().group(1));
   }
 
-  /// Normalizes a screen: replaces times and server numbers.
-  private static String normalize(List<String> screen) {
-    return String.join("\n", screen)
+  /// Returns the screen without the parts that differ between runs: times and server numbers are
+  /// replaced, and reports of harmless failovers are removed. The lines that those reports pushed
+  /// off the top are included again.
+  private static String normalizedScreen(TerminalSession terminal, int rows)
+      throws IOException, InterruptedException {
+    String text = String.join("\n", terminal.scrollbackAndScreen());
+    List<String> lines = HARMLESS_FAILOVER.matcher(text).replaceAll("").lines().toList();
+    return String.join("\n", lines.subList(Math.max(0, lines.size() - rows), lines.size()))
             .replaceAll("\\b[0-9]{2}:[0-9]{2}\\b", "12:00")
             .replaceAll("\\b(on server|to server) [0-9].*?( ·|\n|$)", "$1 1$2")
         + "\n";
@@ -91,20 +103,27 @@ final class ConsoleIT {
 
   /// Compares the screen with its golden file. `-Dpictures.rewrite=true` rewrites the golden files;
   /// review the diff afterwards.
-  private static void assertScreen(String name, TerminalSession terminal) throws Exception {
+  private static void assertScreen(String name, TerminalSession terminal, int rows)
+      throws Exception {
     Path file = GOLDEN_SCREENS.resolve(name + ".txt");
     if (Boolean.getBoolean("pictures.rewrite")) {
       Files.createDirectories(GOLDEN_SCREENS);
-      Files.writeString(file, normalize(terminal.screen()));
+      Files.writeString(file, normalizedScreen(terminal, rows));
     }
     String expected = Files.readString(file);
-    List<String> last = terminal.screen();
     try {
-      last = terminal.await("the screen in " + file, screen -> normalize(screen).equals(expected));
+      terminal.await(
+          "the screen in " + file, _ -> normalizedScreen(terminal, rows).equals(expected));
     } catch (AssertionError e) {
-      assertEquals(expected, normalize(terminal.screen()), e.getMessage());
+      assertEquals(expected, normalizedScreen(terminal, rows), e.getMessage());
     }
-    assertEquals(expected, normalize(last));
+  }
+
+  /// Sends a signal to every server.
+  private static void signalAll(String name) throws IOException, InterruptedException {
+    for (int number = 1; number <= SERVERS; number++) {
+      servers.signal(number, name);
+    }
   }
 
   @ParameterizedTest
@@ -139,7 +158,14 @@ final class ConsoleIT {
       first.await("unread: @" + two + " 1");
       first.press("M-a");
       first.await("don't tell");
-      first.line("I won't");
+      // Servers that stall change nothing on the screen, apart from the report.
+      signalAll("STOP");
+      try {
+        first.line("I won't");
+        first.await(": no server");
+      } finally {
+        signalAll("CONT");
+      }
       second.await("I won't");
       first.await(one + ": I won't");
       first.press("M-/");
@@ -148,7 +174,7 @@ final class ConsoleIT {
       first.await(one + ": The sea is fine");
       first.line("/jion " + room);
       first.await("Did you mean /join?");
-      assertScreen("conversation-" + columns + "x" + rows, first);
+      assertScreen("conversation-" + columns + "x" + rows, first, rows);
       boolean coloured = first.coloured().matches("(?s).*\u001b\\[3[1-6]m.*");
       assertEquals(colour, coloured, first.coloured());
       first.press("C-d");
@@ -277,7 +303,7 @@ final class ConsoleIT {
       recipient.await("unread: @ivy");
       recipient.press("M-a");
       recipient.await(" ivy: before");
-      int killed = server(sender.screen());
+      int killed = server(sender);
       sender.type("half a line");
       servers.kill(killed);
       sender.type(", and its end");

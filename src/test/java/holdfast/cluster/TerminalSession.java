@@ -117,6 +117,11 @@ public final class TerminalSession implements AutoCloseable {
     return tmux("capture-pane", "-p").lines().map(String::stripTrailing).toList();
   }
 
+  /// Returns the lines that have scrolled off the top, followed by those of the screen.
+  List<String> scrollbackAndScreen() throws IOException, InterruptedException {
+    return tmux("capture-pane", "-p", "-S", "-").lines().map(String::stripTrailing).toList();
+  }
+
   /// Returns the screen with its colour escape codes.
   public String coloured() throws IOException, InterruptedException {
     return tmux("capture-pane", "-p", "-e", "-N");

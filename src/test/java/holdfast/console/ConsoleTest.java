@@ -9,8 +9,8 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.TestPayloads;
+import holdfast.client.ClientFixture;
 import holdfast.client.ClientSettings;
-import holdfast.client.ClientTimeouts;
 import holdfast.client.FakeCluster;
 import holdfast.client.FakeServer;
 import java.io.BufferedReader;
@@ -59,7 +59,7 @@ class ConsoleTest {
             new PrintWriter(out, true),
             Optional.empty());
     ClientSettings settings =
-        new ClientSettings(List.of(server.address()), "test", ClientTimeouts.STANDARD);
+        new ClientSettings(List.of(server.address()), "test", ClientFixture.LONG_TIMEOUTS);
     return new Console(
             screen, ZoneOffset.UTC, settings, Duration.ofSeconds(20), NOW, Optional.empty())
         .run(user, Optional.empty());
@@ -173,7 +173,7 @@ class ConsoleTest {
               return Optional.of(next.next());
             }));
     ClientSettings settings =
-        new ClientSettings(List.of(server.address()), "test", ClientTimeouts.STANDARD);
+        new ClientSettings(List.of(server.address()), "test", ClientFixture.LONG_TIMEOUTS);
     new Console(screen, ZoneOffset.UTC, settings, Duration.ofSeconds(20), NOW, Optional.empty())
         .run("", Optional.empty());
     return asked;
@@ -393,7 +393,7 @@ class ConsoleTest {
         new Screen.Plain(
             new BufferedReader(new StringReader("")), new PrintWriter(out, true), Optional.empty());
     ClientSettings settings =
-        new ClientSettings(List.of(gone.address()), "test", ClientTimeouts.STANDARD);
+        new ClientSettings(List.of(gone.address()), "test", ClientFixture.LONG_TIMEOUTS);
     int status =
         new Console(screen, ZoneOffset.UTC, settings, Duration.ofMillis(1), NOW, Optional.empty())
             .run("", Optional.empty());

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
+import holdfast.client.ClientFixture;
 import holdfast.client.ClientSettings;
-import holdfast.client.ClientTimeouts;
 import holdfast.client.FakeCluster;
 import holdfast.client.FakeServer;
 import holdfast.client.HostPort;
@@ -66,7 +66,7 @@ class SavedSessionsTest {
               return Optional.of("correct horse");
             }));
     ClientSettings settings =
-        new ClientSettings(List.of(server.address()), "test", ClientTimeouts.STANDARD);
+        new ClientSettings(List.of(server.address()), "test", ClientFixture.LONG_TIMEOUTS);
     new Console(
             screen,
             ZoneOffset.UTC,

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import holdfast.client.ClientFixture;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
 import holdfast.protocol.RawClient;
@@ -47,7 +48,10 @@ final class ScriptAtServerTest {
     StringWriter out = new StringWriter();
     Script script =
         new Script(
-            ClientSettings.of(List.of(new HostPort("127.0.0.1", servers.port(1))), "test")
+            new ClientSettings(
+                    List.of(new HostPort("127.0.0.1", servers.port(1))),
+                    "test",
+                    ClientFixture.LONG_TIMEOUTS)
                 .trusting(ServerTrust.unencrypted()),
             Duration.ofMinutes(1),
             new LineNumberReader(new StringReader(String.join("\n", lines))),

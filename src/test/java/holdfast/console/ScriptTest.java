@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.client.ClientFixture;
 import holdfast.client.ClientSettings;
-import holdfast.client.ClientTimeouts;
 import holdfast.client.FakeCluster;
 import holdfast.client.FakeServer;
 import java.io.LineNumberReader;
@@ -42,7 +42,7 @@ class ScriptTest {
   private int run(boolean json, String password, String... lines) {
     String input = lines.length == 0 ? "" : String.join("\n", lines) + "\n";
     ClientSettings settings =
-        new ClientSettings(List.of(server.address()), "test", ClientTimeouts.STANDARD);
+        new ClientSettings(List.of(server.address()), "test", ClientFixture.LONG_TIMEOUTS);
     return script(settings, Duration.ofSeconds(20), input, json).run("alice", password);
   }
 
@@ -102,7 +102,7 @@ class ScriptTest {
   void connectionFailureEndsScript() {
     server.kill();
     ClientSettings settings =
-        new ClientSettings(List.of(server.address()), "test", ClientTimeouts.STANDARD);
+        new ClientSettings(List.of(server.address()), "test", ClientFixture.LONG_TIMEOUTS);
     Script script = script(settings, Duration.ofMillis(1), "", false);
     assertEquals(Console.NOT_CONNECTED, script.run("alice", "correct horse"));
     assertTrue(err.toString().startsWith("No server answers at "), err.toString());

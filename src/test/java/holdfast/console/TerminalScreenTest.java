@@ -8,8 +8,8 @@ import holdfast.api.ClientRequest;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
+import holdfast.client.ClientFixture;
 import holdfast.client.ClientSettings;
-import holdfast.client.ClientTimeouts;
 import holdfast.client.FakeCluster;
 import holdfast.client.FakeServer;
 import java.io.ByteArrayOutputStream;
@@ -101,7 +101,7 @@ class TerminalScreenTest {
     terminal = new Window(shown);
     terminal.setSize(Size.of(COLUMNS, ROWS));
     ClientSettings client =
-        new ClientSettings(List.of(server.address()), "test", ClientTimeouts.STANDARD);
+        new ClientSettings(List.of(server.address()), "test", ClientFixture.LONG_TIMEOUTS);
     Console console =
         new Console(
             new TerminalScreen(terminal, true),
