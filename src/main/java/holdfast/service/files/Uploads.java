@@ -264,8 +264,10 @@ final class Uploads {
             && uploads.size() + keeper.unsent().size() >= UNINVITED_PENDING_MAX,
         "this server has too many unsent uploads; send the files that you have already uploaded first");
     rejectIf(
-        usage.recent() + own.bytes + bytes > ACCOUNT_DAY_BYTES_MAX
-            || own.files >= ACCOUNT_UNSENT_MAX,
+        own.files >= ACCOUNT_UNSENT_MAX,
+        "you have too many unsent uploads; send some of them first, or try again tomorrow");
+    rejectIf(
+        usage.recent() + own.bytes + bytes > ACCOUNT_DAY_BYTES_MAX,
         "you have reached the limit for uploads in one day; try again tomorrow");
   }
 
