@@ -6,6 +6,7 @@ import holdfast.chat.model.LoginId;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /// Revokes the credentials issued by an account when that account loses the right to issue them.
@@ -50,16 +51,19 @@ final class CredentialRules {
 
   /// Returns whether the login that sent `write` has been revoked. Returns false for a password
   /// change, which proves knowledge of the password, and for a deleted or disabled account, whose
-  /// writes are rejected with a more specific error.
+  /// writes are rejected with a more specific error. A REGISTER has a login only if a guest sent
+  /// it, and has no such error.
   boolean isFromRevokedLogin(Command.Write write) {
     RequestKey request = write.request();
     if (request.login().isEmpty() || write instanceof Command.SetPassword || !isActive()) {
       return false;
     }
     LoginId login = request.login().get();
-    return state
-        .account(request.account())
-        .filter(account -> !account.isDeleted() && !account.isDisabled())
+    Optional<Account> sender =
+        write instanceof Command.Register register
+            ? state.account(register.guest())
+            : state.account(request.account()).filter(a -> !a.isDeleted() && !a.isDisabled());
+    return sender
         .filter(account ->
             login.generation() < account.generation()
                 || state.isLoginSessionEnded(account.id(), login.session()))

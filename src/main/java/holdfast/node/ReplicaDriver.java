@@ -1,6 +1,7 @@
 package holdfast.node;
 
 import holdfast.chat.Command;
+import holdfast.chat.model.Outcome;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.log.Applier;
@@ -391,6 +392,11 @@ public final class ReplicaDriver {
   }
 
   void onApplied(AppliedEntry entry) {
+    if (entry.command() instanceof Command.SetPassword set
+        && entry.applied().outcome() instanceof Outcome.Done(long generation)
+        && !entry.applied().duplicate()) {
+      clients.onPasswordSet(set.request().account(), set.passwordHash(), generation);
+    }
     switch (entry.command()) {
       case Command.Write write ->
           requests

@@ -275,6 +275,7 @@ final class RequestDispatcher implements ChatService {
           ErrorCode.SHUTTING_DOWN, "the disk of this server does not respond; use another server");
       return;
     }
+    writeHandler.unblockIfRetry(connection, write);
     responder.handle(() -> {
       Login login =
           write instanceof ClientRequest.Open

@@ -96,6 +96,7 @@ public final class ClientConnection {
   private volatile EventCursor.Position eventsFrom = position;
 
   private final Set<RequestKey> pendingRevocations = ConcurrentHashMap.newKeySet();
+  private volatile Optional<String> newPasswordHash = Optional.empty();
 
   /// The ack=all writes that are applied but have no response yet. While this set is not empty,
   /// events are collected in `heldEvents`. Replica thread only.
@@ -218,17 +219,21 @@ public final class ClientConnection {
 
   /// Keeps this connection logged in after its user changed the password at `time`. The login then
   /// expires at the same time as the newly issued token. Replica thread only.
-  public void renewLogin(long generation, long time) {
+  void renewLogin(long generation, long time) {
     login =
         login.map(old -> new Login(old.account(), old.username(), generation, old.session(), time));
   }
 
-  /// Moves a login of `account` to the token generation that this connection's own password change
-  /// has created. Replica thread only.
-  public void raiseGeneration(long account, long generation) {
-    login
-        .filter(old -> old.account() == account && old.generation() < generation)
-        .ifPresent(old -> renewLogin(generation, old.begin()));
+  /// Records the hash of the new password that this connection has sent with SET_PASSWORD.
+  public void setNewPasswordHash(String hash) {
+    newPasswordHash = Optional.of(hash);
+  }
+
+  /// Returns whether this connection's last SET_PASSWORD has produced `hash`, which proves that the
+  /// client knows that password. A request id or a token proves nothing of the kind: the id can be
+  /// guessed, and the token copied.
+  boolean knowsPassword(String hash) {
+    return newPasswordHash.equals(Optional.of(hash));
   }
 
   /// Replica thread only.
@@ -244,8 +249,8 @@ public final class ClientConnection {
     return epoch.get();
   }
 
-  /// Returns the keys of the token-revoking writes, such as password changes, that this connection
-  /// has sent and that this server has not applied yet.
+  /// Returns the keys of the writes that sign the account out everywhere or delete it, if this
+  /// connection has sent them and this server has not applied them yet.
   public Set<RequestKey> pendingRevocations() {
     return pendingRevocations;
   }

@@ -8,6 +8,10 @@ import java.util.function.Predicate;
 /// The callbacks with which the replica thread notifies this server's clients of applied commands
 /// and cluster changes. All methods are called on the replica thread.
 public interface LocalClients {
+  /// Moves the connections that have sent the account's new password to its new token generation,
+  /// so that they stay signed in. Called before the responses to the password change are sent.
+  void onPasswordSet(long account, String hash, long generation);
+
   /// Called once for each applied command, in log order.
   void onApplied(AppliedEntry entry);
 

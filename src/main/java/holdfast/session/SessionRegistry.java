@@ -225,6 +225,16 @@ public final class SessionRegistry implements LocalClients {
   }
 
   @Override
+  public void onPasswordSet(long account, String hash, long generation) {
+    for (ClientConnection connection : publisher.connectionsOf(account)) {
+      if (connection.knowsPassword(hash)) {
+        connection.renewLogin(generation, state.time());
+        sessionSeen(connection, connection.login().orElseThrow());
+      }
+    }
+  }
+
+  @Override
   public void onApplied(AppliedEntry entry) {
     publisher.deliver(entry.applied().events());
     for (ChatEvent event : entry.applied().events()) {
@@ -316,7 +326,7 @@ public final class SessionRegistry implements LocalClients {
   private void onTokensRevoked(ChatEvent.TokensRevoked revoked, Command.Write cause) {
     for (ClientConnection connection : publisher.connectionsOf(revoked.account())) {
       if (connection.pendingRevocations().removeIf(own -> own.isOwnAttempt(cause.request()))) {
-        onOwnTokensRevoked(connection, revoked, cause);
+        logOut(connection);
       } else if (connection.login().orElseThrow().generation() < revoked.generation()) {
         logOut(connection);
         connection.pushError(ErrorCode.NOT_LOGGED_IN, reason(revoked, cause));
@@ -340,19 +350,6 @@ public final class SessionRegistry implements LocalClients {
           "this account now uses single sign-on; sign in again with single sign-on";
       case Command.Write _ -> "this account was signed out everywhere; sign in with your password";
     };
-  }
-
-  /// Updates the connection whose own request has revoked the account's tokens. If the request was
-  /// a password change, the connection stays logged in and gets a new token in the response.
-  /// Otherwise it is logged out.
-  private void onOwnTokensRevoked(
-      ClientConnection connection, ChatEvent.TokensRevoked revoked, Command.Write cause) {
-    if (cause instanceof Command.SetPassword) {
-      connection.renewLogin(revoked.generation(), state.time());
-      sessionSeen(connection, connection.login().orElseThrow());
-    } else {
-      logOut(connection);
-    }
   }
 
   @Override

@@ -24,11 +24,23 @@ public final class WriteSession {
   public long resentFrom;
 
   /// The request_id of a write that failed with a retryable error. Later writes are rejected until
-  /// the client retries the failed write.
-  public Optional<String> blockedBy = Optional.empty();
+  /// the client retries the failed write. Other threads may read this field.
+  public volatile Optional<String> blockedBy = Optional.empty();
 
   /// Whether the connection is closed.
   public boolean closed;
+
+  /// Returns whether later writes wait for a retry with `requestId`. Thread-safe.
+  public boolean isBlockedBy(Optional<String> requestId) {
+    return requestId.isPresent() && requestId.equals(blockedBy);
+  }
+
+  /// Unblocks this session if it waits for a retry with `requestId`.
+  public void onRetry(Optional<String> requestId) {
+    if (isBlockedBy(requestId)) {
+      blockedBy = Optional.empty();
+    }
+  }
 
   /// Restarts the numbering under a new session id, as after a change of primary.
   public void renumber(long newId) {

@@ -11,11 +11,13 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.LoginId;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RejectionCode;
+import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import java.util.List;
 import java.util.Optional;
@@ -67,6 +69,30 @@ final class GuestRulesTest {
             Optional.empty(),
             guest,
             false));
+  }
+
+  @Test
+  void aRevokedLoginCannotSetAGuestsPassword() {
+    var _ = chat.apply(new Command.Members(chat.now(), false, Command.VERSION_1_2));
+    long anna = guest("anna");
+    LoginId revoked = new LoginId(row(anna).generation(), 0);
+    var _ =
+        chat.apply(
+            new Command.DisableAccount(chat.now(), ChatBench.request(0, "off", ""), anna, true));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.rejection(registerBy(revoked, anna)));
+    var _ =
+        chat.apply(
+            new Command.DisableAccount(chat.now(), ChatBench.request(0, "on", ""), anna, false));
+    assertEquals(RejectionCode.NOT_LOGGED_IN, ChatBench.rejection(registerBy(revoked, anna)));
+
+    var _ = registerBy(new LoginId(row(anna).generation(), 0), anna);
+    assertFalse(row(anna).isGuest());
+  }
+
+  private ApplyResult registerBy(LoginId login, long guest) {
+    RequestKey key = ChatBench.registration(row(guest).username(), "own").sentBy(login);
+    return chat.apply(
+        new Command.Register(chat.now(), key, "hash", Optional.empty(), guest, false));
   }
 
   private Account row(long account) {

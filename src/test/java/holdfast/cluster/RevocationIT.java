@@ -2,6 +2,8 @@ package holdfast.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.RawClient;
 import java.io.IOException;
@@ -19,6 +21,7 @@ final class RevocationIT {
       "{'username':'%s','password':'" + Writer.PASSWORD + "'}";
   private static final String NEW_PASSWORD =
       "{'old':'" + Writer.PASSWORD + "','new':'password %s'}";
+  private static final String TOKEN = "{'token':'%s'}";
   private static final String NOTE = "{'to':'@%s','text':'note'}";
   private static final String REQUEST_ID = "'request_id':'note'";
 
@@ -26,6 +29,16 @@ final class RevocationIT {
     PASSWORD_CHANGE,
     LOGOUT_ALL,
     END_SESSION
+  }
+
+  /// How a thief is signed in. Every thief knows the old password, and guesses the request id of
+  /// the owner's password change.
+  private enum Thief {
+    OWN_SESSION,
+    COPIED_TOKEN,
+
+    /// With a session of its own, but both requests have `username` and thus carry no session.
+    WITH_USERNAME
   }
 
   @Test
@@ -40,43 +53,87 @@ final class RevocationIT {
     }
   }
 
-  /// The thief knows the old password, and guesses the request id of the owner's password change.
   @Test
-  void anotherLoginCannotTakeOverAPasswordChange() throws Exception {
+  void anotherClientCannotTakeOverAPasswordChange() throws Exception {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+      servers.startAll();
+      for (Thief thief : Thief.values()) {
+        attemptTakeover(thief, servers);
+      }
+      servers.passed();
+    }
+  }
+
+  /// The client has two connections, as during a failover. Its password change fails on one of
+  /// them, and is committed through the other.
+  @Test
+  void aClientThatRetriesItsPasswordChangeStaysSignedInAndCanWrite() throws Exception {
     try (ServerProcesses servers =
         ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       int backup = servers.allBut(primary).getFirst();
-      try (RawClient owner = RawClient.connect(servers.clientPort(primary));
-          RawClient thief = RawClient.connect(servers.clientPort(backup));
-          RawClient later = RawClient.connect(servers.clientPort(primary))) {
-        owner.ok("REGISTER", CREDENTIALS.formatted("anna"));
-        owner.ok("LOGIN", CREDENTIALS.formatted("anna"));
-        thief.ok("LOGIN", CREDENTIALS.formatted("anna"));
+      String change = NEW_PASSWORD.formatted("of the owner");
+      try (RawClient first = RawClient.connect(servers.clientPort(primary));
+          RawClient second = RawClient.connect(servers.clientPort(backup));
+          RawClient bystander = RawClient.connect(servers.clientPort(backup))) {
+        first.ok("REGISTER", CREDENTIALS.formatted("anna"));
+        String old = first.ok("LOGIN", CREDENTIALS.formatted("anna")).path("token").asString();
+        second.ok("LOGIN", TOKEN.formatted(old));
+        bystander.ok("LOGIN", TOKEN.formatted(old));
 
         servers.isolate(backup);
-        String stolen =
-            thief.send("SET_PASSWORD", NEW_PASSWORD.formatted("of the thief"), REQUEST_ID);
-        owner.ok("SET_PASSWORD", NEW_PASSWORD.formatted("of the owner"), REQUEST_ID);
+        JsonNode failed = second.ask("SET_PASSWORD", change, REQUEST_ID);
+        assertTrue(failed.path("payload").path("retry").asBoolean(), failed::toString);
+        first.ok("SET_PASSWORD", change, REQUEST_ID);
         servers.heal();
-        JsonNode token = thief.reply(stolen).path("payload").path("token");
+        awaitSignedOut(bystander, "a connection that did not send the new password");
 
-        if (token.isString()) {
-          later.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(token.asString()));
-        }
-        ServerProcesses.await(
-            "the thief is signed out",
-            () ->
-                thief
-                    .ask("SESSIONS", "{}")
-                    .path("payload")
-                    .path("code")
-                    .asString("")
-                    .equals("NOT_LOGGED_IN"));
+        String token = second.ok("SET_PASSWORD", change, REQUEST_ID).path("token").asString();
+        second.ok("SEND", NOTE.formatted("anna"), "'request_id':'next'");
+        bystander.ok("LOGIN", TOKEN.formatted(token));
       }
       servers.passed();
     }
+  }
+
+  private static void attemptTakeover(Thief kind, ServerProcesses servers) throws Exception {
+    int primary = servers.awaitPrimary();
+    int backup = servers.allBut(primary).getFirst();
+    String name = kind.name().toLowerCase(Locale.ROOT);
+    try (RawClient owner = RawClient.connect(servers.clientPort(primary));
+        RawClient thief = RawClient.connect(servers.clientPort(backup))) {
+      owner.ok("REGISTER", CREDENTIALS.formatted(name));
+      String token = owner.ok("LOGIN", CREDENTIALS.formatted(name)).path("token").asString();
+      thief.ok(
+          "LOGIN",
+          kind == Thief.COPIED_TOKEN ? TOKEN.formatted(token) : CREDENTIALS.formatted(name));
+      String change =
+          kind == Thief.WITH_USERNAME
+              ? NEW_PASSWORD.replace("{", "{'username':'" + name + "',")
+              : NEW_PASSWORD;
+
+      servers.isolate(backup);
+      String stolen = thief.send("SET_PASSWORD", change.formatted("of the thief"), REQUEST_ID);
+      owner.ok("SET_PASSWORD", change.formatted("of the owner"), REQUEST_ID);
+      servers.heal();
+
+      assertFalse(thief.reply(stolen).path("payload").path("token").isString(), kind.name());
+      awaitSignedOut(thief, "the thief " + kind);
+    }
+  }
+
+  private static void awaitSignedOut(RawClient client, String who) throws Exception {
+    ServerProcesses.await(
+        who + " is signed out",
+        () ->
+            client
+                .ask("SESSIONS", "{}")
+                .path("payload")
+                .path("code")
+                .asString("")
+                .equals("NOT_LOGGED_IN"));
   }
 
   private static void writeAfter(Revocation revocation, ServerProcesses servers) throws Exception {

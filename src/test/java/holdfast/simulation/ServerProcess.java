@@ -340,6 +340,9 @@ final class ServerProcess implements Peers, LocalClients, Host {
   // ---- clients
 
   @Override
+  public void onPasswordSet(long account, String hash, long generation) {}
+
+  @Override
   public void onApplied(AppliedEntry entry) {
     world.invariants().applied(this, entry);
   }

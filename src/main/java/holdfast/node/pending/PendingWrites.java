@@ -240,11 +240,8 @@ public final class PendingWrites {
   }
 
   private boolean rejectIfBlocked(WriteSession session, PendingWrite write) {
+    session.onRetry(write.retryableId());
     if (!write.retryable || session.blockedBy.isEmpty()) {
-      return false;
-    }
-    if (session.blockedBy.get().equals(write.key.requestId())) {
-      session.blockedBy = Optional.empty();
       return false;
     }
     write.reply.failed(
@@ -472,8 +469,7 @@ public final class PendingWrites {
   /// Returns whether the applied command with `key` decides the response to `write`, which has the
   /// same request id. If it does not, `write` waits for its own command:
   ///
-  /// - A write by another login must get neither the rejection of a revoked login, nor the token
-  ///   that a password change issues.
+  /// - A write by another login must not get the rejection of a revoked login.
   /// - A write with other content is a conflict only if the command has used up the request id.
   private boolean isDecidedBy(RequestKey key, PendingWrite write) {
     return write.key.hasSameLoginAs(key)

@@ -136,8 +136,10 @@ public final class AccountWrites {
           owner,
           key -> {
             Account account = attempt.check(owner);
-            return new Command.SetPassword(
-                UNSTAMPED, key, passwords.hash(set.password(), origin), account.passwordDigest());
+            String hash =
+                passwords.hashReplacement(set.password(), account, key.requestId(), origin);
+            responder.connection().setNewPasswordHash(hash);
+            return new Command.SetPassword(UNSTAMPED, key, hash, account.passwordDigest());
           });
     }
     WriteHandler.awaitResponse(responder.connection().lastWrite());
@@ -251,8 +253,9 @@ public final class AccountWrites {
     String origin = responder.connection().origin();
     long startNanos = System.nanoTime();
     gate.checkAvailable();
-    RequestKey key = writeHandler.key(register, 0, Optional.of(register.username()));
     boolean isOwnName = login.username().equals(register.username()) && isGuest(login);
+    RequestKey anonymous = writeHandler.key(register, 0, Optional.of(register.username()));
+    RequestKey key = isOwnName ? anonymous.sentBy(login.id()) : anonymous;
     // If the local database already has an account with this name, reject the request, unless it is
     // a duplicate of the request that created that account.
     if (!isOwnName && reads.accountNamed(register.username()).isPresent()) {
@@ -288,12 +291,17 @@ public final class AccountWrites {
                 isOwnName ? login.account() : 0,
                 register.general()),
             startNanos);
-    if (result.duplicate() && result.outcome() instanceof Outcome.Done done) {
+    // The outcome may be that of a concurrent request with the same id and another password.
+    if (result.outcome() instanceof Outcome.Done done && !hasHash(register.username(), hash)) {
       respondToDuplicateRegister(responder, register, done);
     } else {
       writeHandler.respondWithOutcome(
           responder, register, 0, result.outcome(), result.duplicate(), result.acked());
     }
+  }
+
+  private boolean hasHash(String username, String hash) {
+    return reads.accountNamed(username).filter(row -> row.passwordHash().equals(hash)).isPresent();
   }
 
   /// Returns true if the new account will count as invited; see `InviteRules`.

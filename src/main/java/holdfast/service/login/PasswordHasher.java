@@ -72,6 +72,12 @@ public final class PasswordHasher implements AutoCloseable {
       throws RequestRejectedException, InterruptedException {
     byte[] salt = new byte[SALT_BYTES];
     random.nextBytes(salt);
+    return hash(password, salt, origin);
+  }
+
+  /// Hashes `password` with `salt`, which must have 16 bytes. Blocks the calling virtual thread.
+  String hash(String password, byte[] salt, String origin)
+      throws RequestRejectedException, InterruptedException {
     String normalized = normalize(password);
     return thread.create(
         origin, () -> format(salt, argon2(normalized, salt, memoryKib, PASSES, LANES)));

@@ -3,6 +3,7 @@ package holdfast.service.login;
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.Digest;
 import holdfast.session.Login;
 import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
@@ -29,6 +30,16 @@ public final class PasswordVerifier {
   public String hash(String password, String origin)
       throws RequestRejectedException, InterruptedException {
     return hasher.hash(password, origin);
+  }
+
+  /// Hashes the password that replaces the current one of `account`. All attempts of a request
+  /// produce the same hash if they have the same password, so any server can tell whether a logged
+  /// change is the one that its client asked for. The salt is still unique and unpredictable,
+  /// because it is derived from the current hash, which has a salt of its own.
+  String hashReplacement(String password, Account account, String requestId, String origin)
+      throws RequestRejectedException, InterruptedException {
+    Digest salt = Digest.of(account.passwordDigest().toBytes(), Digest.bytesOf(requestId));
+    return hasher.hash(password, salt.toBytes(), origin);
   }
 
   /// Returns true if `password` is the account's password.

@@ -21,6 +21,7 @@ import holdfast.session.PendingWrite;
 import holdfast.session.RequestGate;
 import holdfast.session.Responder;
 import holdfast.session.WriteReply;
+import holdfast.session.WriteSession;
 import holdfast.session.limits.DiskBudget;
 import holdfast.wire.CommandCodec;
 import java.security.SecureRandom;
@@ -114,6 +115,16 @@ public final class WriteHandler {
         rejection);
   }
 
+  /// Lets the connection's later writes proceed if `write` retries the write that blocks them. Call
+  /// it before the write is handled, because a retry may be answered without being submitted.
+  public void unblockIfRetry(ClientConnection connection, ClientRequest.Write write) {
+    WriteSession session = connection.session();
+    Optional<String> requestId = write.header().requestId();
+    if (session.isBlockedBy(requestId)) {
+      var _ = replicaExecutor.post((_, _) -> session.onRetry(requestId));
+    }
+  }
+
   /// Sends the stored outcome if `write` is a duplicate. Returns false if it is not.
   public boolean respondIfDuplicate(Responder responder, ClientRequest.Write write, Login login)
       throws RequestRejectedException, InterruptedException {
@@ -166,8 +177,9 @@ public final class WriteHandler {
       Command.Write command,
       WriteReply reply,
       long startNanos) {
-    boolean needsOutcome = reply.needsOutcome() || revokesTokens(command);
-    if (revokesTokens(command) && connection.accountOrZero() == key.account()) {
+    boolean needsOutcome =
+        reply.needsOutcome() || endsAllLogins(command) || command instanceof Command.SetPassword;
+    if (endsAllLogins(command) && connection.accountOrZero() == key.account()) {
       connection.pendingRevocations().add(key);
     }
     replicaExecutor.submit(
@@ -239,10 +251,8 @@ public final class WriteHandler {
         (driver, _) -> driver.pendingWrites().duplicates().respond(key, reply));
   }
 
-  private static boolean revokesTokens(Command.Write command) {
-    return command instanceof Command.LogoutAll
-        || command instanceof Command.SetPassword
-        || command instanceof Command.DeleteAccount;
+  private static boolean endsAllLogins(Command.Write command) {
+    return command instanceof Command.LogoutAll || command instanceof Command.DeleteAccount;
   }
 
   /// Creates the callback that sends the response to a write.
@@ -266,10 +276,6 @@ public final class WriteHandler {
             write instanceof ClientRequest.Logout || write instanceof ClientRequest.DeleteAccount;
         if (done && endsLogin) {
           replicaExecutor.logOut(connection);
-        }
-        if (done && !duplicate && write instanceof ClientRequest.SetPassword) {
-          // The connection's next write is built as soon as `responded` completes.
-          connection.raiseGeneration(key.account(), outcome.id());
         }
         respondWithOutcome(responder, write, key.account(), outcome, duplicate, acked);
         if (!duplicate) {
@@ -326,18 +332,25 @@ public final class WriteHandler {
       // guessing the request id and sending a duplicate.
       case Outcome.Done(long generation)
           when write instanceof ClientRequest.SetPassword set && set.username().isEmpty() ->
-          responder.handle(() ->
-              responder.ok(
-                  new OkPayload.PasswordSet(
-                      tokens.issue(
-                          account,
-                          generation,
-                          responder.connection().login().orElse(Login.NONE),
-                          isDuplicate),
-                      index,
-                      acked)));
+          responder.handle(() -> {
+            Login login = loginAfterPasswordChange(responder.connection(), account, generation);
+            String token = tokens.issue(account, generation, login, isDuplicate);
+            responder.ok(new OkPayload.PasswordSet(token, index, acked));
+          });
       case Outcome.Done done -> responder.ok(new OkPayload.Written(index, acked));
       case Outcome.Sent sent -> responder.ok(new OkPayload.Written(index, acked));
     }
+  }
+
+  /// Returns the connection's login if it is still valid after the password change that began
+  /// `generation`. It is not if another client has used the same request id for another password.
+  private static Login loginAfterPasswordChange(
+      ClientConnection connection, long account, long generation) throws RequestRejectedException {
+    return connection
+        .login()
+        .filter(login -> login.account() == account && login.generation() >= generation)
+        .orElseThrow(() ->
+            new RequestRejectedException(
+                ErrorCode.NOT_LOGGED_IN, "this session has been signed out; sign in again"));
   }
 }
