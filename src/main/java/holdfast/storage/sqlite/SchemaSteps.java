@@ -194,6 +194,8 @@ final class SchemaSteps {
           CREATE INDEX account_by_identity ON account(identity) WHERE identity <> '';
           CREATE INDEX IF NOT EXISTS invitation_event ON room_event(room, account, id, by)
             WHERE change = 'INVITED';
+          CREATE INDEX invite_code_by_expiry ON invite_code(until);
+          CREATE INDEX invite_code_by_creator ON invite_code(by);
           """);
 
   private static final String SEARCH_1 =
