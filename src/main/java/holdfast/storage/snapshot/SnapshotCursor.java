@@ -22,7 +22,7 @@ import java.util.function.LongFunction;
 /// @param readIndex the applied index at which the last part was read
 /// @param digest the running digest at `readIndex`, in hex
 /// @param withLog whether the copy includes log entries
-/// @param chunk the number of `SnapshotTail` chunks received so far
+/// @param chunk identifies the last `SnapshotTail` chunk received, or 0 outside the tail
 public record SnapshotCursor(
     String sender,
     long term,

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -49,6 +50,10 @@ final class SnapshotSource implements SnapshotStore.Source {
 
   /// The size of one chunk of the snapshot's tail (see `Tail`), as a multiple of `partBytes`.
   private static final int CHUNK_TABLES = 2;
+
+  // Chunk numbers wrap around at `CHUNK_NUMBERS`, long before they could overflow.
+  private static final int CHUNK_NUMBERS = 1 << 30;
+  private static final int CHUNK_GAP_MAX = 1 << 24;
 
   /// While clients are writing, the source pauses after each read. The pause lasts this many times
   /// as long as the read did. The factor is high because sending and storing the part also take
@@ -91,8 +96,8 @@ final class SnapshotSource implements SnapshotStore.Source {
   ///
   /// @param from the receiver's cursor before the tail
   /// @param begins whether the tail is also the first part of the snapshot
-  /// @param base the template for the cursors between chunks, which differ only in their chunk
-  ///   number
+  /// @param base the cursors between chunks differ from this one only in their chunk number, which
+  ///   counts up from that of `base`; see `firstChunkNumber`
   /// @param end the cursor after the last chunk
   private record Tail(
       String from,
@@ -109,9 +114,9 @@ final class SnapshotSource implements SnapshotStore.Source {
       if (size > 0 && reached.equals(from)) {
         return Optional.of(0);
       }
-      boolean within = cursor.chunk() > 0 && cursor.chunk() < size;
-      return within && base.atChunk(cursor.chunk()).equals(cursor)
-          ? Optional.of(cursor.chunk())
+      int received = cursor.chunk() - base.chunk();
+      return received > 0 && received < size && base.atChunk(cursor.chunk()).equals(cursor)
+          ? Optional.of(received)
           : Optional.empty();
     }
   }
@@ -246,10 +251,19 @@ final class SnapshotSource implements SnapshotStore.Source {
     }
     LogPosition position = SnapshotState.of(sqlite).position();
     SnapshotTail chunks = new SnapshotTail(directory, space);
-    Tail made = new Tail(reached, begins, to.atId(cursor.id()), to, position, chunks);
+    SnapshotCursor base = to.atId(cursor.id()).atChunk(firstChunkNumber(asked));
+    Tail made = new Tail(reached, begins, base, to, position, chunks);
     tail = Optional.of(made);
     addSmallTables(chunks, rows, log.summary(position.index()));
     return Optional.of(_ -> chunk(made, 0, reached));
+  }
+
+  /// Returns the number from which the chunks of a new tail are counted. An earlier tail of the
+  /// same state may have been cut into other chunks, so its cursors must not match the new tail.
+  /// The numbers therefore begin at a random distance after the one that the receiver has reached.
+  private static int firstChunkNumber(SnapshotCursor reached) {
+    int gap = ThreadLocalRandom.current().nextInt(CHUNK_GAP_MAX);
+    return Math.floorMod(reached.chunk() + gap, CHUNK_NUMBERS);
   }
 
   /// Adds a table's rows to the batch until the size limit is reached, without splitting the rows
@@ -374,7 +388,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   private SnapshotPart chunk(Tail of, int number, String reached) {
     int next = number + 1;
     boolean last = next == of.chunks().size();
-    SnapshotCursor to = last ? of.end() : of.base().atChunk(next);
+    SnapshotCursor to = last ? of.end() : of.base().atChunk(of.base().chunk() + next);
     return part(reached, to, number == 0 && of.begins(), last, of.chunks().chunk(number));
   }
 

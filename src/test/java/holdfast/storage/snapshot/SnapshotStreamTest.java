@@ -231,6 +231,41 @@ final class SnapshotStreamTest {
     }
   }
 
+  /// The second source has the same state and term as the first, but cuts the tail differently.
+  @Test
+  void anInterruptedTailIsCompletedOnAnIdleServer() throws Exception {
+    int codes = 200;
+    try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS)) {
+      List<Command> commands = new ArrayList<>();
+      for (int i = 1; i <= codes; i++) {
+        Digest code = new Digest(i, 1);
+        commands.add(
+            new Command.SetInviteCode(1, ChatBench.request(0, "c" + i, ""), code, 0, 9, 9));
+      }
+      source.write(commands);
+      try (SqliteStore receiver = StoreFixture.open(temp.resolve("receiver"), SETTINGS)) {
+        SnapshotStore copy = receiver.snapshots();
+        try (SnapshotStore.Source first = source.store.snapshots().source(1, false)) {
+          while (SnapshotCursor.parse(copy.reached()).chunk() == 0) {
+            assertFalse(copy.add(first.next(copy.reached(), true, 500).orElseThrow()));
+          }
+        }
+        try (SnapshotStore.Source second = source.store.snapshots().source(1, false)) {
+          for (int parts = 0;
+              !copy.add(second.next(copy.reached(), true, 300).orElseThrow());
+              parts++) {
+            assertTrue(parts < codes, "the tail does not end");
+          }
+        }
+        copy.prepare(Optional.empty());
+        copy.installAtNextStart();
+      }
+      try (SqliteStore installed = StoreFixture.open(temp.resolve("receiver"), SETTINGS)) {
+        assertEquals(codes, installed.chat().inviteCodeCount(0));
+      }
+    }
+  }
+
   @Test
   void aCopyOfAnotherHistoryStartsOver() throws Exception {
     try (StoreFixture wrong = new StoreFixture(temp.resolve("wrong"), SETTINGS);
