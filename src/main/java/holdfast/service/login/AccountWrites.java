@@ -291,8 +291,7 @@ public final class AccountWrites {
                 isOwnName ? login.account() : 0,
                 register.general()),
             startNanos);
-    // The outcome may be that of a concurrent request with the same id and another password.
-    if (result.outcome() instanceof Outcome.Done done && !hasHash(register.username(), hash)) {
+    if (result.outcome() instanceof Outcome.Done done && !isOwnOutcome(register, hash, done)) {
       respondToDuplicateRegister(responder, register, done);
     } else {
       writeHandler.respondWithOutcome(
@@ -300,8 +299,17 @@ public final class AccountWrites {
     }
   }
 
-  private boolean hasHash(String username, String hash) {
-    return reads.accountNamed(username).filter(row -> row.passwordHash().equals(hash)).isPresent();
+  /// Returns true if the account was created with `hash`. Otherwise `done` is the outcome of
+  /// another request with the same id, whose password may differ.
+  private boolean isOwnOutcome(ClientRequest.Register register, String hash, Outcome.Done done) {
+    if (register.header().requestId().isEmpty()) {
+      return true;
+    }
+    reads.awaitVisible(done.id());
+    return reads
+        .accountNamed(register.username())
+        .filter(row -> row.passwordHash().equals(hash))
+        .isPresent();
   }
 
   /// Returns true if the new account will count as invited; see `InviteRules`.
