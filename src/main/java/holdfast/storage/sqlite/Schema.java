@@ -34,8 +34,8 @@ public final class Schema {
   /// The schema version of [#MAIN] in release 1.1. Among other tables, it adds `reply`.
   public static final int VERSION_1_1 = 2;
 
-  /// The schema version of [#MAIN] in release 1.2. It adds the columns `original_time`, `broadcast`
-  /// and `identity`.
+  /// The first schema version of [#MAIN] in release 1.2. It adds the columns `original_time`,
+  /// `broadcast` and `identity`.
   public static final int VERSION_1_2 = 3;
 
   /// The application id of files written by builds before release 1.0: "HOLD".

@@ -194,6 +194,15 @@ final class SchemaSteps {
           CREATE INDEX account_by_identity ON account(identity) WHERE identity <> '';
           CREATE INDEX IF NOT EXISTS invitation_event ON room_event(room, account, id, by)
             WHERE change = 'INVITED';
+          """);
+
+  /// Schema version 4, also from release 1.2. It is a separate step so that the databases of
+  /// earlier builds of 1.2, which lack these indexes, stay valid.
+  private static final Migration MAIN_4 =
+      new Migration(
+          Command.VERSION_1_2,
+          List.of(),
+          """
           CREATE INDEX invite_code_by_expiry ON invite_code(until);
           CREATE INDEX invite_code_by_creator ON invite_code(by);
           """);
@@ -227,7 +236,7 @@ final class SchemaSteps {
       """;
 
   static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
-  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3);
+  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4);
   static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2);
   static final List<String> RESCUED = List.of(RESCUED_1);
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The migration to schema version 3, and everything that reads or copies a database across it.
+/// The migrations of release 1.2, and everything that reads or copies a database across them.
 final class MigrationTest {
   private static final long TIME = 1_790_000_000_000L;
   private static final long ORIGINAL_TIME = 1_500_000_000_000L;
@@ -82,7 +82,7 @@ final class MigrationTest {
     fixture.reopen();
     assertEquals(2, Schema.versionOf(fixture.store.main));
     fixture.write(MIGRATE);
-    assertEquals(3, Schema.versionOf(fixture.store.main));
+    assertEquals(4, Schema.versionOf(fixture.store.main));
     fixture.reopen();
     Schema.MAIN.checkDefinitions(fixture.store.main);
   }
@@ -216,7 +216,7 @@ final class MigrationTest {
         parts.add(source.next(parts.getLast().to(), true).orElseThrow());
       }
     }
-    assertEquals(List.of(2, 0, 3, 0), parts.stream().limit(4).map(SnapshotPart::schema).toList());
+    assertEquals(List.of(2, 0, 4, 0), parts.stream().limit(4).map(SnapshotPart::schema).toList());
     try (StoreFixture receiver = receive(parts)) {
       assertEquals(digests(fixture.store), digests(receiver.store));
     }
@@ -242,7 +242,7 @@ final class MigrationTest {
         directory,
         DirectorySeeder.NewCluster.random(Instant.ofEpochMilli(TIME)));
     try (StoreFixture restored = new StoreFixture(directory)) {
-      assertEquals(isMigrated ? 3 : 2, Schema.versionOf(restored.store.main));
+      assertEquals(isMigrated ? 4 : 2, Schema.versionOf(restored.store.main));
       assertEquals(isMigrated ? 3 : 1, restored.store.chat().commandVersion());
       assertEquals(anna, restored.reads().accountOf(ANNA).orElseThrow().id());
     }
@@ -276,7 +276,7 @@ final class MigrationTest {
       file.writeInt(flipped);
     }
     fixture.reopen();
-    assertEquals(3, Schema.versionOf(fixture.store.main));
+    assertEquals(4, Schema.versionOf(fixture.store.main));
     assertEquals(before, digests(fixture.store));
   }
 
