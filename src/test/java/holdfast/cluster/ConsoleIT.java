@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,9 +84,16 @@ final class ConsoleIT {
   /// Waits until the status line names a server, and returns its number.
   private static int server(TerminalSession terminal) throws InterruptedException {
     List<String> screen =
-        terminal.await("a server in the status line", s -> ON_SERVER.matcher(s.getLast()).find());
-    return Integer.parseInt(
-        ON_SERVER.matcher(screen.getLast()).results().findFirst().orElseThrow().group(1));
+        terminal.await("a server in the status line", lines -> serverIn(lines).isPresent());
+    return serverIn(screen).orElseThrow();
+  }
+
+  /// Reads only the status line, which is the last line that is not empty. Lines above it may
+  /// report earlier failovers.
+  private static Optional<Integer> serverIn(List<String> screen) {
+    String status =
+        screen.reversed().stream().filter(line -> !line.isEmpty()).findFirst().orElse("");
+    return ON_SERVER.matcher(status).results().findFirst().map(on -> Integer.parseInt(on.group(1)));
   }
 
   /// Returns the screen without the parts that differ between runs: times and server numbers are
