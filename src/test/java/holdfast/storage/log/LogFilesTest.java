@@ -311,12 +311,14 @@ final class LogFilesTest {
     int offset = appendLastRecord(40, 41);
     byte[] whole = files().get(FIRST);
     for (int end = offset + 1; end < recordEnds(whole).getLast(); end++) {
-      LogTail tail =
-          new LogTail(
-              Arrays.copyOfRange(whole, offset, end),
-              offset,
-              ByteBuffer.wrap(whole).getLong(offset));
-      assertEquals(LogTail.Kind.TORN, tail.kind(hardState, true), "ends at " + end);
+      byte[] written = Arrays.copyOfRange(whole, offset, end);
+      LogTail tail = new LogTail(written, offset, ByteBuffer.wrap(whole).getLong(offset));
+      // A record begins with a random tag, whose first bytes may be zero.
+      boolean isZero = Arrays.equals(written, new byte[written.length]);
+      assertEquals(
+          isZero ? LogTail.Kind.EMPTY : LogTail.Kind.TORN,
+          tail.kind(hardState, true),
+          "ends at " + end);
     }
   }
 
