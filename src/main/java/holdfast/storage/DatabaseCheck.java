@@ -84,6 +84,11 @@ public final class DatabaseCheck {
       runAbortable(longRead, main + ", the indexes", () -> checkIndexes(sqlite));
       pacer.afterStep(startNanos);
       checkSearchIndex(sqlite, pacer);
+    } catch (DiskFailedException e) {
+      onFailure(e);
+    }
+    // A fault in a database must not hide one in the log.
+    try {
       logFiles.verify();
     } catch (DiskFailedException e) {
       onFailure(e);
