@@ -150,6 +150,8 @@ final class DiskFullIT {
     try (Writers writers =
         Writers.start(3, ROOM, servers.clientPorts(), List.of(servers.clientPort(first)))) {
       int full = servers.awaitPrimary();
+      // A read commits the database's transaction, so the full disk cannot roll the room back.
+      assertReadsRoom(servers.clientPort(full), "linearizable");
       Path ballast = servers.directory(full).resolve("ballast");
       fill(ballast);
       // The writes must succeed, whether the primary transfers its role, responds with DISK_FULL or
@@ -158,11 +160,7 @@ final class DiskFullIT {
       servers.awaitPrimary(servers.allBut(full));
       // The server with the full disk still serves reads and STATUS.
       servers.status(full);
-      try (RawClient reader = RawClient.connect(servers.clientPort(full))) {
-        reader.ok("LOGIN", credentials("writer0"));
-        JsonNode page = reader.ok("HISTORY", "{'conversation':'%s','limit':1}".formatted(ROOM));
-        assertEquals(1, page.path("messages").size(), page::toString);
-      }
+      assertReadsRoom(servers.clientPort(full), "local");
       Files.delete(ballast);
       assertTrue(servers.isAlive(full), "a server must survive a full disk");
       writers.awaitMore(10);
@@ -170,6 +168,16 @@ final class DiskFullIT {
       writers.stop();
       writers.check(servers, servers.all());
       System.out.println("full disk: longest gap " + writers.longestGapMs() + " ms");
+    }
+  }
+
+  /// Reads the last message of the room, with the consistency level `read`.
+  private static void assertReadsRoom(int port, String read) throws IOException {
+    try (RawClient reader = RawClient.connect(port)) {
+      reader.ok("LOGIN", credentials("writer0"));
+      String payload = "{'conversation':'%s','limit':1}".formatted(ROOM);
+      JsonNode page = reader.ok("HISTORY", payload, "'read':'%s'".formatted(read));
+      assertEquals(1, page.path("messages").size(), page::toString);
     }
   }
 
