@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -80,9 +81,13 @@ public final class IrcSocket implements AutoCloseable {
   /// Returns the lines up to and including the first one that contains `text`.
   public List<String> until(String text) throws IOException {
     List<String> lines = new ArrayList<>();
-    do {
-      lines.add(next());
-    } while (!lines.getLast().contains(text));
+    try {
+      do {
+        lines.add(next());
+      } while (!lines.getLast().contains(text));
+    } catch (SocketTimeoutException e) {
+      throw new IOException("timed out waiting for '" + text + "'; received " + lines, e);
+    }
     return lines;
   }
 

@@ -296,7 +296,10 @@ class IrcTest {
       client.until(alices + "MODE " + room + " +i");
       client.until(":holdfast 311 %s %s x holdfast * X".formatted(alice, bob));
       client.until(":holdfast 301 %s %s :at lunch".formatted(alice, bob));
-      client.until(alices + "KICK " + room + " " + bob + " :go home");
+      // The server ignores a JOIN of a room until it has told that client about the KICK.
+      for (IrcSocket member : List.of(client, other)) {
+        member.until(alices + "KICK " + room + " " + bob + " :go home");
+      }
       other.send("JOIN " + room);
       other.until(" 473 ");
     }
