@@ -80,7 +80,7 @@ public final class ReadConsistency {
     } catch (RequestRejectedException e) {
       throw new RequestRejectedException(
           ErrorCode.BEHIND,
-          "not found on this server, which may be out of date because it cannot reach a primary; retry, or use another server");
+          "not found on this server, which may be out of date because it cannot reach a primary or its disk is full; retry, or use another server");
     }
   }
 
