@@ -244,12 +244,15 @@ public final class PendingWrites {
     if (!write.retryable || session.blockedBy.isEmpty()) {
       return false;
     }
-    write.reply.failed(
-        new RequestRejectedException(
-            ErrorCode.BUSY,
-            "write rejected: the earlier request_id %s failed on this connection; retry that request first"
-                .formatted(session.blockedBy.get())));
+    write.reply.failed(blockedBy(session.blockedBy.get()));
     return true;
+  }
+
+  private static RequestRejectedException blockedBy(String requestId) {
+    return new RequestRejectedException(
+        ErrorCode.BUSY,
+        "write rejected: the earlier request_id %s failed on this connection; retry that request first"
+            .formatted(requestId));
   }
 
   private boolean send(WriteSession session, PendingWrite write) {
@@ -536,7 +539,7 @@ public final class PendingWrites {
     finish(session, write);
     if (rejection.code().retry() && write.retryable) {
       session.blockedBy = Optional.of(write.key.requestId());
-      failLaterWrites(session, pending.subList(pending.indexOf(write) + 1, pending.size()));
+      failLaterWrites(session, write, pending.subList(pending.indexOf(write) + 1, pending.size()));
     }
     write.reply.failed(rejection);
   }
@@ -544,17 +547,15 @@ public final class PendingWrites {
   /// Fails the writes that follow a failed write, because they must not take effect before it is
   /// retried. This includes writes that were already sent. Otherwise they would be resent to the
   /// next primary, whose log may lack the failed write.
-  private void failLaterWrites(WriteSession session, List<PendingWrite> behind) {
+  private void failLaterWrites(
+      WriteSession session, PendingWrite failed, List<PendingWrite> behind) {
     for (PendingWrite later : behind) {
       if (!later.retryable) {
         continue;
       }
       finish(session, later);
-      if (later.mayBeLogged()) {
-        later.reply.failed(unknownOutcome());
-      } else {
-        rejectIfBlocked(session, later);
-      }
+      later.reply.failed(
+          later.mayBeLogged() ? unknownOutcome() : blockedBy(failed.key.requestId()));
     }
   }
 

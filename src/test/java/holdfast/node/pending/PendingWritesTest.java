@@ -326,6 +326,20 @@ class PendingWritesTest {
     assertFalse(messages.getLast().contains("may still"), messages::toString);
   }
 
+  /// The second attempt was sent before the first one failed, so it is not the awaited retry.
+  @Test
+  void pendingDuplicateOfAFailedWriteGetsAResponseAndDoesNotUnblockLaterWrites() {
+    open = false;
+    submit("a", 0);
+    submit("a", 0);
+    submit("b", 0);
+    pendingWrites.onTime(PendingWrites.HOLD_NANOS);
+    open = true;
+    submit("c", 0);
+    assertEquals(List.of("a BUSY", "b BUSY", "a NO_PRIMARY", "c BUSY"), failures);
+    assertEquals(List.of(), submitted);
+  }
+
   @Test
   void rejectionByALaterPrimarySaysNothingAboutAnEarlierOne() {
     long arrived = secondToCome();
