@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,10 @@ public final class ClientConnection {
 
   /// Maximum number of events that are held back until the OK of an ack=all write has been sent.
   private static final int HELD_EVENTS_MAX = 4_096;
+
+  /// Number of password changes that are remembered per connection. A change that has timed out may
+  /// still be committed after the client has sent another.
+  private static final int NEW_PASSWORD_HASHES_MAX = 4;
 
   /// Time allowed for sending the queued frames before the connection closes. Input that arrives
   /// during this time is read and discarded. If it were left unread, the kernel would reset the
@@ -96,7 +101,9 @@ public final class ClientConnection {
   private volatile EventCursor.Position eventsFrom = position;
 
   private final Set<RequestKey> pendingRevocations = ConcurrentHashMap.newKeySet();
-  private volatile Optional<String> newPasswordHash = Optional.empty();
+
+  /// The hashes produced by this connection's latest SET_PASSWORD requests, newest first.
+  private volatile List<String> newPasswordHashes = List.of();
 
   /// The ack=all writes that are applied but have no response yet. While this set is not empty,
   /// events are collected in `heldEvents`. Replica thread only.
@@ -225,15 +232,19 @@ public final class ClientConnection {
   }
 
   /// Records the hash of the new password that this connection has sent with SET_PASSWORD.
-  public void setNewPasswordHash(String hash) {
-    newPasswordHash = Optional.of(hash);
+  public synchronized void addNewPasswordHash(String hash) {
+    newPasswordHashes =
+        Stream.concat(Stream.of(hash), newPasswordHashes.stream())
+            .distinct()
+            .limit(NEW_PASSWORD_HASHES_MAX)
+            .toList();
   }
 
-  /// Returns whether this connection's last SET_PASSWORD has produced `hash`, which proves that the
-  /// client knows that password. A request id or a token proves nothing of the kind: the id can be
-  /// guessed, and the token copied.
+  /// Returns whether a recent SET_PASSWORD of this connection has produced `hash`, which proves
+  /// that the client knows that password. A request id or a token proves nothing of the kind: the
+  /// id can be guessed, and the token copied.
   boolean knowsPassword(String hash) {
-    return newPasswordHash.equals(Optional.of(hash));
+    return newPasswordHashes.contains(hash);
   }
 
   /// Replica thread only.

@@ -86,6 +86,8 @@ final class RevocationIT {
         servers.isolate(backup);
         JsonNode failed = second.ask("SET_PASSWORD", change, REQUEST_ID);
         assertTrue(failed.path("payload").path("retry").asBoolean(), failed::toString);
+        // The user submits the form again. That must not make the server forget the first attempt.
+        second.error("BUSY", "SET_PASSWORD", change, "'request_id':'again'");
         first.ok("SET_PASSWORD", change, REQUEST_ID);
         servers.heal();
         awaitSignedOut(bystander, "a connection that did not send the new password");

@@ -138,7 +138,7 @@ public final class AccountWrites {
             Account account = attempt.check(owner);
             String hash =
                 passwords.hashReplacement(set.password(), account, key.requestId(), origin);
-            responder.connection().setNewPasswordHash(hash);
+            responder.connection().addNewPasswordHash(hash);
             return new Command.SetPassword(UNSTAMPED, key, hash, account.passwordDigest());
           });
     }
