@@ -39,20 +39,25 @@ class TidyTest {
       new TreeMap<>(
           Map.ofEntries(
               row("util", ""),
+              row("quota", ""),
               row("replication", ""),
               row("chat", ""),
-              row("api", "chat replication"),
+              row("api", "quota chat replication"),
               row("wire", "api chat replication"),
-              row("storage", "chat replication"),
-              row("transport", "api wire"),
+              row("storage", "quota chat replication"),
+              row("transport", "quota api wire"),
               row("config", "replication"),
-              row("session", "chat replication api wire storage transport"),
-              row("node", "config chat replication api wire storage transport session"),
-              row("service", "config chat replication api wire storage transport session node"),
-              row("gateway", "chat replication api wire storage transport session node service"),
+              row("session", "quota chat replication api wire storage transport"),
+              row("node", "quota config chat replication api wire storage transport session"),
+              row(
+                  "service",
+                  "quota config chat replication api wire storage transport session node"),
+              row(
+                  "gateway",
+                  "quota chat replication api wire storage transport session node service"),
               row(
                   "server",
-                  "config chat replication api wire storage transport session node service gateway"),
+                  "quota config chat replication api wire storage transport session node service gateway"),
               row("client", "api wire transport"),
               row("console", "client api wire"),
               row("operate", "config api wire replication storage server transport client"),

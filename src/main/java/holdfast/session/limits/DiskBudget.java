@@ -3,10 +3,12 @@ package holdfast.session.limits;
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
+import holdfast.quota.RateLimiter;
+import holdfast.quota.TokenBucket;
 import holdfast.util.LogThrottle;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -25,9 +27,6 @@ import org.slf4j.LoggerFactory;
 /// left, so heavy users are rejected first. When a shared budget is exhausted, no new account of
 /// that kind is admitted.
 public final class DiskBudget {
-  /// Maximum number of per-account budgets. A full table is cleared; the shared budgets remain.
-  private static final int ACCOUNTS_MAX = 65_536;
-
   /// Minimum interval between two warnings about the same shared budget.
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
 
@@ -40,18 +39,16 @@ public final class DiskBudget {
           "guests",
           "sign up to continue right away",
           bucket(Limits.GUESTS_HOUR, Limits.GUESTS_DAY),
-          Limits.GUEST_HOUR,
-          Limits.GUEST_DAY,
+          buckets(Limits.GUEST_HOUR, Limits.GUEST_DAY),
           new LogThrottle(LOG_INTERVAL));
   private final Shared uninvited =
       new Shared(
           "accounts without an invitation",
           "use an invite code to continue right away",
           bucket(Limits.ACCOUNTS_HOUR, Limits.ACCOUNTS_DAY),
-          Limits.ACCOUNT_HOUR,
-          Limits.ACCOUNT_DAY,
+          buckets(Limits.ACCOUNT_HOUR, Limits.ACCOUNT_DAY),
           new LogThrottle(LOG_INTERVAL));
-  private final ConcurrentHashMap<Long, Own> accounts = new ConcurrentHashMap<>();
+  private final List<Shared> kinds = List.of(guests, uninvited);
 
   /// The time of the last counted entry, in ms since the epoch.
   private volatile long countedMs;
@@ -83,10 +80,9 @@ public final class DiskBudget {
   /// A budget that all accounts of one kind share.
   ///
   /// @param remedy what a user can do to lift the limit
+  /// @param own the budget of each account
   private record Shared(
-      String who, String remedy, TokenBucket bucket, long ownHour, long ownDay, LogThrottle log) {}
-
-  private record Own(Shared shared, TokenBucket bucket) {}
+      String who, String remedy, TokenBucket bucket, RateLimiter<Long> own, LogThrottle log) {}
 
   /// @param time the cluster time, in ms since the epoch
   /// @param diskFree free bytes on the fullest disk of any server, or 0 if unknown
@@ -97,8 +93,15 @@ public final class DiskBudget {
 
   /// Creates a bucket that admits a burst of `hour` bytes, and `day` bytes per day.
   private static TokenBucket bucket(long hour, long day) {
-    long perSecond = (day - hour) / TimeUnit.DAYS.toSeconds(1);
-    return new TokenBucket(Math.toIntExact(perSecond), hour, 0);
+    return new TokenBucket(byteNanos(hour, day), hour, 0);
+  }
+
+  private static RateLimiter<Long> buckets(long hour, long day) {
+    return new RateLimiter<>(byteNanos(hour, day), hour);
+  }
+
+  private static long byteNanos(long hour, long day) {
+    return TokenBucket.perSecond((day - hour) / TimeUnit.DAYS.toSeconds(1));
   }
 
   /// Charges the `bytes` of an applied log entry to the budgets of `account`, if it is a guest or
@@ -107,26 +110,23 @@ public final class DiskBudget {
   /// @param isNew whether the entry created the account
   public void onApplied(Account account, boolean isNew, int bytes, long timeMs) {
     Optional<Shared> kind = kindOf(account);
+    for (Shared other : kinds) {
+      if (kind.filter(other::equals).isEmpty()) {
+        other.own().remove(account.id());
+      }
+    }
     if (kind.isEmpty()) {
-      accounts.remove(account.id());
       return;
     }
     Shared shared = kind.get();
     countedMs = timeMs;
     long now = TimeUnit.MILLISECONDS.toNanos(timeMs);
-    Own own = accounts.get(account.id());
-    if (own == null || !own.shared().equals(shared)) {
-      if (accounts.size() >= ACCOUNTS_MAX) {
-        accounts.clear();
-      }
-      own = new Own(shared, bucket(shared.ownHour(), shared.ownDay()));
-      accounts.put(account.id(), own);
-    }
-    own.bucket().add(bytes, now);
+    shared.own().of(account.id(), now).add(bytes, now);
+
     // When an uninvited account is created, charge the shared budget with that account's whole
     // hourly budget. This charge is the only limit on the number of uninvited accounts. Guests are
     // not charged this way, because their number has its own limit.
-    shared.bucket().add(isNew && !account.isGuest() ? shared.ownHour() : bytes, now);
+    shared.bucket().add(isNew && !account.isGuest() ? Limits.ACCOUNT_HOUR : bytes, now);
   }
 
   private Optional<Shared> kindOf(Account account) {
@@ -139,11 +139,13 @@ public final class DiskBudget {
   /// Rejects a write with LIMIT if `account` has used up its own budget, and half of the shared
   /// budget is used up too.
   public void checkWrite(long account) throws RequestRejectedException {
-    Own own = accounts.get(account);
-    if (own != null) {
-      long now = nowNanos();
-      long waitMs = own.shared().bucket().waitForHalfMs(now);
-      rejectIfWaiting(own.shared(), waitMs == 0 ? 0 : Math.min(waitMs, own.bucket().waitMs(now)));
+    long now = nowNanos();
+    for (Shared shared : kinds) {
+      long waitMs = shared.bucket().waitForHalfMs(now);
+      if (waitMs > 0) {
+        long ownMs = shared.own().find(account).map(own -> own.waitMs(now)).orElse(0L);
+        rejectIfWaiting(shared, Math.min(waitMs, ownMs));
+      }
     }
   }
 

@@ -1,17 +1,17 @@
 package holdfast.session.limits;
 
+import static holdfast.quota.TokenBucket.perSecond;
+
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.quota.RateLimiter;
+import holdfast.quota.TokenBucket;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /// Rate-limits the requests that could be abused: name lookups, invitations, guest logins, webhook
 /// posts and administrators' changes. Thread-safe.
 public final class RateLimits {
-  /// Maximum number of accounts or webhooks per table. A full table is cleared.
-  private static final int ACCOUNTS_MAX = 65_536;
-
   /// Limits the rate of responses that reveal whether a name exists, so that a client cannot
   /// enumerate the names. The limit applies per connection, and also per address because a client
   /// can open many connections. There is no global limit, because a single address could exhaust it
@@ -48,23 +48,17 @@ public final class RateLimits {
 
   private static final int CHANGES_BURST = 500;
 
-  /// Maximum number of addresses per table. A full table is cleared. That resets the per-address
-  /// limits, but the limit on all new guests together still applies.
-  private static final int ADDRESSES_MAX = 4_096;
-
-  private final ConcurrentHashMap<String, TokenBucket> existsOfAddress = new ConcurrentHashMap<>();
-
-  private final ConcurrentHashMap<Long, TokenBucket> invitations = new ConcurrentHashMap<>();
-
-  private final ConcurrentHashMap<String, TokenBucket> guests = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<String, TokenBucket> posts = new ConcurrentHashMap<>();
-
-  /// The token bucket of each administrator. This table needs no size limit, because only operators
-  /// can appoint administrators.
-  private final ConcurrentHashMap<Long, TokenBucket> changes = new ConcurrentHashMap<>();
-
+  private final RateLimiter<String> existsOfAddress =
+      new RateLimiter<>(perSecond(EXISTS_OF_ADDRESS_PER_SECOND), EXISTS_OF_ADDRESS_BURST);
+  private final RateLimiter<Long> invitations =
+      new RateLimiter<>(INVITATION_INTERVAL_NANOS, INVITATIONS_BURST);
+  private final RateLimiter<String> guests =
+      new RateLimiter<>(perSecond(GUESTS_PER_SECOND), GUESTS_BURST);
+  private final RateLimiter<String> posts =
+      new RateLimiter<>(perSecond(POSTS_PER_SECOND), POSTS_BURST);
+  private final RateLimiter<Long> changes = new RateLimiter<>(CHANGE_INTERVAL_NANOS, CHANGES_BURST);
   private final TokenBucket allGuests =
-      new TokenBucket(GUESTS_OF_ALL_PER_SECOND, GUESTS_OF_ALL_BURST, System.nanoTime());
+      new TokenBucket(perSecond(GUESTS_OF_ALL_PER_SECOND), GUESTS_OF_ALL_BURST, System.nanoTime());
 
   /// The rate limiters of one connection.
   public final class Allowance {
@@ -79,12 +73,12 @@ public final class RateLimits {
     public void onNameRevealed() {
       long now = System.nanoTime();
       exists(now).take(now);
-      existsOf(origin, now).take(now);
+      existsOfAddress.of(origin, now).take(now);
     }
 
     private synchronized TokenBucket exists(long now) {
       if (exists.isEmpty()) {
-        exists = Optional.of(new TokenBucket(EXISTS_PER_SECOND, EXISTS_BURST, now));
+        exists = Optional.of(new TokenBucket(perSecond(EXISTS_PER_SECOND), EXISTS_BURST, now));
       }
       return exists.get();
     }
@@ -95,14 +89,6 @@ public final class RateLimits {
   /// @param origin the client's address; see `ClientChannel.origin`
   public Allowance allowance(String origin) {
     return new Allowance(origin);
-  }
-
-  private TokenBucket existsOf(String origin, long now) {
-    if (existsOfAddress.size() >= ADDRESSES_MAX) {
-      existsOfAddress.clear();
-    }
-    return existsOfAddress.computeIfAbsent(
-        origin, _ -> new TokenBucket(EXISTS_OF_ADDRESS_PER_SECOND, EXISTS_OF_ADDRESS_BURST, now));
   }
 
   /// Counts an EXISTS request, or rejects it with RATE_LIMITED.
@@ -118,59 +104,37 @@ public final class RateLimits {
     rejectIfWaiting(
         allowance.exists(now).waitMs(now), "too many names looked up on this connection");
     rejectIfWaiting(
-        existsOf(allowance.origin, now).waitMs(now), "too many names looked up from this address");
+        existsOfAddress.of(allowance.origin, now).waitMs(now),
+        "too many names looked up from this address");
   }
 
   /// Counts an invitation by `account`, or rejects it with RATE_LIMITED.
   public void onInvitation(long account) throws RequestRejectedException {
-    long now = System.nanoTime();
-    if (invitations.size() >= ACCOUNTS_MAX) {
-      invitations.clear();
-    }
-    rejectIfWaiting(
-        invitations
-            .computeIfAbsent(
-                account, _ -> new TokenBucket(INVITATION_INTERVAL_NANOS, INVITATIONS_BURST, now))
-            .take(now),
-        "too many invitations from this account");
+    take(invitations, account, "too many invitations from this account");
   }
 
   /// Counts a change by an administrator, or rejects it with RATE_LIMITED.
   public void onAdministratorChange(long account) throws RequestRejectedException {
-    long now = System.nanoTime();
-    rejectIfWaiting(
-        changes
-            .computeIfAbsent(
-                account, _ -> new TokenBucket(CHANGE_INTERVAL_NANOS, CHANGES_BURST, now))
-            .take(now),
-        "too many changes by this administrator");
+    take(changes, account, "too many changes by this administrator");
   }
 
   /// Counts a message from the webhook with this id, or rejects it with RATE_LIMITED.
   public void onPost(String webhook) throws RequestRejectedException {
-    long now = System.nanoTime();
-    if (posts.size() >= ACCOUNTS_MAX) {
-      posts.clear();
-    }
-    rejectIfWaiting(
-        posts
-            .computeIfAbsent(webhook, _ -> new TokenBucket(POSTS_PER_SECOND, POSTS_BURST, now))
-            .take(now),
-        "too many messages from this webhook");
+    take(posts, webhook, "too many messages from this webhook");
   }
 
   /// Counts a new guest, or rejects the guest with RATE_LIMITED.
   ///
   /// @param origin the client's address; see `ClientChannel.origin`
   public void onGuest(String origin) throws RequestRejectedException {
+    take(guests, origin, "too many guests from this address");
+    rejectIfWaiting(allGuests.take(System.nanoTime()), "too many guests on this server");
+  }
+
+  private static <K> void take(RateLimiter<K> limiter, K key, String what)
+      throws RequestRejectedException {
     long now = System.nanoTime();
-    if (guests.size() >= ADDRESSES_MAX) {
-      guests.clear();
-    }
-    TokenBucket own =
-        guests.computeIfAbsent(origin, _ -> new TokenBucket(GUESTS_PER_SECOND, GUESTS_BURST, now));
-    rejectIfWaiting(own.take(now), "too many guests from this address");
-    rejectIfWaiting(allGuests.take(now), "too many guests on this server");
+    rejectIfWaiting(limiter.of(key, now).take(now), what);
   }
 
   private static void rejectIfWaiting(long retryAfterMs, String what)

@@ -1,4 +1,4 @@
-package holdfast.session.limits;
+package holdfast.quota;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -12,7 +12,7 @@ final class TokenBucketTest {
   @ParameterizedTest
   @ValueSource(longs = {0, -5_000_000, Long.MAX_VALUE - 100 * MS})
   void afterTheBurstTheRateIsConstant(long start) {
-    TokenBucket bucket = new TokenBucket(10, 3, start);
+    TokenBucket bucket = new TokenBucket(TokenBucket.perSecond(10), 3, start);
     for (int i = 0; i < 3; i++) {
       assertEquals(0, bucket.take(start));
     }
@@ -24,7 +24,7 @@ final class TokenBucketTest {
 
   @Test
   void idlePeriodRestoresAtMostTheBurst() {
-    TokenBucket bucket = new TokenBucket(10, 2, 0);
+    TokenBucket bucket = new TokenBucket(TokenBucket.perSecond(10), 2, 0);
     bucket.take(0);
     bucket.take(0);
     long later = 3_600_000 * MS;
@@ -35,7 +35,7 @@ final class TokenBucketTest {
 
   @Test
   void rejectedAttemptsAreNotCounted() {
-    TokenBucket bucket = new TokenBucket(1, 1, 0);
+    TokenBucket bucket = new TokenBucket(TokenBucket.perSecond(1), 1, 0);
     assertEquals(0, bucket.take(0));
     for (int i = 0; i < 100; i++) {
       assertEquals(1_001, bucket.take(0));

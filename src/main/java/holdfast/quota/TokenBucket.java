@@ -1,9 +1,9 @@
-package holdfast.session.limits;
+package holdfast.quota;
 
 import java.util.concurrent.TimeUnit;
 
 /// A rate limiter with a fixed rate, which allows a burst after an idle period. Thread-safe.
-final class TokenBucket {
+public final class TokenBucket {
   private final long intervalNanos;
   private final long burstNanos;
 
@@ -11,21 +11,22 @@ final class TokenBucket {
   /// event moves this time forward by `intervalNanos`.
   private long paidUntil;
 
-  /// @param burst the number of events admitted at once after an idle period
-  TokenBucket(int perSecond, long burst, long nowNanos) {
-    this(TimeUnit.SECONDS.toNanos(1) / perSecond, burst, nowNanos);
-  }
-
   /// @param intervalNanos the time between two events at the fixed rate
-  TokenBucket(long intervalNanos, long burst, long nowNanos) {
+  /// @param burst the number of events admitted at once after an idle period
+  public TokenBucket(long intervalNanos, long burst, long nowNanos) {
     this.intervalNanos = intervalNanos;
     burstNanos = intervalNanos * burst;
     paidUntil = nowNanos;
   }
 
+  /// Returns the interval between events at a rate of `events` per second.
+  public static long perSecond(long events) {
+    return TimeUnit.SECONDS.toNanos(1) / events;
+  }
+
   /// Admits one event and returns 0, or returns the milliseconds after which to try again. A
   /// rejected attempt is not counted.
-  synchronized long take(long nowNanos) {
+  public synchronized long take(long nowNanos) {
     long waitMs = waitMs(nowNanos);
     if (waitMs == 0) {
       add(1, nowNanos);
@@ -34,18 +35,18 @@ final class TokenBucket {
   }
 
   /// Counts events that have already happened, even if they exceed the limit.
-  synchronized void add(long events, long nowNanos) {
+  public synchronized void add(long events, long nowNanos) {
     paidUntil = nowNanos + Math.max(0, paidUntil - nowNanos) + events * intervalNanos;
   }
 
   /// Returns the milliseconds until an event would be admitted, or 0 if it would be admitted now.
-  synchronized long waitMs(long nowNanos) {
+  public synchronized long waitMs(long nowNanos) {
     return waitMs(nowNanos, burstNanos);
   }
 
   /// Returns the milliseconds until less than half of the burst capacity is in use, or 0 if less
   /// than half is in use now.
-  synchronized long waitForHalfMs(long nowNanos) {
+  public synchronized long waitForHalfMs(long nowNanos) {
     return waitMs(nowNanos, burstNanos / 2);
   }
 

@@ -1,0 +1,2 @@
+/// Rate limiters.
+package holdfast.quota;
