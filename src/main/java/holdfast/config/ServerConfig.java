@@ -53,6 +53,7 @@ import org.slf4j.LoggerFactory;
 ///   continues alone, or empty if that is disabled
 /// @param connectionsMax the maximum number of connections on the client port
 /// @param idleTimeout the time after which an idle client connection is closed
+/// @param quotaTime the processing time that one account may use per second
 /// @param jsonLog whether log lines are JSON objects
 public record ServerConfig(
     Path file,
@@ -78,6 +79,7 @@ public record ServerConfig(
     Optional<Duration> survivorTakeover,
     int connectionsMax,
     Duration idleTimeout,
+    Duration quotaTime,
     boolean jsonLog) {
   /// The primary's heartbeat interval.
   public static final Duration HEARTBEAT = Duration.ofMillis(100);
@@ -273,6 +275,7 @@ public record ServerConfig(
           takeover(election[1]),
           count(ConfigKey.CONNECTIONS_MAX),
           duration(ConfigKey.IDLE_TIMEOUT),
+          duration(ConfigKey.QUOTA_TIME),
           isOneOf(ConfigKey.LOG_FORMAT, "json", "text"));
     }
 

@@ -1,18 +1,21 @@
 package holdfast.node;
 
 import holdfast.api.ErrorCode;
+import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
+import holdfast.chat.model.RequestKey;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.members.ChangeResult;
 import holdfast.node.status.ReplicaHeartbeat;
+import holdfast.quota.Quota;
 import holdfast.session.ClientConnection;
 import holdfast.session.Clients;
+import holdfast.session.LocalClient;
 import holdfast.session.PendingWrite;
 import holdfast.session.SessionRegistry;
 import holdfast.session.WriteReply;
-import holdfast.session.WriteSession;
 import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -27,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /// Runs the replica thread. Other threads can use the objects owned by the replica thread only by
 /// queueing tasks here. Each task receives the `ReplicaDriver` and the `SessionRegistry`. Tasks run
@@ -35,6 +39,9 @@ public final class ReplicaExecutor {
   /// Extra time that a caller waits for the replica thread after the caller's own deadline. If the
   /// replica thread has still not responded, it is probably blocked on the disk.
   private static final Duration RESPONSE_GRACE = Duration.ofSeconds(2);
+
+  /// Maximum time that a write keeps its place in the quota after its response.
+  private static final Duration UNAPPLIED_TIMEOUT = Duration.ofSeconds(10);
 
   private final ReplicaDriver driver;
   private final SessionRegistry sessions;
@@ -57,17 +64,33 @@ public final class ReplicaExecutor {
 
   // ---- tasks
 
-  /// Queues a task for a request. Rejects the request if the server is stopping or the queue is
-  /// full.
+  /// Queues a task for a request, and charges it to the calling thread's quota. Rejects the request
+  /// if the server is stopping or the queue is full.
   public void run(BiConsumer<ReplicaDriver, SessionRegistry> task) throws RequestRejectedException {
-    tasks.offer(() -> task.accept(driver, sessions), 0);
+    tasks.offer(
+        charged((_, _) -> {
+          task.accept(driver, sessions);
+          return true;
+        })
+            ::get,
+        0);
   }
 
   /// Runs a task for a request, and returns its result. If this method throws, the task has not run
   /// and never will.
   public <T> T call(BiFunction<ReplicaDriver, SessionRegistry, T> task)
       throws RequestRejectedException, InterruptedException {
-    return tasks.call(() -> task.apply(driver, sessions), RESPONSE_GRACE);
+    return tasks.call(charged(task), RESPONSE_GRACE);
+  }
+
+  private <T> Supplier<T> charged(BiFunction<ReplicaDriver, SessionRegistry, T> task) {
+    Optional<Quota> quota = Quota.current();
+    return () -> {
+      long startNanos = System.nanoTime();
+      T result = task.apply(driver, sessions);
+      quota.ifPresent(payer -> payer.chargeSince(startNanos));
+      return result;
+    };
   }
 
   /// Queues a task that must not be lost. The task is accepted even if the queue is full, so the
@@ -107,26 +130,114 @@ public final class ReplicaExecutor {
 
   // ---- writes
 
-  /// Submits a client's write, or fails it if the queue is full.
-  public void submit(WriteSession session, PendingWrite write) {
+  /// Submits a client's write as soon as the calling thread's quota allows it. `reply` always gets
+  /// a result, even if the connection closes or the queue is full.
+  ///
+  /// @param isRetryable whether the client chose the request_id
+  /// @param startNanos when the request started (`System.nanoTime`); `requestTimeout` counts from
+  ///   then, without the time spent waiting for the quota
+  public void submit(
+      ClientConnection connection,
+      Command.Write command,
+      AckLevel ack,
+      boolean isRetryable,
+      WriteReply reply,
+      long startNanos) {
+    RequestKey key = command.request();
+    byte[] body = CommandCodec.body(command);
+    long elapsedNanos = System.nanoTime() - startNanos;
     try {
-      tasks.offer(() -> driver.pendingWrites().submit(session, write), write.body.length);
+      Quota.Scope slot = connection.awaitWriteSlot();
+      long arrivedNanos = System.nanoTime() - elapsedNanos;
+      Runnable task =
+          () -> {
+            Optional<LocalClient> client = sessions.find(connection);
+            if (client.isEmpty()) {
+              slot.close();
+              reply.failed(RequestRejectedException.closed());
+              return;
+            }
+            client.get().onSubmit(command);
+            WriteReply tracked =
+                client.get().track(key, reply, isUnapplied -> release(slot, isUnapplied));
+            driver
+                .pendingWrites()
+                .submit(
+                    client.get().writes(),
+                    new PendingWrite(key, body, ack, isRetryable, tracked, arrivedNanos));
+          };
+      try {
+        tasks.offer(task, body.length);
+      } catch (RequestRejectedException e) {
+        slot.close();
+        throw e;
+      }
     } catch (RequestRejectedException e) {
-      failEarly(session, write.retryableId(), write.reply, e);
+      failEarly(connection, Optional.of(key.requestId()).filter(_ -> isRetryable), reply, e);
     }
+  }
+
+  /// Frees a write's place in its quota. A write that has ended without being applied keeps it
+  /// until the log is applied. Otherwise a client could fill the log by using ack=primary, or by
+  /// disconnecting.
+  private void release(Quota.Scope slot, boolean isUnapplied) {
+    if (!isUnapplied) {
+      slot.close();
+      return;
+    }
+    CompletableFuture<Void> applied = new CompletableFuture<>();
+    CompletableFuture<Void> _ = applied.whenComplete((_, _) -> slot.close());
+    driver
+        .readIndexes()
+        .await(
+            driver.core().last().index(), applied, System.nanoTime() + UNAPPLIED_TIMEOUT.toNanos());
   }
 
   /// Fails a write that was never submitted. The failure is queued as a task, so that it stays in
   /// order with the connection's other writes. The task is accepted even if the queue is full,
   /// which is safe because each connection can have only a limited number of open requests.
   public void failEarly(
-      WriteSession session,
+      ClientConnection connection,
       Optional<String> requestId,
       WriteReply reply,
       RequestRejectedException rejection) {
-    if (!post((_, _) -> driver.pendingWrites().failEarly(session, requestId, reply, rejection))) {
+    boolean isQueued =
+        post((_, _) ->
+            sessions
+                .find(connection)
+                .ifPresentOrElse(
+                    client ->
+                        driver
+                            .pendingWrites()
+                            .failEarly(client.writes(), requestId, reply, rejection),
+                    () -> reply.failed(rejection)));
+    if (!isQueued) {
       reply.failed(RequestRejectedException.shuttingDown());
     }
+  }
+
+  /// Passes the stored outcome to `reply` if the request `key` is a duplicate. Returns false if it
+  /// is not.
+  public boolean respondIfDuplicate(ClientConnection connection, RequestKey key, WriteReply reply)
+      throws RequestRejectedException, InterruptedException {
+    return call((_, _) ->
+        driver
+            .pendingWrites()
+            .duplicates()
+            .respond(
+                key,
+                sessions
+                    .find(connection)
+                    .map(client -> client.track(key, reply, _ -> {}))
+                    .orElse(reply)));
+  }
+
+  /// Releases everything that the replica thread holds for a connection that has started to close.
+  public void onClosing(ClientConnection connection) {
+    post((_, _) ->
+        sessions
+            .remove(connection)
+            .ifPresent(client -> driver.pendingWrites().drop(client.writes())));
   }
 
   /// Proposes a command on behalf of this server, with no guarantee of delivery. Does nothing if
@@ -147,11 +258,6 @@ public final class ReplicaExecutor {
       result.complete(new ChangeResult.Rejected(e.getMessage()));
     }
     return result;
-  }
-
-  /// Logs `connection` out. Must be called on the replica thread.
-  public void logOut(ClientConnection connection) {
-    sessions.logOut(connection);
   }
 
   // ---- the thread
@@ -195,6 +301,7 @@ public final class ReplicaExecutor {
       }
       tasks.close();
       loop.abandon();
+      driver.pendingWrites().failAll(RequestRejectedException.shuttingDown());
       host.restart();
     }
   }
@@ -221,6 +328,9 @@ public final class ReplicaExecutor {
     // Commit the SQL transaction one last time, because reads that arrived after the last pass may
     // be waiting for it.
     loop.commitStore();
+    // End the remaining requests, so that their threads exit.
+    tasks.runRemaining();
+    driver.pendingWrites().failAll(RequestRejectedException.shuttingDown());
   }
 
   private void onReadWaiting() {

@@ -179,4 +179,11 @@ final class TaskQueue {
       next.task.run();
     }
   }
+
+  /// Runs the clients' tasks that were queued before the queue was closed.
+  void runRemaining() {
+    for (Queued next = fromClients.poll(); next != null; next = fromClients.poll()) {
+      next.task.run();
+    }
+  }
 }

@@ -39,6 +39,18 @@ public final class TokenBucket {
     paidUntil = nowNanos + Math.max(0, paidUntil - nowNanos) + events * intervalNanos;
   }
 
+  /// Counts events like `add`, but forgives those that would delay the next one by more than
+  /// `waitNanosMax`.
+  synchronized void add(long events, long nowNanos, long waitNanosMax) {
+    add(events, nowNanos);
+    paidUntil = nowNanos + Math.min(paidUntil - nowNanos, burstNanos + waitNanosMax);
+  }
+
+  /// Returns how much of the burst capacity is in use, from 0 to 1.
+  synchronized double usage(long nowNanos) {
+    return Math.clamp((double) (paidUntil - nowNanos) / burstNanos, 0, 1);
+  }
+
   /// Returns the milliseconds until an event would be admitted, or 0 if it would be admitted now.
   public synchronized long waitMs(long nowNanos) {
     return waitMs(nowNanos, burstNanos);

@@ -1,2 +1,4 @@
-/// Rate limiters.
+/// Limits the processing time and the requests in flight of each account, whatever it sends and
+/// however many connections it has. Start with [Quota]. `ConnectionBudget` limits an account's
+/// memory. This package imports only `util`.
 package holdfast.quota;

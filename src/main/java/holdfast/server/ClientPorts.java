@@ -6,6 +6,7 @@ import holdfast.api.service.Response;
 import holdfast.config.ServerConfig;
 import holdfast.gateway.http.HttpServer;
 import holdfast.session.ClientConnections;
+import holdfast.session.Clients;
 import holdfast.transport.LineHandler;
 import holdfast.transport.LineServer;
 import holdfast.transport.Listener;
@@ -71,18 +72,21 @@ final class ClientPorts implements AutoCloseable {
   /// @param certificates empty if TLS is off
   ClientPorts(
       ServerConfig config,
-      ClientConnections connections,
+      Clients clients,
+      long heapBytes,
       Optional<ServerCertificates> certificates) {
-    this.connections = connections;
+    this.connections = clients.connections();
     this.certificates = certificates;
     boolean allowsPlain = config.encryption().plainClients();
     tls =
         certificates.map(
             shown -> new TlsPort(shown, socket -> allowsPlain || TlsPort.isLocal(socket)));
-    long heapBytes = Runtime.getRuntime().maxMemory();
+
     ConnectionBudget budget =
         new ConnectionBudget(
-            heapBytes / 8 * EIGHTHS_OF_HEAP, heapBytes / 8 * EIGHTHS_UNAUTHENTICATED);
+            heapBytes / 8 * EIGHTHS_OF_HEAP,
+            heapBytes / 8 * EIGHTHS_UNAUTHENTICATED,
+            clients.quotas());
     int fitting = connectionsMax(config.connectionsMax(), heapBytes, tls.isPresent());
     limit = new ConnectionLimit(budget, FileDescriptorLimit.connectionsMax(fitting));
     lines =

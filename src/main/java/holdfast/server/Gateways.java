@@ -13,7 +13,8 @@ import holdfast.node.status.ClusterViews;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.Member;
 import holdfast.service.Services;
-import holdfast.session.ClientConnections;
+import holdfast.session.Clients;
+import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.tls.ServerCertificates;
 import holdfast.wire.ClientCodec;
 import java.io.IOException;
@@ -36,7 +37,8 @@ final class Gateways {
 
   private final ServerConfig config;
   private final Member own;
-  private final ClientConnections connections;
+  private final Clients clients;
+  private final long heapBytes;
 
   /// The reasons why optional ports could not be opened. STATUS shows them as warnings.
   private final List<Condition> closedPorts = new CopyOnWriteArrayList<>();
@@ -46,17 +48,18 @@ final class Gateways {
   private volatile Optional<Long> ircPort = Optional.empty();
   private Optional<HttpPort> httpPort = Optional.empty();
 
-  Gateways(ServerConfig config, Member own, ClientConnections connections) {
+  Gateways(ServerConfig config, Member own, Clients clients, long heapBytes) {
     this.config = config;
     this.own = own;
-    this.connections = connections;
+    this.clients = clients;
+    this.heapBytes = heapBytes;
   }
 
   /// Opens the client port, which speaks JSON. Must be called before any other port is opened.
   ///
   /// @param certificates empty if TLS is off
   void openJson(ChatService chat, Optional<ServerCertificates> certificates) throws IOException {
-    clientPorts = Optional.of(new ClientPorts(config, connections, certificates));
+    clientPorts = Optional.of(new ClientPorts(config, clients, heapBytes, certificates));
     open(
         config.listening(own).clientPort(),
         new ClientPorts.Protocol(
@@ -101,8 +104,9 @@ final class Gateways {
             diskBytes,
             status,
             node.metrics(),
-            connections.responseCounts(),
+            clients.connections().responseCounts(),
             services.loginResults(),
+            clients.quotas(),
             certificates);
     HostCheck hosts = new ServerHosts(config, node.views()).check();
     httpPort = HttpEndpoints.open(config, own, isBusy, hosts, sources, this::onClosedPort);
@@ -165,7 +169,8 @@ final class Gateways {
     clientPorts.ifPresent(ClientPorts::close);
   }
 
-  long clientMemoryBytes() {
-    return clientPorts.map(ports -> ports.limit().budget().used()).orElse(0L);
+  /// Returns the connection limit and memory budget of the open client ports.
+  ConnectionLimit limit() {
+    return clientPorts.orElseThrow().limit();
   }
 }

@@ -2,6 +2,7 @@ package holdfast.server;
 
 import holdfast.api.OkPayload;
 import holdfast.api.service.ChatService;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.ChatLimits;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ConfigException;
@@ -36,6 +37,7 @@ import holdfast.storage.DatabaseFile;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.transport.budget.ConnectionLimit;
 import holdfast.util.FileOwner;
 import holdfast.util.LocalHost;
 import java.io.IOException;
@@ -45,7 +47,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -100,13 +104,15 @@ public final class Server implements AutoCloseable {
   /// @param limits the chat limits, which must be the same on all servers
   /// @param hashKib the memory cost of hashing a password, which also determines how long hashing
   ///   takes
+  /// @param heapBytes the heap size from which the memory budget of the connections is derived
   public record Dependencies(
       InstantSource wallClock,
       ChatLimits limits,
       int hashKib,
       PushSender.Settings push,
       Scrubber.Settings scrub,
-      Preallocation preallocation) {
+      Preallocation preallocation,
+      long heapBytes) {
     public static final Dependencies DEFAULT =
         new Dependencies(
             InstantSource.system(),
@@ -114,7 +120,8 @@ public final class Server implements AutoCloseable {
             PasswordHasher.MEMORY_KIB,
             PushSender.Settings.DEFAULT,
             Scrubber.Settings.DEFAULT,
-            Preallocation.DEFAULT);
+            Preallocation.DEFAULT,
+            Runtime.getRuntime().maxMemory());
   }
 
   /// @param configured the members to use until the log contains a membership
@@ -140,8 +147,9 @@ public final class Server implements AutoCloseable {
             store,
             () -> views().time(),
             () -> views().current().diskFreeMin(),
-            config.tokenLifetime());
-    gateways = new Gateways(config, own, clients.connections());
+            config.tokenLifetime(),
+            config.quotaTime());
+    gateways = new Gateways(config, own, clients, dependencies.heapBytes());
     peers = new LinkedPeers(config, own);
     backups = new ScheduledBackups(self, config.backups(), config.clusterName(), clock);
     stats = new ServerStatsProbe(directory, backups::last, gateways::web, gateways::ircPort);
@@ -180,9 +188,24 @@ public final class Server implements AutoCloseable {
     watchdog = new Watchdog(views(), clients, gateways, config.requestTimeout());
   }
 
-  /// Returns the bytes that client connections have charged to their memory budget.
-  public long clientMemoryBytes() {
-    return gateways.clientMemoryBytes();
+  /// Returns the amount of each resource that this server holds for its clients, by name. All
+  /// amounts return to 0 after the clients have gone.
+  public Map<String, Long> clientResources() throws RequestRejectedException, InterruptedException {
+    ConnectionLimit limit = gateways.limit();
+    Map<String, Long> held = new TreeMap<>();
+    held.put("bytes", limit.budget().used());
+    held.put("sockets", (long) limit.openConnections());
+    held.put("reservations", (long) limit.budget().connections());
+    held.put("connections", (long) clients.connections().size());
+    held.put("quotas", (long) clients.quotas().size());
+    held.putAll(
+        node.executor()
+            .call((driver, sessions) ->
+                Map.of(
+                    "local clients", (long) sessions.size(),
+                    "write sessions", (long) driver.pendingWrites().sessions(),
+                    "pending writes", driver.pendingWrites().isEmpty() ? 0L : 1L)));
+    return held;
   }
 
   ReadConsistency consistency() {

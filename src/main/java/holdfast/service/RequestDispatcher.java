@@ -18,6 +18,7 @@ import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.status.ClusterViews;
+import holdfast.quota.Quota;
 import holdfast.service.admin.AdminHandler;
 import holdfast.service.files.FileService;
 import holdfast.service.login.AccountWrites;
@@ -42,14 +43,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The chat service of this server. Passes each request to its handler: reads are served from the
 /// local database (`ReadHandler`), and writes go through the replica thread (`WriteHandler`).
 /// Thread-safe.
 final class RequestDispatcher implements ChatService {
-  private static final Logger log = LoggerFactory.getLogger(RequestDispatcher.class);
 
   private final ServerInfo info;
   private final Clients clients;
@@ -104,40 +102,43 @@ final class RequestDispatcher implements ChatService {
 
   @Override
   public ChatSession open(ClientChannel channel, ClientProtocol protocol) {
-    return new ClientSession(clients.open(channel, protocol));
+    return new ClientSession(clients.open(channel, protocol, this::onClosing));
   }
 
-  private void invitation(Responder responder, ClientRequest.Invitation request) {
-    responder.handle(() -> {
-      gate.checkAvailable();
-      responder.ok(
-          loginHandler
-              .registrations()
-              .invitation(request.inviteCode(), responder.connection().origin()));
-    });
+  /// Releases what the services hold for a connection.
+  private void onClosing(ClientConnection connection) {
+    replicaExecutor.onClosing(connection);
+    admin.onClosed(connection);
+  }
+
+  private void invitation(Responder responder, ClientRequest.Invitation request)
+      throws RequestRejectedException, InterruptedException {
+    gate.checkAvailable();
+    responder.ok(
+        loginHandler
+            .registrations()
+            .invitation(request.inviteCode(), responder.connection().origin()));
   }
 
   private void post(
-      Responder responder, RequestHeader header, String secret, ChatSession.PostText text) {
-    responder.handle(() -> {
-      gate.checkAvailable();
-      responder.ok(webhookPosts.post(responder.connection(), header, secret, text));
-    });
+      Responder responder, RequestHeader header, String secret, ChatSession.PostText text)
+      throws RequestRejectedException, InterruptedException {
+    gate.checkAvailable();
+    responder.ok(webhookPosts.post(responder.connection(), header, secret, text));
   }
 
   /// Handles an operator's request. The request may take a long time, but it delays only the
   /// connection that sent it.
-  private void handleOperator(Responder responder, ClientRequest.Operator request) {
-    responder.handle(() -> {
-      gate.checkAvailable();
-      if (request instanceof UserAdmin.CreateAccount create) {
-        checkNotClusterName(create.username());
-      }
-      if (request instanceof ImportAdmin.ImportAccount account && !account.existing()) {
-        checkNotClusterName(account.username());
-      }
-      responder.ok(admin.handle(responder.connection(), request));
-    });
+  private void handleOperator(Responder responder, ClientRequest.Operator request)
+      throws RequestRejectedException, InterruptedException {
+    gate.checkAvailable();
+    if (request instanceof UserAdmin.CreateAccount create) {
+      checkNotClusterName(create.username());
+    }
+    if (request instanceof ImportAdmin.ImportAccount account && !account.existing()) {
+      checkNotClusterName(account.username());
+    }
+    responder.ok(admin.handle(responder.connection(), request));
   }
 
   /// Passes a request to its handler. Requests that need no chat state are answered immediately;
@@ -147,7 +148,7 @@ final class RequestDispatcher implements ChatService {
   private void dispatch(Responder responder, ClientRequest request) {
     ClientConnection connection = responder.connection();
     switch (request) {
-      case ClientRequest.Ping _ -> responder.ok(info.pong());
+      case ClientRequest.Ping _ -> respond(responder, info::pong);
       case ClientRequest.Hello hello -> {
         hello.client().ifPresent(connection::setClient);
         hello.silenceMaxMs().map(Duration::ofMillis).ifPresent(connection::setIdleTimeout);
@@ -157,11 +158,11 @@ final class RequestDispatcher implements ChatService {
       case ClientRequest.Elections _ -> respond(responder, info::elections);
       case ClientRequest.Help _ -> respond(responder, info::help);
       case ClientRequest.Exists exists ->
-          connection.runInBackground(() -> readHandler.exists(responder, exists));
+          responder.runInBackground(() -> responder.ok(readHandler.exists(connection, exists)));
       case ClientRequest.Invitation invitation ->
-          connection.runInBackground(() -> invitation(responder, invitation));
+          responder.runInBackground(() -> invitation(responder, invitation));
       case ClientRequest.PostWebhook post ->
-          connection.runInBackground(
+          responder.runInBackground(
               () -> post(responder, post.header(), post.secret(), () -> post));
       case ClientRequest.Quit _ -> {
         // Wait for all requests except QUIT itself, which gets the last response.
@@ -169,18 +170,18 @@ final class RequestDispatcher implements ChatService {
         responder.ok(new OkPayload.Empty());
         connection.closeAfterFlush();
       }
-      case ClientRequest.Login login -> connection.runInBackground(() -> login(responder, login));
+      case ClientRequest.Login login -> responder.runInBackground(() -> login(responder, login));
       case ClientRequest.SingleSignOn step ->
-          connection.runInBackground(() -> handleSso(responder, step));
+          responder.runInBackground(() -> handleSso(responder, step));
       case ClientRequest.Operator operator ->
-          connection.runInBackground(() -> handleOperator(responder, operator));
+          responder.runInBackground(() -> handleOperator(responder, operator));
       case ClientRequest.Typing typing ->
-          connection.runInBackground(() -> typing(responder, typing));
+          responder.runInBackground(() -> typing(responder, typing));
       case ClientRequest.Upload upload ->
-          connection.runInBackground(() -> upload(responder, upload));
-      case ClientRequest.Links links -> connection.run(() -> links(responder, links));
-      case ClientRequest.Read read -> connection.run(() -> readHandler.read(responder, read));
-      case ClientRequest.Write write -> connection.runInBackground(() -> write(responder, write));
+          responder.runInBackground(() -> upload(responder, upload));
+      case ClientRequest.Links links -> responder.run(() -> links(responder, links));
+      case ClientRequest.Read read -> responder.run(() -> readHandler.read(responder, read));
+      case ClientRequest.Write write -> responder.runInBackground(() -> write(responder, write));
     }
   }
 
@@ -188,32 +189,35 @@ final class RequestDispatcher implements ChatService {
 
   /// Responds from memory, without blocking.
   private void respond(Responder responder, Supplier<OkPayload> payload) {
-    responder.handle(() -> responder.ok(payload.get()));
-  }
-
-  private void login(Responder responder, ClientRequest.Login request) {
     responder.handle(() -> {
-      gate.checkAvailable();
-      if (views.isLagging()) {
-        throw RequestRejectedException.lagging();
-      }
-      responder.connection().awaitReads();
-      if (request.guest()) {
-        checkNewName(responder.connection(), request.username().orElseThrow());
-      }
-      if (request.guest() || request.ticket().isPresent()) {
-        loginWrites.login(responder, request);
-      } else {
-        loginHandler.login(responder, request);
-      }
+      long startNanos = System.nanoTime();
+      OkPayload result = payload.get();
+      Quota.current().orElseThrow().chargeSince(startNanos);
+      responder.ok(result);
     });
   }
 
-  private void handleSso(Responder responder, ClientRequest.SingleSignOn request) {
-    responder.handle(() -> {
-      gate.checkAvailable();
-      responder.ok(sso.handle(responder.connection(), request));
-    });
+  private void login(Responder responder, ClientRequest.Login request)
+      throws RequestRejectedException, InterruptedException {
+    gate.checkAvailable();
+    if (views.isLagging()) {
+      throw RequestRejectedException.lagging();
+    }
+    responder.connection().awaitReads();
+    if (request.guest()) {
+      checkNewName(responder.connection(), request.username().orElseThrow());
+    }
+    if (request.guest() || request.ticket().isPresent()) {
+      loginWrites.login(responder, request);
+    } else {
+      loginHandler.login(responder, request);
+    }
+  }
+
+  private void handleSso(Responder responder, ClientRequest.SingleSignOn request)
+      throws RequestRejectedException, InterruptedException {
+    gate.checkAvailable();
+    responder.ok(sso.handle(responder.connection(), request));
   }
 
   // ---- with login
@@ -221,50 +225,44 @@ final class RequestDispatcher implements ChatService {
   /// Handles UPLOAD. Stores the piece of the file in order with the connection's other requests. A
   /// separate thread then waits for the other servers to copy the file, so that the connection's
   /// later requests are not delayed.
-  private void upload(Responder responder, ClientRequest.Upload request) {
+  private void upload(Responder responder, ClientRequest.Upload request)
+      throws RequestRejectedException, InterruptedException {
     ClientConnection connection = responder.connection();
-    responder.handle(() -> {
-      Login login = RequestGate.requireLogin(connection);
-      gate.checkAvailable();
-      FileService.Receipt receipt = files.upload(login.account(), request);
-      connection.beginRead();
-      Thread.ofVirtual()
-          .name("client-" + connection.number() + "-upload")
-          .start(() -> {
-            responder.handle(() -> responder.ok(receipt.await()));
-            connection.endRead();
-          });
-    });
+    Login login = RequestGate.requireLogin(connection);
+    gate.checkAvailable();
+    FileService.Receipt receipt = files.upload(login.account(), request);
+    responder.continueAsRead(() -> responder.ok(receipt.await()));
   }
 
-  private void links(Responder responder, ClientRequest.Links request) {
-    responder.handle(() -> {
-      Login login = RequestGate.requireLogin(responder.connection());
-      responder.ok(
-          new OkPayload.Links(
-              request.files().stream()
-                  .map(file -> new OkPayload.Link(file, loginHandler.fileLinks().path(login, file)))
-                  .toList()));
-    });
+  private void links(Responder responder, ClientRequest.Links request)
+      throws RequestRejectedException {
+    Login login = RequestGate.requireLogin(responder.connection());
+    responder.ok(
+        new OkPayload.Links(
+            request.files().stream()
+                .map(file -> new OkPayload.Link(file, loginHandler.fileLinks().path(login, file)))
+                .toList()));
   }
 
   /// Handles TYPING: notifies the conversation's other participants, provided that the account is a
   /// participant too.
-  private void typing(Responder responder, ClientRequest.Typing request) {
+  private void typing(Responder responder, ClientRequest.Typing request)
+      throws RequestRejectedException, InterruptedException {
     ClientConnection connection = responder.connection();
-    responder.handle(() -> {
-      Login login = RequestGate.requireLogin(connection);
-      gate.checkAvailable();
-      ConversationId conversation =
-          consistency.confirmed(() -> names.conversationOfParty(request.conversation(), login));
-      replicaExecutor.run((_, sessions) -> {
-        sessions.typingNotifier().onRequest(connection, conversation);
-        responder.ok(new OkPayload.Empty());
-      });
+    Login login = RequestGate.requireLogin(connection);
+    gate.checkAvailable();
+    ConversationId conversation =
+        consistency.confirmed(() -> names.conversationOfParty(request.conversation(), login));
+    replicaExecutor.run((_, sessions) -> {
+      sessions
+          .find(connection)
+          .ifPresent(client -> sessions.typingNotifier().onRequest(client, conversation));
+      responder.ok(new OkPayload.Empty());
     });
   }
 
-  private void write(Responder responder, ClientRequest.Write write) {
+  private void write(Responder responder, ClientRequest.Write write)
+      throws RequestRejectedException, InterruptedException {
     ClientConnection connection = responder.connection();
     if (gate.isStalled()) {
       // Reject the write and close the connection, so that the connection's later writes cannot be
@@ -276,31 +274,29 @@ final class RequestDispatcher implements ChatService {
       return;
     }
     writeHandler.unblockIfRetry(connection, write);
-    responder.handle(() -> {
-      Login login =
-          write instanceof ClientRequest.Open
-              ? connection.login().orElse(Login.NONE)
-              : RequestGate.requireLogin(connection);
-      try {
-        checkLimits(connection, write, login);
-        if (write instanceof ClientRequest.Logout || write instanceof ClientRequest.DeleteAccount) {
-          connection.awaitReads();
-        }
-        switch (write) {
-          case ClientRequest.AccountWrite account -> accountWrites.write(responder, account, login);
-          case ClientRequest.PlainWrite plain ->
-              writeHandler.submit(
-                  responder, plain, login, key -> commands.command(plain, login, key));
-        }
-      } catch (RequestRejectedException e) {
-        if (!e.code().retry()) {
-          throw e;
-        }
-        writeHandler.reject(responder, write, e);
-      } catch (RejectedReadException e) {
-        writeHandler.reject(responder, write, Responder.rejectionOf(e));
+    Login login =
+        write instanceof ClientRequest.Open
+            ? connection.login().orElse(Login.NONE)
+            : RequestGate.requireLogin(connection);
+    try {
+      checkLimits(connection, write, login);
+      if (write instanceof ClientRequest.Logout || write instanceof ClientRequest.DeleteAccount) {
+        connection.awaitReads();
       }
-    });
+      switch (write) {
+        case ClientRequest.AccountWrite account -> accountWrites.write(responder, account, login);
+        case ClientRequest.PlainWrite plain ->
+            writeHandler.submit(
+                responder, plain, login, key -> commands.command(plain, login, key));
+      }
+    } catch (RequestRejectedException e) {
+      if (!e.code().retry()) {
+        throw e;
+      }
+      writeHandler.reject(responder, write, e);
+    } catch (RejectedReadException e) {
+      writeHandler.reject(responder, write, Responder.rejectionOf(e));
+    }
   }
 
   private void checkLimits(ClientConnection connection, ClientRequest.Write write, Login login)
@@ -350,16 +346,14 @@ final class RequestDispatcher implements ChatService {
     @Override
     public void submitAfterEvents(int bytes, Function<Response, byte[]> encoder) {
       Responder responder = connection.beginRequest(bytes, encoder);
-      connection.run(() ->
-          responder.handle(
-              () -> replicaExecutor.run((_, _) -> responder.ok(new OkPayload.Empty()))));
+      responder.run(() -> replicaExecutor.run((_, _) -> responder.ok(new OkPayload.Empty())));
     }
 
     @Override
     public void submitPost(
         RequestHeader header, String secret, PostText text, Function<Response, byte[]> encoder) {
       Responder responder = connection.beginRequest(secret.length(), encoder);
-      connection.runInBackground(() -> post(responder, header, secret, text));
+      responder.runInBackground(() -> post(responder, header, secret, text));
     }
 
     @Override
@@ -374,7 +368,7 @@ final class RequestDispatcher implements ChatService {
         int bytes,
         Function<Response, byte[]> encoder) {
       Responder responder = connection.beginRequest(bytes, encoder);
-      connection.run(() ->
+      responder.run(() ->
           responder.reject(
               needsLogin && connection.login().isEmpty()
                   ? RequestGate.notLoggedIn().response()
@@ -410,18 +404,6 @@ final class RequestDispatcher implements ChatService {
       return connection.notice(
           ErrorCode.BUSY,
           "this server is short of memory and is closing the connections that use the most; reconnect later, or use another server");
-    }
-
-    @Override
-    public void onClosed(String why) {
-      connection.onClosed();
-      log.debug("client {} disconnected: {}", connection.number(), why);
-      admin.onClosed(connection);
-      replicaExecutor.post((driver, sessions) -> {
-        sessions.logOut(connection);
-        driver.pendingWrites().drop(connection.session());
-      });
-      clients.connections().onClosed(connection);
     }
   }
 }

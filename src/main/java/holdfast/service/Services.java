@@ -92,7 +92,12 @@ public final class Services {
             directory.resolve("known-addresses"), () -> keys.key(ClusterSecret.Use.ADDRESSES));
     logins =
         new LoginHandler(
-            node, hasher, known, () -> keys.keys(ClusterSecret.Use.TOKENS), config.tokenLifetime());
+            node,
+            clients,
+            hasher,
+            known,
+            () -> keys.keys(ClusterSecret.Use.TOKENS),
+            config.tokenLifetime());
     admin =
         new AdminHandler(
             node,

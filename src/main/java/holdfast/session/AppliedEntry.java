@@ -6,4 +6,6 @@ import holdfast.chat.Command;
 /// An applied log entry and its result.
 ///
 /// @param bytes the length of the encoded command
-public record AppliedEntry(long id, long index, Command command, ApplyResult applied, int bytes) {}
+/// @param nanos how long this server took to apply it, which must not affect any replicated state
+public record AppliedEntry(
+    long id, long index, Command command, ApplyResult applied, int bytes, long nanos) {}

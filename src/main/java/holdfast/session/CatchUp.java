@@ -2,8 +2,10 @@ package holdfast.session;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.ChatEvent;
+import holdfast.quota.Quota;
 import holdfast.storage.Reads;
 import holdfast.storage.RejectedReadException;
 import holdfast.storage.chat.MissedEvents;
@@ -70,8 +72,9 @@ final class CatchUp {
           closeSlow(connection);
           return;
         }
-        slots.acquire();
-        try {
+        try (var _ = connection.quota().bind();
+            var _ = connection.beginQuery();
+            var _ = acquireSlot()) {
           MissedEvents missed = readMissed(connection, login, position);
           // The login may have been revoked while this thread waited for the client.
           if (connection.epoch() != epoch) {
@@ -101,8 +104,6 @@ final class CatchUp {
               }
             }
           }
-        } finally {
-          slots.release();
         }
       }
       if (!more) {
@@ -110,7 +111,7 @@ final class CatchUp {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (RejectedReadException e) {
+    } catch (RejectedReadException | RequestRejectedException e) {
       log.debug("client {} disconnected before its catch-up began", connection.number(), e);
     } catch (RuntimeException | Error e) {
       // Close the connection: otherwise it would stay logged in without ever getting another event.
@@ -119,6 +120,11 @@ final class CatchUp {
           ErrorCode.INTERNAL,
           "this server cannot read the missed events; reconnect to another server and resume with the cursor");
     }
+  }
+
+  private Quota.Scope acquireSlot() throws InterruptedException {
+    slots.acquire();
+    return slots::release;
   }
 
   private static void closeSlow(ClientConnection connection) {
@@ -150,7 +156,10 @@ final class CatchUp {
     for (ChatEvent event : page.events()) {
       Optional<SharedEvent> shown =
           retryWhileBusy(connection, () -> encoder.event(event, login.account()));
-      if (shown.isPresent() && !connection.offer(shown.get())) {
+      long startNanos = System.nanoTime();
+      boolean isQueued = shown.isEmpty() || connection.offer(shown.get());
+      connection.quota().chargeSince(startNanos);
+      if (!isQueued) {
         return sent;
       }
       sent = new EventCursor.Position(event.id(), event.part());

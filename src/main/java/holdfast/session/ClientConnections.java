@@ -2,6 +2,7 @@ package holdfast.session;
 
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
+import holdfast.quota.LifeCycle;
 import holdfast.session.limits.RateLimits;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,17 +21,28 @@ public final class ClientConnections {
     this.flushQueue = flushQueue;
   }
 
+  /// Opens a connection, and arranges for everything that it holds to be released.
+  ///
+  /// @param onClosing releases what is held for the connection outside this package
   ClientConnection open(
-      ClientChannel channel, ClientProtocol protocol, RateLimits.Allowance allowance) {
+      ClientChannel channel,
+      ClientProtocol protocol,
+      RateLimits.Allowance allowance,
+      Consumer<ClientConnection> onClosing) {
     ClientConnection connection =
         new ClientConnection(
             lastNumber.incrementAndGet(), channel, protocol, allowance, flushQueue, responseCounts);
     open.add(connection);
+    channel
+        .lifeCycle()
+        .when(
+            LifeCycle.State.CLOSING,
+            () -> {
+              connection.onClosing();
+              onClosing.accept(connection);
+            });
+    channel.lifeCycle().when(LifeCycle.State.CLOSED, () -> open.remove(connection));
     return connection;
-  }
-
-  public void onClosed(ClientConnection connection) {
-    open.remove(connection);
   }
 
   public int size() {

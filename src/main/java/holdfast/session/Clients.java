@@ -2,10 +2,12 @@ package holdfast.session;
 
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
+import holdfast.quota.Quotas;
 import holdfast.session.limits.DiskBudget;
 import holdfast.session.limits.RateLimits;
 import holdfast.storage.SqliteStore;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// The client-related state that is shared by all threads: connections, presence and limits. Logins
@@ -18,24 +20,34 @@ public final class Clients {
   private final RequestGate gate;
   private final NameCache names;
   private final DiskBudget diskBudget;
+  private final Quotas quotas;
   private final LongSupplier time;
   private final Duration tokenLifetime;
 
   /// @param time the cluster time, in ms since the epoch
   /// @param diskFree free bytes on the fullest disk of any server, or 0 if unknown
   /// @param tokenLifetime the setting `token.lifetime`
+  /// @param quotaTime the setting `quota.time`
   public Clients(
-      SqliteStore store, LongSupplier time, LongSupplier diskFree, Duration tokenLifetime) {
+      SqliteStore store,
+      LongSupplier time,
+      LongSupplier diskFree,
+      Duration tokenLifetime,
+      Duration quotaTime) {
     this.time = time;
     this.tokenLifetime = tokenLifetime;
     this.gate = new RequestGate(store.hasState());
     this.names = new NameCache(store.reads());
     this.diskBudget = new DiskBudget(time, diskFree);
+    this.quotas = new Quotas(quotaTime, id -> names.cachedAccountName(id).orElse("?" + id));
   }
 
   /// Registers a new connection and creates its rate limiters.
-  public ClientConnection open(ClientChannel channel, ClientProtocol protocol) {
-    return connections.open(channel, protocol, limits.allowance(channel.origin()));
+  ///
+  /// @param onClosing is called once, when the connection starts to close; must not block
+  public ClientConnection open(
+      ClientChannel channel, ClientProtocol protocol, Consumer<ClientConnection> onClosing) {
+    return connections.open(channel, protocol, limits.allowance(channel.origin()), onClosing);
   }
 
   /// Returns the clock for the cluster time, in ms since the epoch.
@@ -54,6 +66,10 @@ public final class Clients {
   /// Returns the gate that decides whether this server accepts requests.
   public RequestGate gate() {
     return gate;
+  }
+
+  public Quotas quotas() {
+    return quotas;
   }
 
   public RateLimits limits() {

@@ -42,10 +42,10 @@ final class EventPublisher {
   private final EventEncoder encoder;
   private final Map<Long, OnlineAccount> byAccount = new HashMap<>();
   private final RoomSubscribers subscribers = new RoomSubscribers();
-  private final Set<ClientConnection> loggedIn = new LinkedHashSet<>();
+  private final Set<LocalClient> loggedIn = new LinkedHashSet<>();
 
   /// The logged-in connections that receive presence notifications for their rooms.
-  private final Set<ClientConnection> watching = new LinkedHashSet<>();
+  private final Set<LocalClient> watching = new LinkedHashSet<>();
 
   EventPublisher(ChatState state, NameCache nameCache, long appliedId, Supplier<String> clusterId) {
     this.state = state;
@@ -57,23 +57,24 @@ final class EventPublisher {
   }
 
   /// Adds a logged-in connection. Returns true if it is the account's first one on this server.
-  boolean attach(ClientConnection connection, Login login) {
+  boolean attach(LocalClient client, Login login) {
     OnlineAccount account = byAccount.computeIfAbsent(login.account(), OnlineAccount::new);
-    account.connections().add(connection);
-    loggedIn.add(connection);
-    if (connection.seesPresenceInRooms()) {
-      watching.add(connection);
+    var _ = accountName(login.account()); // caches the name, for reports about the quota
+    account.connections().add(client);
+    loggedIn.add(client);
+    if (client.connection().protocol().seesPresenceInRooms()) {
+      watching.add(client);
     }
     return account.connections().size() == 1;
   }
 
   /// Removes a connection. Returns true if it was the account's last one on this server.
-  boolean detach(ClientConnection connection, Login login) {
-    loggedIn.remove(connection);
-    watching.remove(connection);
+  boolean detach(LocalClient client, Login login) {
+    loggedIn.remove(client);
+    watching.remove(client);
     OnlineAccount account = byAccount.get(login.account());
     if (account == null
-        || !account.connections().remove(connection)
+        || !account.connections().remove(client)
         || !account.connections().isEmpty()) {
       return false;
     }
@@ -82,7 +83,7 @@ final class EventPublisher {
     return true;
   }
 
-  Collection<ClientConnection> loggedIn() {
+  Collection<LocalClient> loggedIn() {
     return List.copyOf(loggedIn);
   }
 
@@ -97,29 +98,29 @@ final class EventPublisher {
 
   /// Sends a resuming connection the events that it missed, from memory, and then starts pushing
   /// new events to it. Returns false if the events in memory do not reach back to the connection's
-  /// position, or if the connection's queue is full. `connection.position()` then tells where
-  /// catch-up must continue.
-  boolean goLive(ClientConnection connection, Login login) {
+  /// position, or if the connection's queue is full. `client.position()` then tells where catch-up
+  /// must continue.
+  boolean goLive(LocalClient client, Login login) {
     List<Long> rooms = state.roomsOf(login.account());
     Set<EventIndex.Party> parties = parties(login.account(), rooms);
-    if (!recent.coversAfter(connection.position(), parties)) {
+    if (!recent.coversAfter(client.position(), parties)) {
       return false;
     }
-    List<ChatEvent> missed = withCurrentTexts(recent.after(connection.position(), parties));
+    List<ChatEvent> missed = withCurrentTexts(recent.after(client.position(), parties));
     Set<Long> hidden = hiddenBy(login.account(), missed);
     EventFilter filter = new EventFilter(login.account(), joined(login.account(), rooms, missed));
     for (ChatEvent event : missed) {
       boolean shown = !(event instanceof ChatEvent.MessageSent m && hidden.contains(m.id()));
       if (shown && filter.accepts(event)) {
         Optional<SharedEvent> shared = encoder.event(event, login.account());
-        if (shared.isPresent() && !connection.offer(shared.get())) {
+        if (shared.isPresent() && !client.connection().offer(shared.get())) {
           return false;
         }
       }
-      connection.sentUpTo(new EventCursor.Position(event.id(), event.part()));
+      client.sentUpTo(new EventCursor.Position(event.id(), event.part()));
     }
-    connection.sentUpTo(recent.endAfter(connection.position()));
-    connection.goLive();
+    client.sentUpTo(recent.endAfter(client.position()));
+    client.goLive();
     subscribers.subscribe(byAccount.get(login.account()), rooms);
     return true;
   }
@@ -232,22 +233,24 @@ final class EventPublisher {
   /// Returns the connections that must be told when `account` comes online or goes offline. These
   /// are the connections that share a room with the account, and the connections that have asked to
   /// watch its username.
-  Set<ClientConnection> watchersOf(long account, String username) {
-    Set<ClientConnection> found = new LinkedHashSet<>();
+  Set<LocalClient> watchersOf(long account, String username) {
+    Set<LocalClient> found = new LinkedHashSet<>();
     if (watching.isEmpty()) {
       return found;
     }
-    watching.stream().filter(one -> one.watches(username)).forEach(found::add);
+    watching.stream()
+        .filter(one -> one.connection().protocol().watches(username))
+        .forEach(found::add);
     inRoomsOf(account).stream().filter(watching::contains).forEach(found::add);
     return found;
   }
 
   /// Returns the live connections in the account's rooms, skipping large rooms.
-  Set<ClientConnection> inRoomsOf(long account) {
-    Set<ClientConnection> found = new LinkedHashSet<>();
+  Set<LocalClient> inRoomsOf(long account) {
+    Set<LocalClient> found = new LinkedHashSet<>();
     for (long room : state.roomsOf(account)) {
       subscribers.connectionsIn(room, PRESENCE_ROOM_MAX).stream()
-          .filter(ClientConnection::isLive)
+          .filter(LocalClient::isLive)
           .forEach(found::add);
     }
     return found;
@@ -268,17 +271,17 @@ final class EventPublisher {
   }
 
   private void pushTyping(
-      long account, ConversationId conversation, Collection<ClientConnection> connections) {
+      long account, ConversationId conversation, Collection<LocalClient> connections) {
     Optional<SharedEvent> shared = Optional.empty();
-    for (ClientConnection connection : connections) {
-      long receiver = connection.accountOrZero();
-      if (connection.isLive() && receiver != account) {
+    for (LocalClient client : connections) {
+      long receiver = client.connection().accountOrZero();
+      if (client.isLive() && receiver != account) {
         if (shared.isEmpty()) {
           // The same event can be sent to all receivers. A room has the same name for everyone, and
           // in a direct conversation only one account is notified.
           shared = Optional.of(encoder.typing(account, conversation, receiver));
         }
-        connection.offer(shared.get());
+        client.connection().offer(shared.get());
       }
     }
   }
@@ -295,10 +298,10 @@ final class EventPublisher {
   }
 
   private void offerTo(long account, Supplier<ServerEvent> event) {
-    List<ClientConnection> connections = connectionsOf(account);
+    List<LocalClient> connections = connectionsOf(account);
     if (!connections.isEmpty()) {
       SharedEvent shared = new SharedEvent(event.get());
-      connections.forEach(connection -> connection.offer(shared));
+      connections.forEach(client -> client.connection().offer(shared));
     }
   }
 
@@ -315,9 +318,9 @@ final class EventPublisher {
 
   private void toAllAccounts(ChatEvent event) {
     Optional<SharedEvent> shared = encoder.event(event, ANY_RECEIVER);
-    for (ClientConnection connection : loggedIn) {
-      if (connection.isLive()) {
-        shared.ifPresent(connection::push);
+    for (LocalClient client : loggedIn) {
+      if (client.isLive()) {
+        shared.ifPresent(client::push);
       }
     }
   }
@@ -349,12 +352,12 @@ final class EventPublisher {
   private static Optional<SharedEvent> push(
       OnlineAccount account, Optional<SharedEvent> known, Supplier<Optional<SharedEvent>> encode) {
     Optional<SharedEvent> shared = known;
-    for (ClientConnection connection : account.connections()) {
-      if (connection.isLive()) {
+    for (LocalClient client : account.connections()) {
+      if (client.isLive()) {
         if (shared.isEmpty()) {
           shared = encode.get();
         }
-        shared.ifPresent(connection::push);
+        shared.ifPresent(client::push);
       }
     }
     return shared;
@@ -403,7 +406,7 @@ final class EventPublisher {
   }
 
   /// Returns the account's connections on this server.
-  List<ClientConnection> connectionsOf(long account) {
+  List<LocalClient> connectionsOf(long account) {
     OnlineAccount online = byAccount.get(account);
     return online == null ? List.of() : List.copyOf(online.connections());
   }

@@ -1,12 +1,12 @@
 package holdfast.session;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 
 /// Tracks the connections for which the replica thread has queued frames since its last flush.
 /// Flushing once per batch sends each connection's frames in a single write.
 final class FlushQueue {
-  private final List<ClientConnection> waiting = new ArrayList<>();
+  private final SequencedSet<ClientConnection> waiting = new LinkedHashSet<>();
   private volatile Thread replicaThread = Thread.currentThread();
 
   /// The id of the last command whose outcome and events are queued.
@@ -20,10 +20,10 @@ final class FlushQueue {
   /// Called after a frame was queued. On the replica thread, the frame waits for the next `flush`.
   /// On any other thread, it is sent immediately.
   void queued(ClientConnection connection) {
-    if (!Thread.currentThread().equals(replicaThread)) {
-      connection.flush();
-    } else if (connection.markForFlush()) {
+    if (Thread.currentThread().equals(replicaThread)) {
       waiting.add(connection);
+    } else {
+      connection.flush();
     }
   }
 
@@ -35,9 +35,8 @@ final class FlushQueue {
 
   /// Sends the queued frames. Never blocks. Replica thread only.
   void flush() {
-    for (ClientConnection connection : waiting) {
-      connection.flush(visibleId);
+    while (!waiting.isEmpty()) {
+      waiting.removeFirst().flush(visibleId);
     }
-    waiting.clear();
   }
 }

@@ -66,8 +66,8 @@ final class RoomSubscribers {
   }
 
   /// Returns the room's connections, or an empty list if there are more than `max`.
-  List<ClientConnection> connectionsIn(long room, int max) {
-    List<ClientConnection> found = new ArrayList<>();
+  List<LocalClient> connectionsIn(long room, int max) {
+    List<LocalClient> found = new ArrayList<>();
     for (OnlineAccount account : in(room)) {
       if (found.size() + account.connections().size() > max) {
         return List.of();
@@ -81,7 +81,7 @@ final class RoomSubscribers {
   /// thread.
   static final class OnlineAccount {
     private final long id;
-    private final Set<ClientConnection> connections = new LinkedHashSet<>();
+    private final Set<LocalClient> connections = new LinkedHashSet<>();
 
     OnlineAccount(long id) {
       this.id = id;
@@ -92,7 +92,7 @@ final class RoomSubscribers {
     }
 
     /// Returns all connections, including those that are still catching up.
-    Collection<ClientConnection> connections() {
+    Collection<LocalClient> connections() {
       return connections;
     }
   }

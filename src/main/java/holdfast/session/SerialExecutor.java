@@ -1,79 +1,69 @@
 package holdfast.session;
 
-import holdfast.transport.budget.LinePacer;
 import java.util.ArrayDeque;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.List;
+import java.util.Optional;
 
 /// Runs the requests of one connection one at a time, in order. Normally they run on the calling
 /// thread. A request that may block, and all requests behind it, run on a virtual thread that
-/// exists only while there is work. Only one thread at a time may submit tasks.
+/// exists only while there is work. Only one thread at a time may call `run`.
 final class SerialExecutor {
-  private static final Logger log = LoggerFactory.getLogger(SerialExecutor.class);
-
-  private static final LinePacer PACER = new LinePacer();
-
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>(0);
   private final String name;
-  private final Runnable onFailure;
+
+  // Guarded by `this`.
+  private ArrayDeque<Step> waiting = new ArrayDeque<>(0);
   private boolean hasThread;
 
-  /// @param onFailure called when a task throws on the background thread. No caller sees that
-  ///   exception, so without this callback the task's request would silently get no response.
-  SerialExecutor(String name, Runnable onFailure) {
+  private record Step(Responder request, Responder.Action action) {}
+
+  SerialExecutor(String name) {
     this.name = name;
-    this.onFailure = onFailure;
   }
 
-  /// Runs a task on the calling thread. If the background thread is still working, queues the task
-  /// for that thread, so that the order is preserved.
-  void run(Runnable task) {
-    synchronized (waiting) {
+  /// Handles a request on the calling thread. If the background thread is still working, queues the
+  /// request for that thread, so that the order is preserved.
+  void run(Responder request, Responder.Action action) {
+    synchronized (this) {
       if (hasThread) {
-        waiting.addLast(task);
+        waiting.addLast(new Step(request, action));
         return;
       }
     }
-    task.run();
+    request.handle(action);
   }
 
-  /// Queues a task for the background thread.
-  void runInBackground(Runnable task) {
-    synchronized (waiting) {
-      waiting.addLast(task);
-      if (!hasThread) {
-        hasThread = true;
-        Thread.ofVirtual().name(name).start(this::runWaiting);
-      }
+  /// Queues a request for the background thread.
+  synchronized void runInBackground(Responder request, Responder.Action action) {
+    waiting.addLast(new Step(request, action));
+    if (!hasThread) {
+      hasThread = true;
+      Thread.ofVirtual().name(name).start(this::runWaiting);
     }
   }
 
-  /// Discards the tasks that have not started.
-  void discard() {
-    synchronized (waiting) {
-      waiting.clear();
-    }
+  /// Removes the requests that have not started, and returns them.
+  synchronized List<Responder> drain() {
+    List<Responder> requests = waiting.stream().map(Step::request).toList();
+    waiting.clear();
+    return requests;
   }
 
   private void runWaiting() {
-    LinePacer.Pace pace = PACER.newPace();
-    while (true) {
-      Runnable step;
-      synchronized (waiting) {
-        if (waiting.isEmpty()) {
-          hasThread = false;
-          return;
-        }
-        step = waiting.removeFirst();
+    for (Optional<Step> step = next(); step.isPresent(); step = next()) {
+      Responder request = step.get().request();
+      try (var _ = request.connection().beginWork()) {
+        request.handle(step.get().action());
       }
-      long startNanos = System.nanoTime();
-      try {
-        step.run();
-      } catch (RuntimeException | Error e) {
-        log.error("a request failed on thread {}; closing the connection", name, e);
-        onFailure.run();
-      }
-      pace.onWork(System.nanoTime() - startNanos);
     }
+  }
+
+  /// Takes the next request. If there is none, the calling thread must exit.
+  private synchronized Optional<Step> next() {
+    if (waiting.isEmpty()) {
+      hasThread = false;
+      // An ArrayDeque never shrinks, so replace it to free its memory.
+      waiting = new ArrayDeque<>(0);
+    }
+    return Optional.ofNullable(waiting.pollFirst());
   }
 }

@@ -11,6 +11,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Webhook;
+import holdfast.quota.Quotas;
 import holdfast.replication.log.ServerId;
 import holdfast.session.limits.DiskBudget;
 import holdfast.storage.Reads;
@@ -58,9 +59,11 @@ public final class SessionRegistry implements LocalClients {
   private final PresenceNotifier notifier;
   private final FlushQueue flushQueue;
   private final DiskBudget diskBudget;
+  private final Quotas quotas;
   private final GuestRegistry guests;
   private final LongSupplier time;
   private final long tokenLifetimeMs;
+  private final Map<ClientConnection, LocalClient> localClients = new HashMap<>();
   private final Set<ServerId> linked = new LinkedHashSet<>();
   private final Set<Long> cameOnline = new LinkedHashSet<>();
   private final Set<Long> wentOffline = new LinkedHashSet<>();
@@ -88,6 +91,7 @@ public final class SessionRegistry implements LocalClients {
     this.presence = clients.presence();
     this.flushQueue = clients.flushQueue();
     this.diskBudget = clients.diskBudget();
+    this.quotas = clients.quotas();
     this.time = clients.time();
     this.tokenLifetimeMs = clients.tokenLifetime().toMillis();
     this.publisher =
@@ -97,7 +101,8 @@ public final class SessionRegistry implements LocalClients {
             reads,
             clients.names(),
             (connection, epoch, position) ->
-                replicaThread.execute(() -> caughtUp(connection, epoch, position)));
+                replicaThread.execute(
+                    () -> find(connection).ifPresent(client -> caughtUp(client, epoch, position))));
     this.notifier =
         new PresenceNotifier(
             reads,
@@ -114,6 +119,26 @@ public final class SessionRegistry implements LocalClients {
     flushQueue.bindToCurrentThread();
   }
 
+  /// Returns the replica thread's state of a connection, and creates it on first use. Returns empty
+  /// if the connection has closed, so that a late task cannot leave anything behind.
+  public Optional<LocalClient> find(ClientConnection connection) {
+    return Optional.ofNullable(
+        localClients.computeIfAbsent(
+            connection, open -> open.isClosed() ? null : new LocalClient(open, this::logOut)));
+  }
+
+  /// Logs a closed connection out, and removes its state. The caller must end its pending writes.
+  public Optional<LocalClient> remove(ClientConnection connection) {
+    Optional<LocalClient> removed = Optional.ofNullable(localClients.remove(connection));
+    removed.ifPresent(this::logOut);
+    return removed;
+  }
+
+  /// Returns the number of connections that have a state.
+  public int size() {
+    return localClients.size();
+  }
+
   public TypingNotifier typingNotifier() {
     return typingNotifier;
   }
@@ -121,7 +146,7 @@ public final class SessionRegistry implements LocalClients {
   /// Logs a connection in, runs `ok` to send the LOGIN response, and then sends the events after
   /// `position`. Returns false if the login's token has been revoked since it was verified.
   public boolean logIn(
-      ClientConnection connection, Login login, EventCursor.Position position, Runnable ok) {
+      LocalClient client, Login login, EventCursor.Position position, Runnable ok) {
     Optional<Account> account = state.account(login.account());
     if (account.isEmpty() || account.get().generation() != login.generation()) {
       return false;
@@ -130,46 +155,46 @@ public final class SessionRegistry implements LocalClients {
     if (session.map(LoginSession::ended).orElse(false)) {
       return false;
     }
-    endLogin(connection);
-    connection.logIn(login, position);
+    endLogin(client);
+    client.logIn(login, position);
     if (session.isEmpty()) {
-      sessionSeen(connection, login);
+      sessionSeen(client, login);
     }
-    if (publisher.attach(connection, login)) {
+    if (publisher.attach(client, login)) {
       wentOffline.remove(login.account());
       cameOnline.add(login.account());
       guests.onReturned(login.account());
     }
     ok.run();
-    advance(connection);
+    advance(client);
     return true;
   }
 
   /// Logs a connection out, if it is logged in. It stays open as an unauthenticated connection.
-  public void logOut(ClientConnection connection) {
-    endLogin(connection);
-    connection.markSignedOut();
+  public void logOut(LocalClient client) {
+    endLogin(client);
+    client.connection().markSignedOut();
   }
 
-  private void endLogin(ClientConnection connection) {
-    if (connection.login().isEmpty()) {
+  private void endLogin(LocalClient client) {
+    if (client.login().isEmpty()) {
       return;
     }
-    Login login = connection.login().get();
-    connection.logOut();
+    Login login = client.login().get();
+    client.onLoggedOut();
     boolean isDue =
         state
             .loginSession(login.account(), login.session())
             .map(session -> session.isLastSeenStaleAt(state.time()))
             .orElse(true);
     if (isDue) {
-      sessionSeen(connection, login);
+      sessionSeen(client, login);
     }
-    if (publisher.detach(connection, login)) {
+    if (publisher.detach(client, login)) {
       cameOnline.remove(login.account());
       wentOffline.add(login.account());
       if (guests.isGuest(login.account())) {
-        if (!connection.keepsToken()) {
+        if (!client.connection().protocol().keepsToken()) {
           guests.onLeft(login.account());
         }
       } else if (seen.size() < SEEN_MAX) {
@@ -178,7 +203,7 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  private void sessionSeen(ClientConnection connection, Login login) {
+  private void sessionSeen(LocalClient client, Login login) {
     // Guests' login sessions are not recorded. A guest has only one session, which ends when the
     // account is deleted.
     if (login.session() != 0 && sessions.size() < SEEN_MAX && !guests.isGuest(login.account())) {
@@ -188,7 +213,7 @@ public final class SessionRegistry implements LocalClients {
               login.account(),
               login.generation(),
               login.session(),
-              connection.client(),
+              client.connection().client(),
               login.begin()));
     }
   }
@@ -196,21 +221,24 @@ public final class SessionRegistry implements LocalClients {
   /// Sends a resuming connection its missed events from memory, and then starts pushing new events
   /// to it. If the events in memory do not reach back far enough, or the connection's queue is
   /// full, `CatchUp` continues from the database on another thread.
-  void advance(ClientConnection connection) {
-    if (connection.login().isEmpty() || connection.isLive()) {
+  void advance(LocalClient client) {
+    if (client.login().isEmpty() || client.isLive()) {
       return;
     }
-    if (!publisher.goLive(connection, connection.login().get())) {
+    if (!publisher.goLive(client, client.login().get())) {
       catchUp.start(
-          connection, connection.login().get(), connection.epoch(), connection.position());
+          client.connection(),
+          client.login().get(),
+          client.connection().epoch(),
+          client.position());
     }
   }
 
   /// Called when `CatchUp` has sent a resuming connection its missed events up to `position`.
-  private void caughtUp(ClientConnection connection, int epoch, EventCursor.Position position) {
-    if (connection.epoch() == epoch && connection.login().isPresent()) {
-      connection.sentUpTo(position);
-      advance(connection);
+  private void caughtUp(LocalClient client, int epoch, EventCursor.Position position) {
+    if (client.connection().epoch() == epoch && client.login().isPresent()) {
+      client.sentUpTo(position);
+      advance(client);
     }
   }
 
@@ -226,16 +254,24 @@ public final class SessionRegistry implements LocalClients {
 
   @Override
   public void onPasswordSet(long account, String hash, long generation) {
-    for (ClientConnection connection : publisher.connectionsOf(account)) {
-      if (connection.knowsPassword(hash)) {
-        connection.renewLogin(generation, state.time());
-        sessionSeen(connection, connection.login().orElseThrow());
+    for (LocalClient client : publisher.connectionsOf(account)) {
+      if (client.knowsPassword(hash)) {
+        client.connection().renewLogin(generation, state.time());
+        sessionSeen(client, client.login().orElseThrow());
       }
     }
   }
 
   @Override
   public void onApplied(AppliedEntry entry) {
+    long startNanos = System.nanoTime();
+    long payer = entry.command() instanceof Command.Write write ? payerOf(write) : 0;
+    announce(entry, payer);
+    long now = System.nanoTime();
+    quotas.onApplied(payer, entry.nanos() + now - startNanos, now);
+  }
+
+  private void announce(AppliedEntry entry, long payer) {
     publisher.deliver(entry.applied().events());
     for (ChatEvent event : entry.applied().events()) {
       if (event instanceof ChatEvent.TokensRevoked revoked
@@ -247,7 +283,7 @@ public final class SessionRegistry implements LocalClients {
     if (entry.command() instanceof Command.Write write) {
       boolean isNew = write.request().username().isPresent();
       state
-          .account(isNew ? entry.id() : payerOf(write))
+          .account(isNew ? entry.id() : payer)
           .ifPresent(account -> diskBudget.onApplied(account, isNew, entry.bytes(), state.time()));
     }
     if (entry.applied().outcome() instanceof Outcome.Done) {
@@ -274,8 +310,9 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
-  /// Returns the account that is charged for a write's disk usage. A webhook's post is charged to
-  /// the webhook's creator. Returns 0 for an import, which is not charged to any account.
+  /// Returns the account that is charged for a write's processing time and disk usage. A webhook's
+  /// post is charged to the webhook's creator. Returns 0 for an import, which is not charged to any
+  /// account.
   private long payerOf(Command.Write write) {
     if (write instanceof Command.ImportWrite) {
       return 0;
@@ -300,10 +337,10 @@ public final class SessionRegistry implements LocalClients {
   /// Returns a future that completes once the login's session is recorded in the replicated state.
   /// If there is no record yet, the session is proposed without the usual delay. Even an old
   /// session can lack a record, because the account's newer sessions may have evicted it.
-  public CompletableFuture<Void> whenLogged(ClientConnection connection, Login login) {
+  public CompletableFuture<Void> whenLogged(LocalClient client, Login login) {
     boolean isLogged = state.loginSession(login.account(), login.session()).isPresent();
     if (!isLogged && !sessions.containsKey(login.session())) {
-      sessionSeen(connection, login);
+      sessionSeen(client, login);
     }
     if (isLogged || !sessions.containsKey(login.session())) {
       return CompletableFuture.completedFuture(null);
@@ -313,23 +350,25 @@ public final class SessionRegistry implements LocalClients {
   }
 
   private void onSessionEnded(long account) {
-    for (ClientConnection connection : publisher.connectionsOf(account)) {
-      long session = connection.login().orElseThrow().session();
+    for (LocalClient client : publisher.connectionsOf(account)) {
+      long session = client.login().orElseThrow().session();
       if (state.isLoginSessionEnded(account, session)) {
-        logOut(connection);
-        connection.pushError(
-            ErrorCode.NOT_LOGGED_IN, "this session was ended; sign in with your password");
+        logOut(client);
+        client
+            .connection()
+            .pushError(
+                ErrorCode.NOT_LOGGED_IN, "this session was ended; sign in with your password");
       }
     }
   }
 
   private void onTokensRevoked(ChatEvent.TokensRevoked revoked, Command.Write cause) {
-    for (ClientConnection connection : publisher.connectionsOf(revoked.account())) {
-      if (connection.pendingRevocations().removeIf(own -> own.isOwnAttempt(cause.request()))) {
-        logOut(connection);
-      } else if (connection.login().orElseThrow().generation() < revoked.generation()) {
-        logOut(connection);
-        connection.pushError(ErrorCode.NOT_LOGGED_IN, reason(revoked, cause));
+    for (LocalClient client : publisher.connectionsOf(revoked.account())) {
+      if (client.takeOwnRevocation(cause.request())) {
+        logOut(client);
+      } else if (client.login().orElseThrow().generation() < revoked.generation()) {
+        logOut(client);
+        client.connection().pushError(ErrorCode.NOT_LOGGED_IN, reason(revoked, cause));
       }
     }
   }
@@ -360,8 +399,8 @@ public final class SessionRegistry implements LocalClients {
     }
     lastClusterEvent = Optional.of(event);
     SharedEvent shared = new SharedEvent(event);
-    for (ClientConnection connection : publisher.loggedIn()) {
-      connection.pushNow(shared);
+    for (LocalClient client : publisher.loggedIn()) {
+      client.connection().push(shared);
     }
   }
 
@@ -418,7 +457,7 @@ public final class SessionRegistry implements LocalClients {
   /// Pushes presence and profile notifications to clients of this server.
   private void pushPresence(List<PresenceNotifier.Notification> found) {
     for (PresenceNotifier.Notification notification : found) {
-      Set<ClientConnection> receivers =
+      Set<LocalClient> receivers =
           publisher.watchersOf(notification.account(), notification.username());
       notification
           .contacts()
@@ -426,9 +465,10 @@ public final class SessionRegistry implements LocalClients {
       if (notification.event().event() instanceof ServerEvent.Profile) {
         receivers.addAll(publisher.connectionsOf(notification.account()));
         receivers.addAll(publisher.inRoomsOf(notification.account()));
-        receivers.removeIf(one -> state.isBlocked(one.accountOrZero(), notification.account()));
+        receivers.removeIf(
+            one -> state.isBlocked(one.connection().accountOrZero(), notification.account()));
       }
-      receivers.forEach(connection -> connection.offer(notification.event()));
+      receivers.forEach(client -> client.connection().offer(notification.event()));
     }
     notifier.onDelivered();
   }
@@ -474,6 +514,7 @@ public final class SessionRegistry implements LocalClients {
     if (nowNanos - sessionsLoggedNanos >= SEEN_INTERVAL_NANOS) {
       logSessions(propose);
       endExpiredLogins();
+      quotas.removeIdle();
       sessionsLoggedNanos = nowNanos;
     }
   }
@@ -483,14 +524,16 @@ public final class SessionRegistry implements LocalClients {
   private void endExpiredLogins() {
     long now = time.getAsLong();
     long shortestMs = Math.min(tokenLifetimeMs, Account.SSO_TOKEN_LIFETIME_MS_MAX);
-    for (ClientConnection connection : publisher.loggedIn()) {
-      Login login = connection.login().orElseThrow();
+    for (LocalClient client : publisher.loggedIn()) {
+      Login login = client.login().orElseThrow();
       long ageMs = now - login.begin();
       if (ageMs > shortestMs
           && ageMs
               > state.account(login.account()).orElseThrow().tokenLifetimeMs(tokenLifetimeMs)) {
-        logOut(connection);
-        connection.pushError(ErrorCode.NOT_LOGGED_IN, "your sign-in has expired; sign in again");
+        logOut(client);
+        client
+            .connection()
+            .pushError(ErrorCode.NOT_LOGGED_IN, "your sign-in has expired; sign in again");
       }
     }
   }

@@ -28,10 +28,10 @@ public final class TypingNotifier {
   }
 
   /// Handles TYPING. The caller has checked that the account may write in `conversation`.
-  public void onRequest(ClientConnection connection, ConversationId conversation) {
+  public void onRequest(LocalClient client, ConversationId conversation) {
     long now = System.nanoTime();
-    long account = connection.accountOrZero();
-    if (account != 0 && connection.typingLimit().take(conversation, now)) {
+    long account = client.connection().accountOrZero();
+    if (account != 0 && client.typingLimit().take(conversation, now)) {
       publisher.pushTyping(account, conversation);
       sendToPeers(account, conversation, now);
     }

@@ -27,6 +27,11 @@ public interface WriteReply {
     return false;
   }
 
+  /// Returns true if the connection must be logged out once the write has succeeded.
+  default boolean endsLogin() {
+    return false;
+  }
+
   /// Called when the write is rejected, or when its outcome is unknown (TIMEOUT).
   void failed(RequestRejectedException rejection);
 }

@@ -1,44 +1,60 @@
 package holdfast.session;
 
 import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.SequencedCollection;
 
 /// The ordered writes of one connection. They take effect in this order even when the primary
 /// changes (DESIGN, rule 6). Owned by the replica thread.
 public final class WriteSession {
-  /// Writes that have no response yet, oldest first.
-  public final Deque<PendingWrite> pending = new ArrayDeque<>();
+  private final ArrayDeque<PendingWrite> pending = new ArrayDeque<>(2);
+  private final SequencedCollection<PendingWrite> view =
+      Collections.unmodifiableSequencedCollection(pending);
 
-  /// Total size of the commands in `pending`.
-  public long pendingBytes;
-
-  /// Identifies this session to the primary. Each renumbering assigns a new id.
-  public long id;
+  private long id;
 
   /// The sequence number of the next write, starting at 1.
-  public long nextNumber = 1;
+  private long nextNumber = 1;
 
   /// The sequence number from which writes were last resent because the primary reported a gap, or
-  /// 0 if there was no such resend. It is stored so that each gap causes only one resend.
-  public long resentFrom;
+  /// 0 if there was no such resend.
+  private long resentFrom;
 
-  /// The request_id of a write that failed with a retryable error. Later writes are rejected until
-  /// the client retries the failed write. Other threads may read this field.
-  public volatile Optional<String> blockedBy = Optional.empty();
+  private Optional<String> blockedBy = Optional.empty();
 
-  /// Whether the connection is closed.
-  public boolean closed;
-
-  /// Returns whether later writes wait for a retry with `requestId`. Thread-safe.
-  public boolean isBlockedBy(Optional<String> requestId) {
-    return requestId.isPresent() && requestId.equals(blockedBy);
+  /// Returns a read-only view of the writes that have no result yet, oldest first.
+  public SequencedCollection<PendingWrite> pending() {
+    return view;
   }
 
-  /// Unblocks this session if it waits for a retry with `requestId`.
-  public void onRetry(Optional<String> requestId) {
-    if (isBlockedBy(requestId)) {
-      blockedBy = Optional.empty();
+  public boolean isEmpty() {
+    return pending.isEmpty();
+  }
+
+  /// Returns the id under which the primary knows this session, or 0 before the first `renumber`.
+  public long id() {
+    return id;
+  }
+
+  /// Returns the request_id of a write that failed with a retryable error. Later writes are
+  /// rejected until the client retries that write.
+  public Optional<String> blockedBy() {
+    return blockedBy;
+  }
+
+  public void add(PendingWrite write) {
+    pending.addLast(write);
+  }
+
+  public void remove(PendingWrite write) {
+    pending.removeFirstOccurrence(write);
+  }
+
+  /// Gives `write` the next sequence number, unless it has one.
+  public void number(PendingWrite write) {
+    if (write.number() == 0) {
+      write.onNumbered(nextNumber++);
     }
   }
 
@@ -47,8 +63,38 @@ public final class WriteSession {
     id = newId;
     nextNumber = 1;
     resentFrom = 0;
-    for (PendingWrite write : pending) {
-      write.clearNumber();
+    pending.forEach(PendingWrite::clearNumber);
+  }
+
+  /// Marks the writes from number `expected` on as lost. Returns false, and changes nothing, if
+  /// they have already been resent for this gap.
+  public boolean onGap(long expected) {
+    if (resentFrom == expected) {
+      return false;
+    }
+    resentFrom = expected;
+    pending.stream().filter(write -> write.number() >= expected).forEach(PendingWrite::onLost);
+    return true;
+  }
+
+  /// Records that all writes are resent after a timeout, so that any gap counts as new.
+  public void onResendAll() {
+    resentFrom = 0;
+  }
+
+  /// Rejects later writes until the client retries `requestId`.
+  public void block(String requestId) {
+    blockedBy = Optional.of(requestId);
+  }
+
+  public void unblock() {
+    blockedBy = Optional.empty();
+  }
+
+  /// Unblocks this session if it waits for a retry with `requestId`.
+  public void onRetry(Optional<String> requestId) {
+    if (blockedBy.equals(requestId)) {
+      unblock();
     }
   }
 }

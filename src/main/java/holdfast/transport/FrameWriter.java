@@ -1,5 +1,7 @@
 package holdfast.transport;
 
+import holdfast.quota.LifeCycle;
+import holdfast.quota.Quota;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.tls.SecuredSocket;
 import java.io.IOException;
@@ -11,7 +13,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.LockSupport;
 
 /// Writes the frames of one connection. Frames wait in a queue that is bounded in bytes. `flush`
 /// starts a task that writes them with blocking calls and ends when the queue is empty, so a sender
@@ -26,6 +27,9 @@ public final class FrameWriter implements AutoCloseable {
   /// up because the client reads slowly are limited to `unreadBytesMax`.
   private static final int BURST_FACTOR = 8;
 
+  /// The memory of a queued frame apart from its bytes: the array's header, and the references.
+  private static final int FRAME_BYTES = 32;
+
   private final Sink sink;
   private final long unreadBytesMax;
   private final long queueBytesMax;
@@ -34,6 +38,9 @@ public final class FrameWriter implements AutoCloseable {
 
   // Guarded by `this`.
   private ArrayDeque<byte[]> queue = new ArrayDeque<>(0);
+
+  /// The frames in `queue` that are responses rather than events, in the same order.
+  private ArrayDeque<byte[]> responses = new ArrayDeque<>(0);
 
   /// The total size of the frames in `queue` and the frames that are being written.
   private long bytes;
@@ -96,7 +103,8 @@ public final class FrameWriter implements AutoCloseable {
     this.memory = memory;
   }
 
-  /// Creates a writer for a client connection. Queued bytes are charged to `reservation`.
+  /// Creates a writer for a client connection. Queued bytes are charged to `reservation`, whose
+  /// life cycle reaches CLOSING when the writer stops accepting frames.
   ///
   /// @param unreadBytesMax maximum bytes queued because the client reads too slowly; must fit the
   ///   largest frame
@@ -117,19 +125,40 @@ public final class FrameWriter implements AutoCloseable {
   /// Queues a whole frame for the next `flush`. Returns false, and sends no part of the frame, if
   /// the queue would exceed its limit or `finish` or `close` has been called.
   public boolean send(byte[] frame) {
+    return send(frame, true);
+  }
+
+  /// Queues a frame like `send`, but charges it as an event; see `ClientChannel.Memory.addEvents`.
+  public boolean sendEvent(byte[] frame) {
+    return send(frame, false);
+  }
+
+  private boolean send(byte[] frame, boolean isResponse) {
     synchronized (this) {
-      if (isFinishing || !hasRoom(frame.length)) {
+      if (isFinishing || !isOpen() || !hasRoom(frame.length)) {
         return false;
       }
-      memory.ifPresent(reservation -> reservation.onQueued(frame));
+      if (isResponse) {
+        responses.add(frame);
+      } else if (memory.isPresent()) {
+        memory.get().onQueued(frame);
+      }
       queue.add(frame);
       bytes += frame.length;
       if (writeStartNanos.isPresent()) {
         unreadBytes += frame.length;
       }
     }
-    charge(frame.length);
+    charge(isResponse ? memoryOf(frame) : 0, isResponse ? 0 : memoryOf(frame));
     return true;
+  }
+
+  private boolean isOpen() {
+    return memory.isEmpty() || memory.get().lifeCycle().isOpen();
+  }
+
+  private static int memoryOf(byte[] frame) {
+    return FRAME_BYTES + frame.length;
   }
 
   private boolean hasRoom(int length) {
@@ -141,10 +170,10 @@ public final class FrameWriter implements AutoCloseable {
         && writeNanos() < ConnectionBudget.STALLED_WRITE_NANOS;
   }
 
-  /// Queues a frame like `send`, but never lets the queue grow beyond `unreadBytesMax`:
+  /// Queues an event like `sendEvent`, but never lets the queue grow beyond `unreadBytesMax`:
   /// `BURST_FACTOR` does not apply.
   public boolean offer(byte[] frame) {
-    return queuedBytes() + frame.length <= unreadBytesMax && send(frame);
+    return queuedBytes() + frame.length <= unreadBytesMax && sendEvent(frame);
   }
 
   /// Returns the duration of the current write, or 0 if there is none.
@@ -194,21 +223,22 @@ public final class FrameWriter implements AutoCloseable {
   /// @param discardQueued whether to drop the queued frames that are not being written yet
   /// @param onWritten runs on the writing task after the half-close
   public boolean finish(byte[] last, boolean discardQueued, Runnable onWritten) {
-    long change;
+    Batch discarded;
     synchronized (this) {
       if (isFinishing) {
         return false;
       }
       isFinishing = true;
       afterLast = Optional.of(onWritten);
-      change = last.length - (discardQueued ? discardQueue() : 0);
+      discarded = discardQueued ? discardQueue() : Batch.EMPTY;
       queue.add(last);
       bytes += last.length;
     }
-    charge(change);
+    charge(-discarded.responseMemory(), memoryOf(last) - discarded.eventMemory());
     if (discardQueued) {
       memory.ifPresent(ConnectionBudget.Reservation::onDiscarded);
     }
+    onClosing();
     flush();
     return true;
   }
@@ -217,33 +247,66 @@ public final class FrameWriter implements AutoCloseable {
   @Override
   public void close() {
     sink.close();
-    long discarded;
+    Batch discarded;
     synchronized (this) {
       isFinishing = true;
       afterLast = Optional.empty();
       discarded = discardQueue();
       notifyAll();
     }
-    charge(-discarded);
+    charge(-discarded.responseMemory(), -discarded.eventMemory());
     memory.ifPresent(ConnectionBudget.Reservation::onDiscarded);
+    onClosing();
   }
 
-  private void charge(long change) {
-    memory.ifPresent(reservation -> reservation.add(change));
+  private void onClosing() {
+    memory.ifPresent(reservation -> reservation.lifeCycle().advanceTo(LifeCycle.State.CLOSING));
   }
 
-  private long discardQueue() {
-    long discarded = queue.stream().mapToLong(frame -> frame.length).sum();
-    queue.clear();
-    bytes -= discarded;
+  private void charge(long responseMemory, long eventMemory) {
+    if (memory.isPresent()) {
+      memory.get().add(responseMemory);
+      memory.get().addEvents(eventMemory);
+    }
+  }
+
+  /// Frames that were removed from the queue, and are still charged.
+  ///
+  /// @param size their total length
+  private record Batch(List<byte[]> frames, long size, long responseMemory, long eventMemory) {
+    static final Batch EMPTY = new Batch(List.of(), 0, 0, 0);
+  }
+
+  /// Removes frames from the queue until they have at least `sizeMin` bytes.
+  @SuppressWarnings("ReferenceEquality") // `responses` holds the same arrays as `queue`.
+  private Batch remove(long sizeMin) {
+    List<byte[]> frames = new ArrayList<>();
+    long size = 0;
+    long responseMemory = 0;
+    while (size < sizeMin && !queue.isEmpty()) {
+      byte[] frame = queue.remove();
+      frames.add(frame);
+      size += frame.length;
+      if (responses.peek() == frame) {
+        responseMemory += memoryOf(responses.remove());
+      }
+    }
+    return new Batch(
+        frames, size, responseMemory, size + (long) FRAME_BYTES * frames.size() - responseMemory);
+  }
+
+  private Batch discardQueue() {
+    Batch discarded = remove(Long.MAX_VALUE);
+    bytes -= discarded.size();
     return discarded;
   }
 
   private void writeAll() {
     try {
-      for (List<byte[]> batch = take(); !batch.isEmpty(); batch = take()) {
-        write(batch);
+      while (writeNext()) {
+        // Continue until the queue is empty.
       }
+
       Optional<Runnable> onWritten = takeAfterLast();
       if (onWritten.isPresent()) {
         sink.shutdownOutput();
@@ -254,21 +317,33 @@ public final class FrameWriter implements AutoCloseable {
     }
   }
 
-  /// Removes the frames for one write from the queue, and returns them. If the queue is empty,
-  /// returns an empty list, and the writing task must then end.
-  private synchronized List<byte[]> take() {
-    List<byte[]> batch = new ArrayList<>();
-    for (int size = 0; size < WRITE_BYTES && !queue.isEmpty(); size += batch.getLast().length) {
-      batch.add(queue.remove());
+  /// Makes one write. Returns false if the queue is empty, and the writing task must then end.
+  private boolean writeNext() throws IOException {
+    if (endIfEmpty()) {
+      return false;
     }
-    if (batch.isEmpty()) {
+    // A socket's buffer accepts megabytes before a write blocks, and an account may have thousands
+    // of sockets. Their threads must not keep those of other accounts waiting.
+    try (Quota.Scope _ =
+        memory.isPresent() ? memory.get().quota().beginWork(memory.get().lifeCycle()) : () -> {}) {
+      write(take());
+    }
+    return true;
+  }
+
+  private synchronized boolean endIfEmpty() {
+    if (queue.isEmpty()) {
       isWriting = false;
-      // An ArrayDeque never shrinks, so replace it to free its memory.
+      // An ArrayDeque never shrinks, so replace both to free their memory.
       queue = new ArrayDeque<>(0);
-    } else {
-      writeStartNanos = OptionalLong.of(System.nanoTime());
+      responses = new ArrayDeque<>(0);
     }
-    return batch;
+    return !isWriting;
+  }
+
+  private synchronized Batch take() {
+    writeStartNanos = OptionalLong.of(System.nanoTime());
+    return remove(WRITE_BYTES);
   }
 
   private synchronized Optional<Runnable> takeAfterLast() {
@@ -282,24 +357,21 @@ public final class FrameWriter implements AutoCloseable {
     return onWritten;
   }
 
-  private void write(List<byte[]> batch) throws IOException {
-    int size = sizeOf(batch);
+  private void write(Batch batch) throws IOException {
+    // The sink joins several frames into a copy, which it holds for as long as the write blocks.
+    long copyBytes = batch.frames().size() > 1 ? batch.size() : 0;
+    charge(0, copyBytes);
     try {
-      sink.write(batch);
+      sink.write(batch.frames());
     } finally {
-      charge(-size);
-      memory.ifPresent(reservation -> reservation.onWritten(batch));
+      charge(-batch.responseMemory(), -batch.eventMemory() - copyBytes);
+      memory.ifPresent(reservation -> reservation.onWritten(batch.frames()));
       synchronized (this) {
-        bytes -= size;
-        unreadBytes = Math.max(0, unreadBytes - size);
+        bytes -= batch.size();
+        unreadBytes = Math.max(0, unreadBytes - batch.size());
         writeStartNanos = OptionalLong.empty();
         notifyAll();
       }
-    }
-    if (size >= WRITE_BYTES && Thread.currentThread().isVirtual()) {
-      // Pause so that other virtual threads can run. A socket's buffer accepts megabytes before a
-      // write blocks, so this thread could otherwise occupy its carrier for a long time.
-      LockSupport.parkNanos(1);
     }
   }
 

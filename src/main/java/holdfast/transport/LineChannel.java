@@ -1,15 +1,15 @@
 package holdfast.transport;
 
 import holdfast.api.service.ClientChannel;
+import holdfast.quota.LifeCycle;
+import holdfast.quota.Quota;
 import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.budget.LinePacer;
 import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.SecuredSocket;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -39,7 +39,7 @@ final class LineChannel implements ClientChannel {
   private final ConnectionBudget.Reservation reservation;
   private final MeteredInput input;
   private final FrameWriter writer;
-  private final LinePacer.Pace pace;
+
   private final String remote;
   private final String origin;
 
@@ -48,7 +48,6 @@ final class LineChannel implements ClientChannel {
 
   private final AtomicReference<Optional<String>> closeReason =
       new AtomicReference<>(Optional.empty());
-  private final CountDownLatch closed = new CountDownLatch(1);
 
   /// The time by which the connection must be closed. Empty until the connection starts to close.
   private volatile OptionalLong closeAtNanos = OptionalLong.empty();
@@ -57,8 +56,7 @@ final class LineChannel implements ClientChannel {
       SecuredSocket socket,
       ConnectionBudget.Reservation reservation,
       LineServer.Settings settings,
-      int lineBytesMax,
-      LinePacer pacer) {
+      int lineBytesMax) {
     this.socket = socket;
     this.reservation = reservation;
     this.input = new MeteredInput(socket, reservation, lineBytesMax, settings.idleMax());
@@ -68,7 +66,7 @@ final class LineChannel implements ClientChannel {
             settings.queueBytesMax(),
             task -> WRITERS.newThread(task).start(),
             reservation);
-    this.pace = pacer.newPace();
+
     this.remote = Origin.address(socket.socket());
     this.origin = Origin.of(socket.socket());
   }
@@ -95,17 +93,17 @@ final class LineChannel implements ClientChannel {
       log.error("internal error: closed the connection from {}", remote, e);
     } finally {
       input.release();
-      handler.onClosed(closeReason.get().orElse("connection closed"));
+      String why = closeReason.get().orElse("connection closed");
+      log.debug("client {} disconnected: {}", remote, why);
+      handler.onClosed(why);
     }
   }
 
   private void readLines(LineHandler handler) throws IOException {
     LineReader.Result next = input.readLine();
     while (next instanceof LineReader.Line(byte[] line) && !isClosed()) {
-      long startNanos = System.nanoTime();
-      handler.onLine(line);
-      pace.onWork(System.nanoTime() - startNanos);
-      pace.onLine(line.length, reservation.isAuthenticated());
+      handle(handler, line);
+
       if (isClosed()) {
         return;
       }
@@ -121,9 +119,13 @@ final class LineChannel implements ClientChannel {
     }
     byte[] unterminatedLine = input.rest();
     if (unterminatedLine.length > 0 && handler.acceptsUnterminatedLine()) {
-      handler.onLine(unterminatedLine);
+      handle(handler, unterminatedLine);
     }
     handler.onEnd();
+  }
+
+  private void handle(LineHandler handler, byte[] line) {
+    reservation.handleRequest(line.length, () -> handler.onLine(line));
   }
 
   /// Discards input until the connection is closed. Closing a socket with unread input would reset
@@ -133,15 +135,12 @@ final class LineChannel implements ClientChannel {
     try {
       byte[] discarded = new byte[DISCARD_BYTES];
       for (int count = 0; count >= 0; count = socket.in().read(discarded)) {
-        pace.onLine(count, false);
+        reservation.awaitInput();
       }
       endDirection();
-      closed.await();
+      lifeCycle().await(LifeCycle.State.CLOSED);
     } catch (IOException e) {
       close(String.valueOf(e.getMessage()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      close();
     }
   }
 
@@ -155,6 +154,11 @@ final class LineChannel implements ClientChannel {
   @Override
   public boolean send(byte[] frame) {
     return writer.send(frame);
+  }
+
+  @Override
+  public boolean sendEvent(byte[] frame) {
+    return writer.sendEvent(frame);
   }
 
   @Override
@@ -175,8 +179,8 @@ final class LineChannel implements ClientChannel {
   // ---- closing
 
   @Override
-  public boolean isClosed() {
-    return writer.isFinishing();
+  public LifeCycle lifeCycle() {
+    return reservation.lifeCycle();
   }
 
   @Override
@@ -241,7 +245,6 @@ final class LineChannel implements ClientChannel {
     closeReason.updateAndGet(first -> first.or(() -> Optional.of(why)));
     writer.close();
     reservation.close();
-    closed.countDown();
   }
 
   // ---- properties
@@ -264,5 +267,10 @@ final class LineChannel implements ClientChannel {
   @Override
   public Memory memory() {
     return reservation;
+  }
+
+  @Override
+  public Quota quota() {
+    return reservation.quota();
   }
 }

@@ -27,7 +27,7 @@ public interface LineHandler {
   /// Called last, once the connection is closed.
   ///
   /// @param why the reason, for the log
-  void onClosed(String why);
+  default void onClosed(String why) {}
 
   /// Returns whether `onLine` is also called for a final line that has no newline. Must return
   /// false if a truncated line could be mistaken for a complete line.

@@ -2,7 +2,6 @@ package holdfast.transport;
 
 import holdfast.api.service.ClientChannel;
 import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.budget.LinePacer;
 import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.SecuredSocket;
 import holdfast.transport.tls.TlsPort;
@@ -45,7 +44,7 @@ public final class LineServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LineServer.class);
 
   private final Settings settings;
-  private final LinePacer pacer = new LinePacer();
+
   private final Map<Socket, Thread> threads = new ConcurrentHashMap<>();
   private final Set<LineChannel> channels = ConcurrentHashMap.newKeySet();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -77,8 +76,7 @@ public final class LineServer implements AutoCloseable {
                   ? settings.idleMax()
                   : MeteredInput.LINE_TIMEOUT;
           SecuredSocket secured = secure(socket, reservation, first);
-          LineChannel channel =
-              new LineChannel(secured, reservation, settings, lineBytesMax, pacer);
+          LineChannel channel = new LineChannel(secured, reservation, settings, lineBytesMax);
           boolean isPlainRejected =
               secured.tls().isEmpty()
                   && settings.tls().filter(tls -> !tls.allowsPlain(socket)).isPresent();
@@ -97,7 +95,7 @@ public final class LineServer implements AutoCloseable {
           } catch (SocketTimeoutException e) {
             secured = SecuredSocket.plain(socket);
           }
-          LineChannel channel = new LineChannel(secured, reservation, settings, 0, pacer);
+          LineChannel channel = new LineChannel(secured, reservation, settings, 0);
           channel.closeAfterFlush(frame, REJECTION_TIMEOUT);
           run(channel, channel::drain);
         });

@@ -1,16 +1,16 @@
 package holdfast.transport;
 
+import holdfast.quota.LifeCycle;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.tls.SecuredSocket;
 import java.io.FilterInputStream;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
 
 /// Reads the lines of one client. Charges the read buffer to the connection's reservation, stops
-/// reading while memory is low, and tracks the client's read deadlines. Owned by the connection's
-/// thread, except for `timeoutReason` and `setSilenceMax`.
+/// reading while memory is low or the client is over its quota, and tracks the client's read
+/// deadlines. Owned by the connection's thread, except for `timeoutReason` and `setSilenceMax`.
 final class MeteredInput {
   /// Time allowed for the first line, and for each line of an unauthenticated client.
   static final Duration LINE_TIMEOUT = Duration.ofSeconds(60);
@@ -97,12 +97,15 @@ final class MeteredInput {
   }
 
   private int readMetered(byte[] bytes, int offset, int length) throws IOException {
+    charge(lines.bufferBytes());
+    if (lines.remainingBytes() > 0) {
+      awaitQuota();
+    }
     if (!hasLineDeadline
         && (!hasLine || (lines.remainingBytes() > 0 && !reservation.isAuthenticated()))) {
       lineStartNanos = System.nanoTime();
       hasLineDeadline = true;
     }
-    charge(lines.bufferBytes());
     awaitMemory();
     readingSinceNanos = System.nanoTime();
     isReading = true;
@@ -113,6 +116,17 @@ final class MeteredInput {
     }
   }
 
+  /// Waits for the quota in the middle of a line. Otherwise a client could keep this thread busy
+  /// with lines that arrive one byte at a time. The wait does not count towards the line deadline.
+  private void awaitQuota() {
+    boolean hadDeadline = hasLineDeadline;
+    hasLineDeadline = false;
+    long elapsedNanos = System.nanoTime() - lineStartNanos;
+    reservation.awaitInput();
+    lineStartNanos = System.nanoTime() - elapsedNanos;
+    hasLineDeadline = hadDeadline;
+  }
+
   private void charge(int bufferBytes) {
     if (bufferBytes != chargedBytes) {
       reservation.add(bufferBytes - chargedBytes);
@@ -120,14 +134,10 @@ final class MeteredInput {
     }
   }
 
-  private void awaitMemory() throws InterruptedIOException {
-    try {
-      while (!reservation.allowsInput(lines.bufferBytes()) && !socket.isClosed()) {
-        Thread.sleep(MEMORY_POLL_INTERVAL);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted while waiting for memory");
+  private void awaitMemory() {
+    boolean isOpen = true;
+    while (isOpen && !reservation.allowsInput(lines.bufferBytes())) {
+      isOpen = reservation.lifeCycle().park(LifeCycle.State.CLOSED, MEMORY_POLL_INTERVAL.toNanos());
     }
   }
 }

@@ -37,6 +37,7 @@ final class SettingsPageTest {
           ConfigKey.CLUSTER_SECRET,
           ConfigKey.REQUEST_TIMEOUT,
           ConfigKey.IDLE_TIMEOUT,
+          ConfigKey.QUOTA_TIME,
           ConfigKey.CONNECTIONS_MAX);
 
   @Test

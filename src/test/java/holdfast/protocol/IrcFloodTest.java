@@ -75,10 +75,10 @@ class IrcFloodTest {
         }
         client.send("PING 1");
         client.until("PONG holdfast :1");
-        long used = alone.server(1).clientMemoryBytes();
+        long used = alone.server(1).clientResources().get("bytes");
         assertTrue(used > 64 << 10, "only " + used + " bytes are charged");
       }
-      await().until(() -> alone.server(1).clientMemoryBytes(), used -> used == 0);
+      await().until(() -> alone.server(1).clientResources().get("bytes"), used -> used == 0);
     }
   }
 

@@ -56,6 +56,8 @@ public final class TestServers implements AutoCloseable {
   /// Writing the default 56 MiB of zeros would be most of the cost of starting a server.
   private static final Preallocation SMALL_FILES = new Preallocation(1 << 20, 0);
 
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
   /// The defaults, except for cheap password hashes and small files.
   public static final Server.Dependencies CHEAP =
       with(InstantSource.system(), ChatLimits.defaults());
@@ -144,7 +146,8 @@ public final class TestServers implements AutoCloseable {
             HASH_KIB,
             push,
             Scrubber.Settings.DEFAULT,
-            SMALL_FILES);
+            SMALL_FILES,
+            HEAP_BYTES);
     return start(directory, FreePorts.take(2 * count), Collections.nCopies(count, dependencies));
   }
 
@@ -153,7 +156,13 @@ public final class TestServers implements AutoCloseable {
       throws Exception {
     var dependencies =
         new Server.Dependencies(
-            clock, ChatLimits.defaults(), HASH_KIB, push, Scrubber.Settings.DEFAULT, SMALL_FILES);
+            clock,
+            ChatLimits.defaults(),
+            HASH_KIB,
+            push,
+            Scrubber.Settings.DEFAULT,
+            SMALL_FILES,
+            HEAP_BYTES);
     return start(directory, FreePorts.take(2), List.of(dependencies), settings);
   }
 
@@ -166,7 +175,24 @@ public final class TestServers implements AutoCloseable {
             HASH_KIB,
             PushSender.Settings.DEFAULT,
             scrub,
-            SMALL_FILES);
+            SMALL_FILES,
+            HEAP_BYTES);
+    return start(
+        directory, FreePorts.take(2 * count), Collections.nCopies(count, dependencies), settings);
+  }
+
+  /// Starts servers that size the memory budget of their connections for a heap of `heapBytes`.
+  static TestServers startWithHeap(Path directory, int count, long heapBytes, String... settings)
+      throws Exception {
+    var dependencies =
+        new Server.Dependencies(
+            InstantSource.system(),
+            ChatLimits.defaults(),
+            HASH_KIB,
+            PushSender.Settings.DEFAULT,
+            Scrubber.Settings.DEFAULT,
+            SMALL_FILES,
+            heapBytes);
     return start(
         directory, FreePorts.take(2 * count), Collections.nCopies(count, dependencies), settings);
   }
@@ -185,7 +211,8 @@ public final class TestServers implements AutoCloseable {
         HASH_KIB,
         PushSender.Settings.DEFAULT,
         Scrubber.Settings.DEFAULT,
-        SMALL_FILES);
+        SMALL_FILES,
+        HEAP_BYTES);
   }
 
   private static TestServers start(

@@ -150,11 +150,6 @@ final class WordsProtocol implements LineHandler, ClientProtocol {
   }
 
   @Override
-  public void onClosed(String why) {
-    session.onClosed(why);
-  }
-
-  @Override
   public byte[] event(SharedEvent event) {
     return event.encode(Format.INSTANCE);
   }

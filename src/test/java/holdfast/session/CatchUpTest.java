@@ -10,6 +10,8 @@ import holdfast.api.EventCursor;
 import holdfast.api.service.ClientChannel;
 import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
+import holdfast.quota.LifeCycle;
+import holdfast.quota.Quota;
 import holdfast.session.limits.RateLimits;
 import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
@@ -50,7 +52,8 @@ final class CatchUpTest {
 
   /// The network: records what the client receives.
   private static final class FakeChannel implements ClientChannel {
-    private final Memory memory = new ConnectionBudget(1 << 20, 1 << 20).open("");
+    private final ConnectionBudget.Reservation memory =
+        new ConnectionBudget(1 << 20, 1 << 20).open("");
     private final List<String> texts = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> lastFrame = new CompletableFuture<>();
     private final CompletableFuture<Void> closeSeen = new CompletableFuture<>();
@@ -109,6 +112,16 @@ final class CatchUpTest {
     @Override
     public Memory memory() {
       return memory;
+    }
+
+    @Override
+    public LifeCycle lifeCycle() {
+      return memory.lifeCycle();
+    }
+
+    @Override
+    public Quota quota() {
+      return memory.quota();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package holdfast.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,12 +18,16 @@ import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
+import holdfast.chat.model.Digest;
 import holdfast.chat.model.Outcome;
+import holdfast.chat.model.RequestKey;
 import holdfast.session.limits.RateLimits;
 import holdfast.transport.budget.ConnectionBudget;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,21 +60,27 @@ final class ClientConnectionTest {
   }
 
   private final Plain plain = new Plain();
-  private final List<String> sent = new ArrayList<>();
+  private final List<String> sent = new CopyOnWriteArrayList<>();
   private final ClientChannel channel = mock(ClientChannel.class);
-  private final ResultCounts responseCounts = new ResultCounts();
+  private final ClientConnections connections = new ClientConnections(new FlushQueue());
+
+  private final ConnectionBudget budget = new ConnectionBudget(1 << 20, 1 << 20);
+  private final ConnectionBudget.Reservation reservation = budget.open("");
 
   @BeforeEach
   void openChannel() {
-    when(channel.memory()).thenReturn(new ConnectionBudget(1 << 20, 1 << 20).open(""));
+    when(channel.memory()).thenReturn(reservation);
+    when(channel.lifeCycle()).thenReturn(reservation.lifeCycle());
+    when(channel.isClosed()).thenAnswer(_ -> !reservation.lifeCycle().isOpen());
+    when(channel.quota()).thenReturn(reservation.quota());
     when(channel.send(any()))
         .thenAnswer(call -> sent.add(new String(call.<byte[]>getArgument(0), UTF_8)));
+    when(channel.sendEvent(any())).thenCallRealMethod();
   }
 
   private ClientConnection connection(ClientProtocol protocol) {
     RateLimits limits = new RateLimits();
-    return new ClientConnection(
-        1, channel, protocol, limits.allowance("here"), new FlushQueue(), responseCounts);
+    return connections.open(channel, protocol, limits.allowance("here"), _ -> {});
   }
 
   @Test
@@ -87,12 +98,15 @@ final class ClientConnectionTest {
   @Test
   void eventsFollowTheResponseToTheWriteThatCausedThem() {
     ClientConnection connection = connection(plain);
-    WriteReply reply = new NoReply();
-    connection.holdEvents(reply);
-    connection.push(new SharedEvent(TYPING));
+    LocalClient client = new LocalClient(connection, _ -> {});
+    RequestKey key = new RequestKey(1, Optional.empty(), "a", Digest.of(new byte[0]));
+    WriteReply reply = client.track(key, new NoReply(), _ -> {});
+    reply.appliedButNotAcked();
+    client.push(new SharedEvent(TYPING));
+
     assertEquals(List.of(), sent);
     connection.pushError(ErrorCode.SHUTTING_DOWN, "connect to another server");
-    connection.releaseEvents(reply);
+    reply.applied(new Outcome.Done(1), false, OptionalInt.of(3));
     assertEquals(List.of("SHUTTING_DOWN\n", "event\n"), sent);
   }
 
@@ -112,7 +126,49 @@ final class ClientConnectionTest {
     responder.ok(new OkPayload.Empty());
     assertTrue(responder.connection().hasNoOpenRequests());
     assertEquals(List.of(), sent);
-    assertEquals(1, responseCounts.totals().get("OK"));
+    assertEquals(1, connections.responseCounts().totals().get("OK"));
+  }
+
+  @Test
+  void failedRequestIsRejectedAndLaterOnesStillRun() {
+    ClientConnection connection = connection(plain);
+    begin(connection, 1)
+        .runInBackground(() -> {
+          throw new NoClassDefFoundError("on purpose");
+        });
+    Responder next = begin(connection, 1);
+    next.run(() -> next.ok(new OkPayload.Empty()));
+    await().until(connection::hasNoOpenRequests);
+    assertEquals(List.of("Rejected", "Ok"), sent);
+  }
+
+  @Test
+  void closingReleasesQueuedRequestsAtOnceAndTheRunningOneWhenItEnds() {
+    ClientConnection connection = connection(plain);
+    CompletableFuture<Void> started = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    Responder running = begin(connection, 10_000);
+    running.runInBackground(() -> {
+      started.complete(null);
+      released.join();
+      running.ok(new OkPayload.Empty());
+    });
+    started.join();
+    begin(connection, 200_000).runInBackground(() -> sent.add("ran after the close"));
+    assertTrue(budget.used() > 400_000);
+
+    reservation.close();
+    assertTrue(budget.used() > 10_000 && budget.used() < 100_000, "used " + budget.used());
+    assertTrue(connections.isEmpty());
+
+    released.complete(null);
+    await().until(() -> budget.used() == 0);
+    assertEquals(List.of(), sent);
+  }
+
+  private static Responder begin(ClientConnection connection, int bytes) {
+    return connection.beginRequest(
+        bytes, response -> response.getClass().getSimpleName().getBytes(UTF_8));
   }
 
   private static final class NoReply implements WriteReply {

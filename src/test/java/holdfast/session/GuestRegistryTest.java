@@ -48,7 +48,7 @@ final class GuestRegistryTest {
   private ApplyResult enter(String name) {
     Command enter = new Command.EnterAsGuest(chat.now(), key(Optional.of(name)));
     ApplyResult applied = chat.apply(enter);
-    registry.onApplied(new AppliedEntry(chat.lastId(), chat.lastId(), enter, applied, 1));
+    registry.onApplied(new AppliedEntry(chat.lastId(), chat.lastId(), enter, applied, 1, 0));
     return applied;
   }
 

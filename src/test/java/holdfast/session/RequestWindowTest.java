@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.transport.budget.ConnectionBudget;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 final class RequestWindowTest {
@@ -15,14 +14,14 @@ final class RequestWindowTest {
 
   private final ConnectionBudget budget = new ConnectionBudget(100 << 20, 100 << 20);
   private final ConnectionBudget.Reservation reservation = budget.open("home");
-  private final AtomicBoolean isClosed = new AtomicBoolean();
-  private final RequestWindow window = new RequestWindow(reservation, isClosed::get);
 
-  private int fill(int lineBytes) {
+  private final RequestWindow window = new RequestWindow(reservation, reservation.lifeCycle());
+
+  private int fill(int bytes) {
     int open = 0;
     while (window.hasCapacity()) {
       assertTrue(open < OPEN_MAX, "the window never closes");
-      window.beginRequest(lineBytes);
+      window.add(1, 0, bytes);
       open++;
     }
     return open;
@@ -30,17 +29,17 @@ final class RequestWindowTest {
 
   @Test
   void unauthenticatedClientHasASmallWindow() {
-    int open = fill(1_000);
+    int open = fill(2_500);
     assertTrue(open < 30, "open " + open);
     reservation.markAuthenticated(1);
     assertTrue(window.hasCapacity());
-    assertEquals(1_024, open + fill(1_000));
+    assertEquals(1_024, open + fill(2_500));
   }
 
   @Test
   void readerWaitsUntilARequestCompletesOrTheConnectionCloses() throws InterruptedException {
-    for (Runnable end : List.<Runnable>of(() -> window.end(1), () -> isClosed.set(true))) {
-      fill(1_000);
+    for (Runnable end : List.<Runnable>of(() -> window.add(-1, 0, -2_500), reservation::close)) {
+      fill(2_500);
       Thread reader = Thread.startVirtualThread(window::awaitCapacity);
       await().until(() -> reader.getState() == Thread.State.TIMED_WAITING);
       end.run();
@@ -49,26 +48,14 @@ final class RequestWindowTest {
   }
 
   @Test
-  void waitingReadsAreChargedForTheirThreads() {
-    reservation.markAuthenticated(1);
-    int open = 0;
-    while (window.hasCapacity()) {
-      assertTrue(open < OPEN_MAX, "the window never closes");
-      window.beginRequest(100);
-      window.beginRead();
-      open++;
-    }
-    assertTrue(budget.used() > open * 3_000L, open + " reads use " + budget.used());
-  }
-
-  @Test
   void longRequestsHitTheByteLimitBeforeTheCountLimit() {
     reservation.markAuthenticated(1);
-    int open = fill(100_000);
+    int open = fill(300_000);
     assertTrue(open < 30, "open " + open);
-    window.end(1);
+    window.add(-1, 0, -300_000);
+    reservation.releaseUnused();
     assertTrue(window.hasCapacity());
-    window.end(open - 1);
+    window.add(1 - open, 0, (1 - open) * 300_000L);
     reservation.releaseUnused();
     assertTrue(budget.used() < 10_000, "used " + budget.used());
   }

@@ -50,6 +50,7 @@ final class Client {
     private final WriteSession session = new WriteSession();
     private long latestArrival;
     private long latestReply;
+    private boolean isDropped;
 
     private Connection(ServerProcess process) {
       this.process = process;
@@ -81,6 +82,9 @@ final class Client {
 
     /// Delivers a response, unless the client has closed the connection by then.
     void toClient(Consumer<Client> onArrival) {
+      if (isDropped) {
+        return;
+      }
       latestReply = Math.max(latestReply, wireTime());
       world
           .scheduler()
@@ -296,7 +300,10 @@ final class Client {
   /// Closes the connection and reconnects. Any write without a response may still take effect.
   private void reconnect(Optional<InFlight> failed) {
     Connection over = connection.orElseThrow();
-    over.toServer(process -> process.driver().pendingWrites().drop(over.session));
+    over.toServer(process -> {
+      over.isDropped = true;
+      process.driver().pendingWrites().drop(over.session);
+    });
     connection = Optional.empty();
     for (InFlight write : inFlight) {
       write.surelyNotDone &= failed.isPresent() && failed.get() == write;

@@ -34,6 +34,12 @@ final class FrameWriterTest {
     return (number + "x".repeat(bytes) + "\n").getBytes(UTF_8);
   }
 
+  private static boolean sendEvent(FrameWriter writer, byte[] frame) {
+    boolean isQueued = writer.sendEvent(frame);
+    writer.flush();
+    return isQueued;
+  }
+
   /// Signed-in receivers whose writing tasks run only in `writeAll`.
   private static final class Listeners implements FrameWriter.Sink {
     private final ConnectionBudget budget = new ConnectionBudget(16 << 20, 8 << 20);
@@ -78,7 +84,7 @@ final class FrameWriterTest {
     long idle = listeners.budget.used();
     for (int i = 0; i < 200; i++) {
       byte[] event = frame(i, 4_000);
-      listeners.writers.forEach(writer -> assertTrue(send(writer, event)));
+      listeners.writers.forEach(writer -> assertTrue(sendEvent(writer, event)));
     }
     listeners.writers.getFirst().close();
     listeners.writers.getLast().finish(frame(0, 10), true, () -> {});
@@ -91,7 +97,7 @@ final class FrameWriterTest {
   void equalButDistinctFramesAreCountedSeparately() {
     Listeners listeners = new Listeners(300);
     for (int i = 0; i < 20; i++) {
-      listeners.writers.forEach(writer -> send(writer, frame(0, 4_000)));
+      listeners.writers.forEach(writer -> sendEvent(writer, frame(0, 4_000)));
     }
     assertTrue(listeners.evicted > 0);
     listeners.writeAll();

@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /// The session of one client connection. It starts requests in the order of their submission, and
-/// responds to each exactly once. Responses to writes keep that order; responses to reads are sent
-/// as soon as they are ready.
+/// responds to each exactly once, unless the connection closes first. Responses to writes keep that
+/// order; responses to reads are sent as soon as they are ready. The session ends with the
+/// channel's life cycle.
 ///
 /// Requests must be submitted on the connection's own thread, and submitting may block. Each
 /// request comes with an encoder, which converts the response to the bytes to send, or to an empty
@@ -72,9 +73,4 @@ public interface ChatSession {
   /// Called when the server closes this connection to reclaim its memory. Returns the final bytes
   /// to send.
   byte[] onEvicted();
-
-  /// Called once the connection is closed. No other call follows.
-  ///
-  /// @param reason the text for the log
-  void onClosed(String reason);
 }

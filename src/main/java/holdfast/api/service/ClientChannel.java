@@ -1,5 +1,7 @@
 package holdfast.api.service;
 
+import holdfast.quota.LifeCycle;
+import holdfast.quota.Quota;
 import java.time.Duration;
 
 /// The connection to one client, with its bounded send queue and its memory accounting.
@@ -14,15 +16,20 @@ public interface ClientChannel {
   /// Returns whether the client uses TLS.
   boolean isEncrypted();
 
-  /// Queues a whole frame for the next [#flush]. Returns false, and sends no part of the frame, if
-  /// the queue would exceed its limit or the connection is closing.
+  /// Queues a response for the next [#flush]. Returns false, and sends no part of the frame, if the
+  /// queue would exceed its limit or the connection is closing.
   boolean send(byte[] frame);
 
-  /// Queues a non-essential frame, and returns whether it was queued. The frame is not queued in
+  /// Queues an event like [#send]. See [Memory#addEvents] for the difference.
+  default boolean sendEvent(byte[] frame) {
+    return send(frame);
+  }
+
+  /// Queues a non-essential event, and returns whether it was queued. The frame is not queued in
   /// the cases described in [#send], or if memory is low and the connection has used up its quota.
   /// The caller can then drop the frame or offer it again later.
   default boolean offer(byte[] frame) {
-    return send(frame);
+    return sendEvent(frame);
   }
 
   /// Starts writing the queued frames, on another thread.
@@ -36,7 +43,20 @@ public interface ClientChannel {
 
   /// Returns whether the connection is closed or closing. If so, nothing more can be sent, and
   /// further input should be ignored.
-  boolean isClosed();
+  default boolean isClosed() {
+    return !lifeCycle().isOpen();
+  }
+
+  /// Returns whether the client has stopped waiting for its responses. Unlike [#isClosed], this
+  /// method may read from the socket.
+  default boolean isAbandoned() {
+    return isClosed();
+  }
+
+  LifeCycle lifeCycle();
+
+  /// Returns the quota that this connection uses now.
+  Quota quota();
 
   /// Closes the connection gracefully, without blocking. The queued frames are sent, followed by
   /// `last`, which may exceed the queue's limit. Remaining input is then drained, so that a TCP
@@ -62,6 +82,13 @@ public interface ClientChannel {
   interface Memory {
     /// Adds `bytes` to the memory in use. A negative value releases memory.
     void add(long bytes);
+
+    /// Adds memory like [#add], but for events. Other users cause them, so they do not count
+    /// towards the account's share.
+    void addEvents(long bytes);
+
+    /// Returns whether another request may be read while those in flight hold `bytes`.
+    boolean allowsRequests(long bytes);
 
     /// Returns whether one of the connection's queues may grow to `bytes`. A queue may exceed the
     /// connection's quota only while the server has memory to spare.

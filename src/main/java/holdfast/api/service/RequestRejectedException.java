@@ -92,4 +92,9 @@ public final class RequestRejectedException extends Exception {
           false;
     };
   }
+
+  /// Returns the rejection of a request whose connection has closed. No client receives it.
+  public static RequestRejectedException closed() {
+    return new RequestRejectedException(ErrorCode.SHUTTING_DOWN, "the connection is closed");
+  }
 }

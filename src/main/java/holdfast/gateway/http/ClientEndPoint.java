@@ -1,5 +1,6 @@
 package holdfast.gateway.http;
 
+import holdfast.quota.LifeCycle;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.budget.Origin;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.http2.HTTP2Session;
 import org.eclipse.jetty.io.Connection;
@@ -65,7 +65,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   private final boolean mayBePlain;
   private final Optional<String> rejection;
   private final ConnectionBudget.Reservation reservation;
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
   private final Runnable turn = this::runTurn;
   private final AtomicBoolean mayRead = new AtomicBoolean();
 
@@ -314,7 +314,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   /// Runs `action` when the socket is closed, or at once if it is already closed. The action must
   /// not block.
   public void whenClosed(Runnable action) {
-    CompletableFuture<Void> _ = closed.thenRun(action);
+    reservation.lifeCycle().when(LifeCycle.State.CLOSED, action);
   }
 
   @Override
@@ -322,7 +322,7 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     jetty.reads(true).cancel(origin, turn);
     jetty.reads(false).cancel(origin, turn);
     reservation.close();
-    closed.complete(null);
+
     super.onClose(cause);
   }
 }

@@ -247,6 +247,15 @@ public final class Exchange {
     }
   }
 
+  /// Runs `action` if the request fails, or its connection closes. The action must not block. On
+  /// HTTP/1, the response must close the connection, which keeps the action until then.
+  public void whenAborted(Runnable action) {
+    request.addFailureListener(_ -> action.run());
+    if (!isHttp2) {
+      connection.whenClosed(action);
+    }
+  }
+
   // ---- the response
 
   /// Sets a header of the response.

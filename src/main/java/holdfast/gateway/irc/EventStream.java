@@ -1,7 +1,6 @@
 package holdfast.gateway.irc;
 
 import holdfast.api.EventCursor;
-import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
 import holdfast.api.service.SharedEvent;
 import holdfast.gateway.irc.Reply.RejectedException;
@@ -199,10 +198,12 @@ final class EventStream {
           }
           // The user joined the room from another of their clients. Send this client the room's
           // topic and member names after the JOIN line.
-          client.sendUnsolicited(reply -> {
-            reply.awaitEvents(() -> {});
-            new RoomCommands(reply).topicAndNames(room.room());
-          });
+          client.sendUnsolicited(
+              0,
+              reply -> {
+                reply.awaitEvents(() -> {});
+                new RoomCommands(reply).topicAndNames(room.room());
+              });
         } else if (client.has(Capability.AWAY_NOTIFY)) {
           away = client.shared().profiles().of(room.username()).away();
         }
@@ -238,7 +239,7 @@ final class EventStream {
       client.chargeState();
     }
     if (isNewer && client.has(Capability.READ_MARKER)) {
-      client.sendUnsolicited(reply -> client.markers().show(reply, conversation));
+      client.sendUnsolicited(0, reply -> client.markers().show(reply, conversation));
     }
     return NOTHING;
   }
@@ -251,13 +252,11 @@ final class EventStream {
     lookUp(
         conversation,
         event.seq(),
+        event.text().length(),
         message -> {
           Map<String, String> tags =
               Map.of(
-                  "time",
-                  ServerLine.time(event.edited()),
-                  "+draft/reply",
-                  id(conversation, message));
+                  "time", ServerLine.time(event.edited()), "+draft/reply", message.id().toString());
           return EventLines.of(client)
               .plain(conversation, message.sender(), "NOTICE", "(edited) " + event.text())
               .stream()
@@ -277,6 +276,7 @@ final class EventStream {
       lookUp(
           event.conversation(),
           event.seqs().getLast(),
+          reasonLength(event),
           last -> List.of(new ServerLine(source, "NOTICE", target, deletion(event, last))));
       return List.of();
     }
@@ -286,16 +286,20 @@ final class EventStream {
                 ? new ServerLine(source, "REDACT", target, id)
                 : new ServerLine(source, "REDACT", target, id, event.reason().get());
     return event.seqs().stream()
-        .flatMap(seq -> withId(event.conversation(), seq, redact).stream())
+        .flatMap(seq -> withId(event.conversation(), seq, reasonLength(event), redact).stream())
         .toList();
+  }
+
+  private static int reasonLength(ServerEvent.MessageDeleted event) {
+    return event.reason().map(String::length).orElse(0);
   }
 
   /// Returns the text of the notice that reports a deletion to a client without
   /// `draft/message-redaction`. Such a client keeps displaying the deleted message.
-  private String deletion(ServerEvent.MessageDeleted event, OkPayload.HistoryMessage last) {
+  private String deletion(ServerEvent.MessageDeleted event, MessageId.Shown last) {
     int count = event.seqs().size();
     String whose = last.sender().equals(event.by()) ? "my" : last.sender() + "'s";
-    long minutes = Duration.ofMillis(client.session().clusterTime() - last.time()).toMinutes();
+    long minutes = Duration.ofMillis(client.session().clusterTime() - last.id().time()).toMinutes();
     return "(deleted) %s from %s ago%s"
         .formatted(
             count == 1 ? whose + " message" : count + " messages, the last",
@@ -316,6 +320,7 @@ final class EventStream {
     return withId(
         event.conversation(),
         event.seq(),
+        event.emoji().length(),
         id ->
             line.tagged(
                 Map.of("account", event.username(), "+draft/reply", id, kind, event.emoji())));
@@ -326,36 +331,60 @@ final class EventStream {
     return new ServerLine(client.shared().source(sender), "TAGMSG", target);
   }
 
-  private String id(String conversation, OkPayload.HistoryMessage message) {
-    return MessageId.of(conversation, client.nick(), message.seq(), message.time()).toString();
-  }
-
   /// Builds a line that refers to a message by its msgid. Events identify a message only by its
   /// `seq`. If the msgid is in the cache of recent messages, returns the line. Otherwise returns an
   /// empty list, looks up the message in the background, and sends the line then.
   private List<ServerLine> withId(
-      String conversation, long seq, Function<String, ServerLine> line) {
+      String conversation, long seq, int textLength, Function<String, ServerLine> line) {
     Optional<MessageId.Shown> known =
         client.shared().recent().find(conversation, client.nick(), seq);
     if (known.isEmpty()) {
-      lookUp(conversation, seq, message -> List.of(line.apply(id(conversation, message))));
+      lookUp(
+          conversation, seq, textLength, message -> List.of(line.apply(message.id().toString())));
     }
     return known.map(shown -> List.of(line.apply(shown.id().toString()))).orElse(List.of());
   }
 
   /// Looks up a message in the background, passes it to the function `lines`, and sends the result
   /// to the client. The function is called even if the message is marked as deleted.
+  ///
+  /// @param textLength the number of characters that `lines` holds
   private void lookUp(
-      String conversation, long seq, Function<OkPayload.HistoryMessage, List<ServerLine>> lines) {
-    client.sendUnsolicited(reply -> {
-      try {
-        new History(reply, conversation)
-            .atOrBefore(seq)
-            .filter(message -> message.seq() == seq)
-            .ifPresent(message -> lines.apply(message).forEach(reply::line));
-      } catch (RejectedException _) {
-        // The client has left the room meanwhile.
-      }
-    });
+      String conversation,
+      long seq,
+      int textLength,
+      Function<MessageId.Shown, List<ServerLine>> lines) {
+    client.sendUnsolicited(
+        textLength,
+        reply ->
+            client
+                .shared()
+                .recent()
+                .find(conversation, client.nick(), seq)
+                .or(() -> read(reply, conversation, seq))
+                .ifPresent(message -> lines.apply(message).forEach(reply::line)));
+  }
+
+  /// Reads a message and caches it. Otherwise one event would cause a read for each of its
+  /// receivers.
+  private Optional<MessageId.Shown> read(Reply reply, String conversation, long seq) {
+    try {
+      Optional<MessageId.Shown> found =
+          new History(reply, conversation)
+              .atOrBefore(seq)
+              .filter(message -> message.seq() == seq)
+              .map(message ->
+                  new MessageId.Shown(
+                      MessageId.of(conversation, client.nick(), seq, message.time()),
+                      message.sender()));
+      found.ifPresent(message ->
+          client
+              .shared()
+              .recent()
+              .add(conversation, client.nick(), message.id(), message.sender()));
+      return found;
+    } catch (RejectedException _) {
+      return Optional.empty(); // The client has left the room meanwhile.
+    }
   }
 }

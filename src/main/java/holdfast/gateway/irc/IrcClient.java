@@ -3,6 +3,7 @@ package holdfast.gateway.irc;
 import holdfast.api.RequestHeader;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
+import holdfast.quota.LifeCycle;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -11,10 +12,9 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -37,8 +37,8 @@ final class IrcClient {
   /// Maximum number of queued tasks. A client is disconnected if it would exceed this limit.
   private static final int TASKS_MAX = 4_096;
 
-  /// Interval at which a waiting thread checks whether the connection is closed.
-  private static final long CHECK_MS = 200;
+  /// Maximum time that a command waits for queued tasks, which other users can cause at will.
+  private static final long TASKS_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final Logger log = LoggerFactory.getLogger(IrcClient.class);
 
@@ -62,7 +62,7 @@ final class IrcClient {
   private final Set<String> monitored = ConcurrentHashMap.newKeySet();
 
   /// Queued tasks that look up data for events. This queue's lock guards the queue and `hasThread`.
-  private final Queue<Runnable> tasks = new ArrayDeque<>(2);
+  private final Queue<Task> tasks = new ArrayDeque<>(2);
 
   private boolean hasThread;
 
@@ -79,6 +79,9 @@ final class IrcClient {
   /// The labeled reply in progress, if any. If the labeled command made a write, the events of that
   /// write are sent as part of this reply.
   private volatile Optional<Reply> labeledReply = Optional.empty();
+
+  /// @param bytes the task's memory, including the event that it holds
+  private record Task(Consumer<Reply> work, int bytes) {}
 
   /// The account that is signed in.
   ///
@@ -265,11 +268,11 @@ final class IrcClient {
 
   // ---- the thread
 
-  /// Runs a command on the calling thread, after the queued tasks.
+  /// Runs a command on the calling thread, after the queued tasks unless they take too long.
   void runCommand(Runnable command) {
     commandLock.lock();
     try {
-      runWaiting();
+      runWaiting(TASKS_NANOS_MAX);
       command.run();
     } finally {
       chargeState();
@@ -277,9 +280,12 @@ final class IrcClient {
     }
   }
 
-  /// Queues a task to run after the tasks that are already queued. The task may block, but this
-  /// method never blocks.
-  private void execute(Runnable task) {
+  /// Queues a task that sends lines to the client other than in reply to a command. The task may
+  /// make blocking requests to build those lines. This method never blocks.
+  ///
+  /// @param textLength the number of characters that `work` holds
+  void sendUnsolicited(int textLength, Consumer<Reply> work) {
+    Task task = new Task(work, TASK_BYTES + Character.BYTES * textLength);
     boolean isFull;
     synchronized (tasks) {
       isFull = tasks.size() >= TASKS_MAX;
@@ -294,14 +300,8 @@ final class IrcClient {
     if (isFull) {
       channel.close();
     } else {
-      channel.memory().add(TASK_BYTES);
+      channel.memory().addEvents(task.bytes());
     }
-  }
-
-  /// Queues a task that sends lines to the client other than in reply to a command. The task may
-  /// make blocking requests to build those lines. This method never blocks.
-  void sendUnsolicited(Consumer<Reply> work) {
-    execute(() -> new Reply(this, 0).run(work));
   }
 
   private void runAll() {
@@ -316,27 +316,32 @@ final class IrcClient {
     }
   }
 
-  /// Runs the tasks that are queued now. May only be called from a command or a task.
-  void runWaiting() {
+  /// Runs the tasks that are queued now, but starts none after `nanosMax`. May only be called from
+  /// a command or a task.
+  void runWaiting(long nanosMax) {
+    long startNanos = System.nanoTime();
+
     int count;
     synchronized (tasks) {
       count = tasks.size();
     }
-    for (int i = 0; i < count; i++) {
-      Runnable task;
+    for (int i = 0; i < count && System.nanoTime() - startNanos < nanosMax; i++) {
+      Task task;
       synchronized (tasks) {
         task = tasks.poll();
       }
       if (task == null) {
         return; // A nested `runWaiting` has run the remaining tasks.
       }
-      try {
-        task.run();
+      try (var _ = channel.quota().beginWork(channel.lifeCycle())) {
+        if (!channel.isClosed()) {
+          new Reply(this, 0).run(task.work());
+        }
       } catch (RuntimeException | Error e) {
         log.error("internal error: closed the connection of IRC client {}", channel.remote(), e);
         channel.close();
       } finally {
-        channel.memory().add(-TASK_BYTES);
+        channel.memory().addEvents(-task.bytes());
       }
     }
   }
@@ -356,17 +361,13 @@ final class IrcClient {
     if (!channel.isClosed()) {
       begin.accept(result);
     }
-    // Poll, because the session does not respond to all requests of a closed connection.
-    while (!result.isDone() && !channel.isClosed()) {
-      try {
-        return result.get(CHECK_MS, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException | ExecutionException _) {
-        // After a timeout, keep waiting. After a failure, the loop ends and `join` throws.
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        break;
-      }
+    Thread self = Thread.currentThread();
+    CompletableFuture<T> _ = result.whenComplete((_, _) -> LockSupport.unpark(self));
+    boolean isOpen = true;
+    while (isOpen && !result.isDone()) {
+      isOpen = channel.lifeCycle().park(LifeCycle.State.CLOSING, Long.MAX_VALUE);
     }
+
     result.cancel(false);
     return result.join();
   }
@@ -382,15 +383,24 @@ final class IrcClient {
     return ServerLine.encode(lines, capabilities);
   }
 
-  /// Sends a line now.
+  /// Sends an unsolicited line now.
   void send(ServerLine line) {
-    queue(List.of(line));
+    queue(List.of(line), true);
     channel.flush();
   }
 
   /// Queues lines for the next flush. Disconnects the client if its queue is full.
-  void queue(List<ServerLine> lines) {
-    if (!lines.isEmpty() && !channel.isClosed() && !channel.send(encode(lines))) {
+  ///
+  /// @param isUnsolicited whether the lines count as events; see `ClientChannel.Memory.addEvents`
+  void queue(List<ServerLine> lines, boolean isUnsolicited) {
+    if (lines.isEmpty() || channel.isClosed()) {
+      return;
+    }
+    byte[] frame = encode(lines);
+    if (!isUnsolicited) {
+      channel.quota().chargeFrame(frame.length);
+    }
+    if (!(isUnsolicited ? channel.sendEvent(frame) : channel.send(frame)) && !channel.isClosed()) {
       channel.close();
     }
   }

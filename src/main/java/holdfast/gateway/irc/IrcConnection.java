@@ -220,7 +220,6 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   public void onClosed(String why) {
     keepAlive.ifPresent(timer -> timer.cancel(false));
     client.onClosed();
-    session.onClosed(why);
   }
 
   @Override

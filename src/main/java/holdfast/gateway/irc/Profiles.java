@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The profiles that this server's IRC clients have set: user name, real name and away status. They
 /// are not replicated to other servers. Thread-safe.
@@ -15,7 +15,17 @@ final class Profiles {
   private final Map<String, Connected> accounts = new ConcurrentHashMap<>();
 
   /// An account with at least one client.
-  private record Connected(Set<IrcClient> clients, AwayRate awayRate) {}
+  ///
+  /// @param shown the client whose profile stands for the account. It is kept up to date, because
+  ///   the replica thread asks for the profile once per receiver of an event.
+  private record Connected(
+      Set<IrcClient> clients, AtomicReference<IrcClient> shown, AwayRate awayRate) {
+    synchronized void update() {
+      clients.stream()
+          .min(Comparator.comparing(client -> client.profile().away().isPresent()))
+          .ifPresent(shown::set);
+    }
+  }
 
   /// One client's profile. Control characters are removed, because some clients print them to a
   /// terminal.
@@ -37,10 +47,8 @@ final class Profiles {
 
   /// Returns an account's profile. An account with several clients is away only if all of them are.
   Profile of(String account) {
-    return Stream.ofNullable(accounts.get(account))
-        .flatMap(connected -> connected.clients().stream())
-        .map(IrcClient::profile)
-        .min(Comparator.comparing(profile -> profile.away().isPresent()))
+    return Optional.ofNullable(accounts.get(account))
+        .map(connected -> connected.shown().get().profile())
         .orElse(new Profile(account, account, Optional.empty()));
   }
 
@@ -51,9 +59,11 @@ final class Profiles {
         (_, present) -> {
           Connected account =
               present == null
-                  ? new Connected(ConcurrentHashMap.newKeySet(), new AwayRate())
+                  ? new Connected(
+                      ConcurrentHashMap.newKeySet(), new AtomicReference<>(client), new AwayRate())
                   : present;
           account.clients().add(client);
+          account.update();
           return account;
         });
   }
@@ -64,6 +74,7 @@ final class Profiles {
         client.nick(),
         (_, present) -> {
           present.clients().remove(client);
+          present.update();
           return present.clients().isEmpty() ? null : present;
         });
   }
@@ -74,7 +85,11 @@ final class Profiles {
     Profile own = client.profile();
     client.setProfile(new Profile(own.user(), own.realName(), why));
     Connected account = accounts.get(client.nick());
-    if (account != null && !of(client.nick()).away().equals(old.away())) {
+    if (account == null) {
+      return;
+    }
+    account.update();
+    if (!of(client.nick()).away().equals(old.away())) {
       account.awayRate().onChange(() -> notifyAway(client, account));
     }
   }

@@ -95,7 +95,7 @@ final class Reply {
   }
 
   /// @param bytes the length of the client's line, which is charged to the connection while a
-  ///   request is in flight
+  ///   request is in flight; 0 if the reply is unsolicited
   Reply(IrcClient client, int bytes) {
     this.client = client;
     this.bytes = bytes;
@@ -172,7 +172,7 @@ final class Reply {
 
   /// Queues the lines collected so far, so that no later event overtakes them.
   void queuePart() {
-    client.queue(take(false));
+    client.queue(take(false), bytes == 0);
   }
 
   /// Queues the rest of the reply. Further calls have no effect.
@@ -184,7 +184,7 @@ final class Reply {
       }
       List<ServerLine> lines = take(true);
       lines.addAll(after);
-      client.queue(lines);
+      client.queue(lines, bytes == 0);
     }
   }
 

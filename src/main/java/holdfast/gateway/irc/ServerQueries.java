@@ -116,7 +116,7 @@ final class ServerQueries {
   /// barrier.
   static void ping(ClientLine line, Reply reply) {
     reply.awaitEvents(() -> {});
-    reply.client().runWaiting();
+    reply.client().runWaiting(Long.MAX_VALUE);
     reply.line("PONG", reply.client().server(), line.params().getFirst());
   }
 

@@ -21,6 +21,14 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   private static final String CLOSED =
       "; closing the connection. Send one JSON object per line, or PING, STATUS, HELP or QUIT";
 
+  /// The memory of a parsed value, such as a name in a list, as the equivalent number of bytes in a
+  /// line. Without this charge, a list of short values would hold ten times its charge.
+  private static final int VALUE_BYTES = 16;
+
+  /// No valid request has more values than this.
+  private static final int VALUES_MAX = 256;
+
+  private final ClientChannel channel;
   private final JsonFormat format;
   private final int frameBytesMax;
   private final ChatSession session;
@@ -29,6 +37,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   /// @param frameBytesMax the maximum length of a client's frame
   public JsonConnection(
       ChatService service, ClientChannel channel, JsonFormat format, int frameBytesMax) {
+    this.channel = channel;
     this.format = format;
     this.frameBytesMax = frameBytesMax;
     this.session = service.open(channel, this);
@@ -39,14 +48,31 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   @Override
   public void onLine(byte[] line) {
     try {
-      RequestFrame frame = ClientCodec.parse(line);
+      RequestFrame frame = parse(line);
       invalidLines.onFrame();
       Optional<String> id = frame.id();
-      session.submit(frame.request(), line.length, response -> format.response(id, response));
+      session.submit(frame.request(), sizeOf(line), response -> format.response(id, response));
     } catch (FrameException e) {
       reject(line, e);
     }
     session.awaitReady();
+  }
+
+  private RequestFrame parse(byte[] line) throws FrameException {
+    long startNanos = System.nanoTime();
+    try {
+      return ClientCodec.parse(line);
+    } finally {
+      channel.quota().chargeSince(startNanos);
+    }
+  }
+
+  private static int sizeOf(byte[] line) {
+    int values = 0;
+    for (int i = 0; i < line.length && values < VALUES_MAX; i++) {
+      values += line[i] == ',' ? 1 : 0;
+    }
+    return line.length + values * VALUE_BYTES;
   }
 
   private void reject(byte[] line, FrameException e) {
@@ -100,11 +126,6 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   @Override
   public byte[] onEvicted() {
     return session.onEvicted();
-  }
-
-  @Override
-  public void onClosed(String why) {
-    session.onClosed(why);
   }
 
   // ---- output

@@ -4,6 +4,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.node.NodeMetrics;
+import holdfast.quota.Quotas;
 import holdfast.replication.log.ServerId;
 import holdfast.session.ResultCounts;
 import holdfast.transport.tls.ServerCertificates;
@@ -45,6 +46,7 @@ public final class ServerMetrics {
       NodeMetrics node,
       ResultCounts replies,
       ResultCounts logins,
+      Quotas quotas,
       Optional<ServerCertificates> certificates) {
     private Optional<ServerStatus> own() {
       return status.get().row(self);
@@ -193,6 +195,16 @@ public final class ServerMetrics {
         "Sign-in attempts, by result (OK or the error code)",
         value -> from.logins().totals().forEach((result, count) -> value.add(count, result)),
         "result");
+    counter(
+        to,
+        "holdfast_throttled_total",
+        "Times that an account, or an address before sign-in, has had to wait for its quota",
+        value ->
+            from.quotas()
+                .throttled()
+                .forEach((owner, count) -> value.add(count, owner.account(), owner.address())),
+        "account",
+        "address");
     gauge(
         to,
         "holdfast_certificate_expiry_timestamp_seconds",

@@ -5,8 +5,9 @@ import holdfast.api.service.ClientChannel;
 import holdfast.gateway.http.ClientEndPoint;
 import holdfast.gateway.json.JsonConnection;
 import holdfast.gateway.json.JsonFormat;
+import holdfast.quota.LifeCycle;
+import holdfast.quota.Quota;
 import holdfast.transport.FrameWriter;
-import holdfast.transport.budget.LinePacer;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.Utf8;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.eclipse.jetty.util.Blocker;
 import org.eclipse.jetty.util.BufferUtil;
@@ -48,8 +48,6 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   /// How often a blocked reader checks whether there is memory for the rest of a long message.
   private static final Duration MEMORY_POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private static final LinePacer PACER = new LinePacer();
-
   private static final ThreadFactory READERS =
       Thread.ofVirtual().name("websocket-reader").factory();
   private static final ThreadFactory WRITERS =
@@ -60,16 +58,14 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private final Duration idleMax;
   private final FrameWriter writer;
   private volatile Duration silenceMax;
-  private volatile Optional<Thread> pacedThread = Optional.empty();
 
   // Set once, by `onOpen`.
   private volatile CoreSession socket;
   private volatile JsonConnection json;
 
-  /// Held for every call to `json`. Also guards `pace` and the unfinished message.
+  /// Held for every call to `json`. Also guards the unfinished message.
   private final ReentrantLock reading = new ReentrantLock();
 
-  private final LinePacer.Pace pace = PACER.newPace();
   private ByteArrayOutputStream message = new ByteArrayOutputStream(0);
   private long messageBegunNanos;
 
@@ -116,6 +112,16 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     return connection.memory();
   }
 
+  @Override
+  public Quota quota() {
+    return connection.memory().quota();
+  }
+
+  @Override
+  public LifeCycle lifeCycle() {
+    return connection.memory().lifeCycle();
+  }
+
   // ---- reading
 
   @Override
@@ -148,18 +154,19 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   private void read(byte opcode, boolean isFinal, byte[] payload) {
     reading.lock();
     try {
-      if (!isClosed() && !isBroken) {
-        long begunNanos = System.nanoTime();
-        handle(opcode, isFinal, payload);
-        pace(payload.length, System.nanoTime() - begunNanos);
+      // The time that the client spends waiting for this server must not count as silence.
+      connection.suspendDeadline();
+      if (isClosed() || isBroken) {
+        connection.memory().awaitInput();
+      } else {
+        connection.memory().handleRequest(payload.length, () -> handle(opcode, isFinal, payload));
       }
+
       if (opcode != OpCode.CLOSE && connection.isOpen()) {
         renewDeadline();
         socket.demand();
       }
-    } catch (IOException | InterruptedException e) {
-      close();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       log.error("internal error: closed the connection from {}", remote(), e);
       close();
     } finally {
@@ -168,29 +175,27 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
     }
   }
 
-  /// Sleeps if this connection has used up its share of the server's time, so that other
-  /// connections can run. Closing the socket ends the sleep.
-  private void pace(int bytes, long workNanos) {
-    pace.onWork(workNanos);
-    pacedThread = Optional.of(Thread.currentThread());
-    if (connection.isOpen()) {
-      pace.onLine(bytes, memory().isAuthenticated());
-    }
-    pacedThread = Optional.empty();
-  }
-
-  private void handle(byte opcode, boolean isFinal, byte[] payload)
-      throws IOException, InterruptedException {
+  private void handle(byte opcode, boolean isFinal, byte[] payload) {
     switch (opcode) {
       case OpCode.TEXT, OpCode.CONTINUATION -> onText(isFinal, payload);
       case OpCode.BINARY -> reject(CloseStatus.BAD_DATA, json::onEnd);
-      case OpCode.PING -> writeFrame(new Frame(OpCode.PONG, ByteBuffer.wrap(payload)), false);
+      case OpCode.PING -> pong(payload);
       case OpCode.CLOSE -> json.onEnd();
       default -> {}
     }
   }
 
-  private void onText(boolean isFinal, byte[] part) throws InterruptedException {
+  private void pong(byte[] payload) {
+    // A client that sends PINGs without reading the PONGs blocks this thread.
+    renewDeadline();
+    try {
+      writeFrame(new Frame(OpCode.PONG, ByteBuffer.wrap(payload)), false);
+    } catch (IOException e) {
+      close();
+    }
+  }
+
+  private void onText(boolean isFinal, byte[] part) {
     if (message.size() + part.length > ClientCodec.LINE_BYTES_MAX) {
       reject(CloseStatus.MESSAGE_TOO_LARGE, json::onTooLarge);
       return;
@@ -218,16 +223,15 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
       reject(CloseStatus.BAD_PAYLOAD, json::onEnd);
       return;
     }
-    connection.suspendDeadline();
     json.onLine(text);
   }
 
   /// Waits until the memory budget has room for the next frame of a message that has only partly
   /// arrived.
-  private void awaitMemory() throws InterruptedException {
+  private void awaitMemory() {
     while (!connection.memory().allowsInput(message.size()) && !isClosed()) {
       renewDeadline();
-      Thread.sleep(MEMORY_POLL_INTERVAL);
+      lifeCycle().park(LifeCycle.State.CLOSING, MEMORY_POLL_INTERVAL.toNanos());
     }
   }
 
@@ -260,12 +264,17 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   @Override
   public boolean send(byte[] line) {
-    return !isClosed() && writer.send(line);
+    return writer.send(line);
+  }
+
+  @Override
+  public boolean sendEvent(byte[] line) {
+    return writer.sendEvent(line);
   }
 
   @Override
   public boolean offer(byte[] line) {
-    return !isClosed() && memory().allows(writer.queuedBytes() + line.length) && writer.offer(line);
+    return memory().allows(writer.queuedBytes() + line.length) && writer.offer(line);
   }
 
   @Override
@@ -323,11 +332,6 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   // ---- closing
 
   @Override
-  public boolean isClosed() {
-    return writer.isFinishing() || !connection.isOpen();
-  }
-
-  @Override
   public void closeAfterFlush(byte[] last, Duration limit) {
     finish(last, false, limit);
   }
@@ -379,11 +383,11 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   private void onSocketClosed() {
     writer.close();
-    pacedThread.ifPresent(LockSupport::unpark);
+
     reading.lock();
     try {
       dropMessage();
-      json.onClosed("the WebSocket is closed");
+
     } finally {
       reading.unlock();
     }

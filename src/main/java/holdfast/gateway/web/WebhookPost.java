@@ -5,7 +5,6 @@ import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.RequestHeader;
 import holdfast.api.service.ChatService;
-import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.RequestRejectedException;
@@ -14,6 +13,8 @@ import holdfast.api.service.SharedEvent;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Webhook;
 import holdfast.gateway.http.Exchange;
+import holdfast.quota.LifeCycle;
+import holdfast.quota.Quota;
 import holdfast.service.webhook.format.WebhookBody;
 import holdfast.service.webhook.format.WebhookHeaders;
 import holdfast.session.limits.WorkerPool;
@@ -65,6 +66,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   private final WorkerPool parsers;
   private final String secret;
   private final RequestHeader header;
+  private final LifeCycle lifeCycle = new LifeCycle();
   private final CompletableFuture<Response> result = new CompletableFuture<>();
 
   /// The HTTP status to send if the post is rejected with BAD_REQUEST. It is replaced by a more
@@ -105,13 +107,17 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
       exchange.reject(e.status(), e.getMessage());
       return;
     }
-    ChatSession session = chat.open(this, this);
+    lifeCycle.when(LifeCycle.State.CLOSING, () -> result.complete(CLOSED));
+    exchange.whenAborted(this::close);
     try {
-      session.submitPost(header, secret, this::readPost, this::onResponse);
+      exchange.connection().memory().onRequest();
+      if (quota().awaitInput(lifeCycle, LifeCycle.State.CLOSING, secret.length())) {
+        chat.open(this, this).submitPost(header, secret, this::readPost, this::onResponse);
+      }
       respond(result.join());
       exchange.awaitEnd();
     } finally {
-      session.onClosed("the post has ended");
+      lifeCycle.advanceTo(LifeCycle.State.CLOSED);
     }
   }
 
@@ -134,8 +140,18 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   private ClientRequest.PostWebhook parse(WebhookHeaders headers, byte[] body)
       throws RequestRejectedException, InterruptedException {
     memory().add(body.length);
+    Quota creator = Quota.current().orElseThrow();
     try {
-      return parsers.call(secret, () -> WebhookBody.read(headers, body).toRequest(header, secret));
+      return parsers.call(
+          secret,
+          () -> {
+            long startNanos = System.nanoTime();
+            try {
+              return WebhookBody.read(headers, body).toRequest(header, secret);
+            } finally {
+              creator.chargeSince(startNanos);
+            }
+          });
     } finally {
       memory().add(-body.length);
     }
@@ -168,13 +184,24 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   /// Returns whether the sender has stopped waiting for the response. Such a sender does not learn
   /// the outcome, so its next post with the same text is treated as a retry.
   @Override
-  public boolean isClosed() {
-    return bodyBytes > 0 ? exchange.isAbandoned() : !exchange.connection().isOpen();
+  public boolean isAbandoned() {
+    return isClosed() || (bodyBytes > 0 && exchange.isAbandoned());
+  }
+
+  @Override
+  public LifeCycle lifeCycle() {
+    return lifeCycle;
+  }
+
+  /// Returns the address's quota, even if an account downloads a file on the same connection.
+  @Override
+  public Quota quota() {
+    return exchange.connection().memory().addressQuota();
   }
 
   @Override
   public void close() {
-    result.complete(CLOSED);
+    lifeCycle.advanceTo(LifeCycle.State.CLOSING);
   }
 
   @Override

@@ -184,6 +184,7 @@ public final class Applier {
   private void apply(List<LogEntry> entries, List<AppliedEntry> applied) {
     store.begin();
     for (LogEntry entry : entries) {
+      long startNanos = System.nanoTime();
       Command command;
       try {
         command = commandOf(entry);
@@ -199,7 +200,14 @@ public final class Applier {
       if (appliedIndex % DIGEST_INTERVAL == 0) {
         cacheDigest(appliedIndex, digest.value());
       }
-      applied.add(new AppliedEntry(id, entry.index(), command, result, entry.command().length));
+      applied.add(
+          new AppliedEntry(
+              id,
+              entry.index(),
+              command,
+              result,
+              entry.command().length,
+              System.nanoTime() - startNanos));
     }
     if (!applied.isEmpty()) {
       store.setApplied(appliedIndex, applied.getLast().id(), digest.value());

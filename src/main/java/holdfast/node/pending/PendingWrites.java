@@ -1,5 +1,6 @@
 package holdfast.node.pending;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import holdfast.api.ErrorCode;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
@@ -30,8 +31,9 @@ import java.util.function.Supplier;
 
 /// The pending writes of this server's clients. Sends them to the primary in each connection's
 /// order, and resends them after every change of primary; request ids prevent duplicates. Holds
-/// them while there is no primary. Responds to each write once this server has applied it. Owned by
-/// the replica thread.
+/// them while there is no primary. Responds to each write once this server has applied it. Every
+/// submitted write gets exactly one result, even if its connection closes. Owned by the replica
+/// thread.
 public final class PendingWrites {
   /// How long a write waits for a primary before it fails with NO_PRIMARY. This is long enough that
   /// a failover only delays writes.
@@ -40,12 +42,6 @@ public final class PendingWrites {
   /// How long a write waits for this server to catch up with the primary before the write's command
   /// version is checked a second time; see `beginVersionCheck`.
   private static final long VERSION_CHECK_NANOS = 2_000_000_000L;
-
-  /// Maximum total size of the pending commands of all sessions. A write is rejected with BUSY if
-  /// its session's pending bytes, including the write, exceed the space that is still free under
-  /// this limit. As the free space shrinks, the sessions with the most pending bytes are therefore
-  /// rejected first.
-  private static final long PENDING_BYTES_MAX = 24L << 20;
 
   private final Supplier<ChatMachine> machine;
   private final DuplicateRequests duplicates;
@@ -69,7 +65,7 @@ public final class PendingWrites {
   private final Deque<VersionCheck> versionChecks = new ArrayDeque<>();
 
   private long nextSessionId;
-  private long pendingBytes;
+
   private final Histogram queueTimes =
       Latencies.histogram(
           "holdfast_write_queue_seconds",
@@ -136,32 +132,32 @@ public final class PendingWrites {
 
   /// Accepts a client's write. The write is ordered after all earlier writes of its session.
   public void submit(WriteSession session, PendingWrite write) {
-    if (session.closed || rejectIfBlocked(session, write)) {
+    session.onRetry(write.retryableId());
+    if (write.isRetryable() && session.blockedBy().isPresent()) {
+      write.complete().failed(blockedBy(session.blockedBy().get()));
       return;
     }
     // A duplicate normally gets its response from the deduplication table. A duplicate with ack=all
     // is appended to the log again, because the table does not say whether every voter has the
     // original write. Any voter that acknowledges the new entry must also have the original.
-    boolean knownToLog = write.ack == AckLevel.ALL && duplicates.findEarlier(write.key).isPresent();
-    if (!knownToLog && duplicates.respondIfDuplicate(write.key, write.reply)) {
+    if (write.ack() != AckLevel.ALL && duplicates.findEarlier(write.key()).isPresent()) {
+      duplicates.respondIfDuplicate(write.key(), write.complete());
       return;
     }
-    Optional<RequestRejectedException> rejection = rejection(session, write);
+    Optional<RequestRejectedException> rejection = channel.rejection();
     if (rejection.isPresent()) {
-      failEarly(session, write.retryableId(), write.reply, rejection.get());
+      failEarly(session, write.retryableId(), write.complete(), rejection.get());
       return;
     }
     // To preserve the order, send the write only if all earlier writes of the session were sent.
-    PendingWrite before = session.pending.peekLast();
-    boolean next = before == null || before.inFlight || before.applied.isPresent();
-    session.pending.addLast(write);
-    pendingBytes += write.body.length;
-    session.pendingBytes += write.body.length;
+    boolean next = session.isEmpty() || session.pending().getLast().isSentOrApplied();
+    session.add(write);
+
     active.add(session);
     waiting
-        .computeIfAbsent(RequestName.of(write.key), name -> new ArrayList<>(1))
+        .computeIfAbsent(RequestName.of(write.key()), name -> new ArrayList<>(1))
         .add(new Waiting(session, write));
-    if (versionRejection.apply(write.body).isPresent()) {
+    if (versionRejection.apply(write.body()).isPresent()) {
       beginVersionCheck(session, write);
     } else if (next && channel.isOpen()) {
       send(session, write);
@@ -176,7 +172,7 @@ public final class PendingWrites {
   /// first, and the client might then retry this write successfully on another server.
   private void beginVersionCheck(WriteSession session, PendingWrite write) {
     VersionCheck check = new VersionCheck(session, write, new CompletableFuture<>());
-    write.awaitsVersion = true;
+    write.onVersionCheckBegun();
     versionChecks.addLast(check);
     channel.confirmReadIndex(check.readIndex(), nanoTime.getAsLong() + VERSION_CHECK_NANOS);
   }
@@ -188,15 +184,15 @@ public final class PendingWrites {
       VersionCheck check = versionChecks.removeFirst();
       WriteSession session = check.session();
       PendingWrite write = check.write();
-      write.awaitsVersion = false;
-      Optional<RequestRejectedException> rejection = versionRejection.apply(write.body);
-      if (rejection.isPresent() && session.pending.contains(write)) {
+      write.onVersionCheckEnded();
+      Optional<RequestRejectedException> rejection = versionRejection.apply(write.body());
+      if (rejection.isPresent() && !write.isComplete()) {
         fail(
             session,
             write,
             check.readIndex().isCompletedExceptionally() ? versionUnconfirmed() : rejection.get());
       }
-      if (!session.pending.isEmpty()) {
+      if (!session.isEmpty()) {
         held.add(session);
       }
     }
@@ -215,37 +211,16 @@ public final class PendingWrites {
       Optional<String> requestId,
       WriteReply reply,
       RequestRejectedException rejection) {
-    if (session.blockedBy.isEmpty() || session.blockedBy.equals(requestId)) {
-      session.blockedBy = rejection.code().retry() ? requestId : Optional.empty();
+    session.onRetry(requestId);
+    if (session.blockedBy().isEmpty() && rejection.code().retry()) {
+      requestId.ifPresent(session::block);
     }
+
     reply.failed(rejection);
   }
 
   public DuplicateRequests duplicates() {
     return duplicates;
-  }
-
-  private Optional<RequestRejectedException> rejection(WriteSession session, PendingWrite write) {
-    Optional<RequestRejectedException> rejection = channel.rejection();
-    if (rejection.isPresent()) {
-      return rejection;
-    }
-    if (session.pendingBytes + write.body.length > PENDING_BYTES_MAX - pendingBytes) {
-      return Optional.of(
-          new RequestRejectedException(
-              ErrorCode.BUSY,
-              "write rejected: too many writes are pending on this server; retry soon"));
-    }
-    return Optional.empty();
-  }
-
-  private boolean rejectIfBlocked(WriteSession session, PendingWrite write) {
-    session.onRetry(write.retryableId());
-    if (!write.retryable || session.blockedBy.isEmpty()) {
-      return false;
-    }
-    write.reply.failed(blockedBy(session.blockedBy.get()));
-    return true;
   }
 
   private static RequestRejectedException blockedBy(String requestId) {
@@ -256,16 +231,14 @@ public final class PendingWrites {
   }
 
   private boolean send(WriteSession session, PendingWrite write) {
-    if (write.awaitsVersion) {
+    if (write.awaitsVersion()) {
       return false;
     }
-    if (session.id == 0) {
-      session.id = nextSessionId++;
-      sessionsById.put(session.id, session);
+    if (session.id() == 0) {
+      renumber(session);
     }
-    if (write.number == 0) {
-      write.number = session.nextNumber++;
-    }
+    session.number(write);
+
     boolean isForward = !channel.isLocal();
     if (isForward && !forwards.hasCapacity()) {
       held.add(session);
@@ -275,11 +248,11 @@ public final class PendingWrites {
       return false;
     }
     long now = nanoTime.getAsLong();
-    write.forwardId = isForward ? forwards.onSent(write.body.length, now) : 0;
+
     if (!write.mayBeLogged()) {
-      queueTimes.observe(Unit.nanosToSeconds(now - write.arrivedNanos));
+      queueTimes.observe(Unit.nanosToSeconds(now - write.arrivedNanos()));
     }
-    write.onSent(now);
+    write.onSent(isForward ? forwards.onSent(write.body().length, now) : 0, now);
     return true;
   }
 
@@ -295,9 +268,9 @@ public final class PendingWrites {
   }
 
   private void renumber(WriteSession session) {
-    sessionsById.remove(session.id);
+    sessionsById.remove(session.id());
     session.renumber(nextSessionId++);
-    sessionsById.put(session.id, session);
+    sessionsById.put(session.id(), session);
   }
 
   /// Sends held writes while the send window has space. Takes one write from each session in turn,
@@ -315,8 +288,8 @@ public final class PendingWrites {
 
   /// Sends the session's oldest unsent write. Returns true if a write was sent.
   private boolean sendNextUnsent(WriteSession session) {
-    for (PendingWrite write : session.pending) {
-      if (!write.inFlight && write.applied.isEmpty()) {
+    for (PendingWrite write : session.pending()) {
+      if (!write.isSentOrApplied()) {
         return channel.isOpen() && send(session, write);
       }
     }
@@ -330,9 +303,9 @@ public final class PendingWrites {
     if (!channel.isOpen()) {
       return;
     }
-    for (PendingWrite write : List.copyOf(session.pending)) {
-      boolean wanted = write.applied.isEmpty() || write.acked == 0;
-      if (wanted && !(write.inFlight && channel.isLocal()) && !send(session, write)) {
+    for (PendingWrite write : List.copyOf(session.pending())) {
+      boolean wanted = write.applied().isEmpty() || write.acked() == 0;
+      if (wanted && !(write.isInFlight() && channel.isLocal()) && !send(session, write)) {
         return;
       }
     }
@@ -348,25 +321,19 @@ public final class PendingWrites {
       return;
     }
     boolean known = false;
-    for (PendingWrite write : session.pending) {
-      known |= write.number == expected;
-      if (write.number == number) {
+    for (PendingWrite write : session.pending()) {
+      known |= write.number() == expected;
+      if (write.number() == number) {
         onResponse(write);
         write.onRejected();
       }
     }
     if (!known) {
       renumber(session);
-    } else if (session.resentFrom == expected) {
-      return;
     }
-    session.resentFrom = expected;
-    for (PendingWrite write : session.pending) {
-      if (write.number >= expected) {
-        write.inFlight = false;
-      }
+    if (session.onGap(expected)) {
+      resend(session);
     }
-    resend(session);
   }
 
   /// Handles a rejection by a remote primary.
@@ -380,7 +347,7 @@ public final class PendingWrites {
   void onRejected(WriteSession session, PendingWrite write, ErrorCode code) {
     onResponse(write);
     write.onRejected();
-    if (code != ErrorCode.NO_PRIMARY && !write.mayBeLogged() && session.pending.contains(write)) {
+    if (code != ErrorCode.NO_PRIMARY && !write.mayBeLogged() && !write.isComplete()) {
       fail(
           session,
           write,
@@ -399,39 +366,40 @@ public final class PendingWrites {
   /// cluster is read-only, because the write will then be rejected when it is applied, and the
   /// client must get that rejection.
   void accepted(WriteSession session, PendingWrite write) {
-    if (session.pending.contains(write) && !machine.get().isReadOnly()) {
-      finish(session, write);
-      write.reply.accepted();
+    if (!write.isComplete() && !machine.get().isReadOnly()) {
+      finish(session, write).accepted();
     }
   }
 
   void acked(WriteSession session, PendingWrite write, int acked) {
     onResponse(write);
-    if (write.ack == AckLevel.PRIMARY) {
+    if (write.ack() == AckLevel.PRIMARY) {
       accepted(session, write);
       return;
     }
-    write.acked = acked;
-    if (write.applied.isPresent() && session.pending.contains(write)) {
-      finish(session, write);
-      write.reply.applied(
-          write.applied.get().outcome(), write.applied.get().duplicate(), OptionalInt.of(acked));
+    write.onAcked(acked);
+    if (write.applied().isPresent() && !write.isComplete()) {
+      finish(session, write)
+          .applied(
+              write.applied().get().outcome(),
+              write.applied().get().duplicate(),
+              OptionalInt.of(acked));
     }
   }
 
   /// Tells flow control that the primary has handled the most recent attempt to forward this write.
   private void onResponse(PendingWrite write) {
-    if (write.forwardId > 0) {
-      forwards.onResponse(write.forwardId, nanoTime.getAsLong());
-      write.forwardId = 0;
+    if (write.forwardId() > 0) {
+      forwards.onResponse(write.forwardId(), nanoTime.getAsLong());
+      write.onForwardHandled();
     }
   }
 
   private Optional<Waiting> find(long sessionId, long number) {
     WriteSession session = sessionsById.get(sessionId);
     if (session != null) {
-      for (PendingWrite write : session.pending) {
-        if (write.number == number) {
+      for (PendingWrite write : session.pending()) {
+        if (write.number() == number) {
           return Optional.of(new Waiting(session, write));
         }
       }
@@ -451,20 +419,17 @@ public final class PendingWrites {
       if (!isDecidedBy(key, write)) {
         continue;
       }
-      if (write.forwardId > 0 && !write.wasResent()) {
-        forwards.onRoundTrip(nanoTime.getAsLong() - write.sentNanos);
+      if (write.forwardId() > 0 && !write.wasResent()) {
+        forwards.onRoundTrip(nanoTime.getAsLong() - write.sentNanos());
       }
       onResponse(write);
-      if (write.applied.isEmpty()) {
-        boolean sameContent = write.key.payload().equals(key.payload());
-        write.applied = Optional.of(new PendingWrite.Applied(outcome, duplicate));
-        if (!sameContent) {
-          // A different request with the same id was executed first, so report the conflict.
-          finish(waiter.session(), write);
-          duplicates.respondIfDuplicate(write.key, write.reply);
-          continue;
-        }
+      if (write.applied().isEmpty() && !write.key().payload().equals(key.payload())) {
+        // A different request with the same id was executed first, so report the conflict.
+        duplicates.respondIfDuplicate(write.key(), finish(waiter.session(), write));
+        continue;
       }
+      write.onApplied(outcome, duplicate);
+
       onApplied(waiter, outcome, duplicate);
     }
   }
@@ -475,51 +440,47 @@ public final class PendingWrites {
   /// - A write by another login must not get the rejection of a revoked login.
   /// - A write with other content is a conflict only if the command has used up the request id.
   private boolean isDecidedBy(RequestKey key, PendingWrite write) {
-    return write.key.hasSameLoginAs(key)
-        && (write.key.payload().equals(key.payload())
-            || duplicates.findEarlier(write.key).isPresent());
+    return write.key().hasSameLoginAs(key)
+        && (write.key().payload().equals(key.payload())
+            || duplicates.findEarlier(write.key()).isPresent());
   }
 
   private void onApplied(Waiting waiter, Outcome outcome, boolean duplicate) {
     PendingWrite write = waiter.write();
-    switch (write.ack) {
-      case MAJORITY -> {
-        finish(waiter.session(), write);
-        write.reply.applied(outcome, duplicate, OptionalInt.empty());
-      }
+    switch (write.ack()) {
+      case MAJORITY ->
+          finish(waiter.session(), write).applied(outcome, duplicate, OptionalInt.empty());
+
       case ALL -> {
-        if (write.acked > 0) {
-          acked(waiter.session(), write, write.acked);
+        if (write.acked() > 0) {
+          acked(waiter.session(), write, write.acked());
         } else {
-          write.reply.appliedButNotAcked();
+          write.onAwaitingAcks();
         }
       }
       case PRIMARY -> {
         // The write was applied before the primary's acknowledgement arrived, so respond now.
-        finish(waiter.session(), write);
+        WriteReply reply = finish(waiter.session(), write);
         if (outcome instanceof Outcome.Rejected) {
-          write.reply.applied(outcome, duplicate, OptionalInt.empty());
+          reply.applied(outcome, duplicate, OptionalInt.empty());
         } else {
-          write.reply.accepted();
+          reply.accepted();
         }
       }
     }
   }
 
-  private void finish(WriteSession session, PendingWrite write) {
-    writeTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - write.arrivedNanos));
-    pendingBytes -= write.body.length;
-    session.pendingBytes -= write.body.length;
-    if (session.pending.peekFirst() == write) {
-      session.pending.removeFirst();
-    } else {
-      session.pending.remove(write);
-    }
-    if (session.pending.isEmpty()) {
+  /// Removes a pending write, and returns its reply, to which the caller must pass the result.
+  @CheckReturnValue
+  private WriteReply finish(WriteSession session, PendingWrite write) {
+    writeTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - write.arrivedNanos()));
+    session.remove(write);
+
+    if (session.isEmpty()) {
       active.remove(session);
       held.remove(session);
     }
-    RequestName name = RequestName.of(write.key);
+    RequestName name = RequestName.of(write.key());
     List<Waiting> waiters = waiting.get(name);
     if (waiters != null) {
       waiters.removeIf(w -> w.write() == write);
@@ -527,6 +488,7 @@ public final class PendingWrites {
         waiting.remove(name);
       }
     }
+    return write.complete();
   }
 
   /// Fails a pending write. If the error is retryable, the session becomes blocked: its later
@@ -535,13 +497,13 @@ public final class PendingWrites {
   /// The session may already be blocked by another failed write. `write` is always older than that
   /// write and must be retried first, so `blockedBy` is overwritten.
   private void fail(WriteSession session, PendingWrite write, RequestRejectedException rejection) {
-    List<PendingWrite> pending = List.copyOf(session.pending);
-    finish(session, write);
-    if (rejection.code().retry() && write.retryable) {
-      session.blockedBy = Optional.of(write.key.requestId());
+    List<PendingWrite> pending = List.copyOf(session.pending());
+    WriteReply reply = finish(session, write);
+    if (rejection.code().retry() && write.isRetryable()) {
+      session.block(write.key().requestId());
       failLaterWrites(session, write, pending.subList(pending.indexOf(write) + 1, pending.size()));
     }
-    write.reply.failed(rejection);
+    reply.failed(rejection);
   }
 
   /// Fails the writes that follow a failed write, because they must not take effect before it is
@@ -550,22 +512,25 @@ public final class PendingWrites {
   private void failLaterWrites(
       WriteSession session, PendingWrite failed, List<PendingWrite> behind) {
     for (PendingWrite later : behind) {
-      if (!later.retryable) {
+      if (!later.isRetryable()) {
         continue;
       }
-      finish(session, later);
-      later.reply.failed(
-          later.mayBeLogged() ? unknownOutcome() : blockedBy(failed.key.requestId()));
+      finish(session, later)
+          .failed(later.mayBeLogged() ? unknownOutcome() : blockedBy(failed.key().requestId()));
     }
   }
 
   /// Fails all pending writes: with TIMEOUT if they may be in a log, otherwise with `rejection`.
-  void failAll(RequestRejectedException rejection) {
+  public void failAll(RequestRejectedException rejection) {
     for (WriteSession session : List.copyOf(active)) {
-      while (!session.pending.isEmpty()) {
-        PendingWrite oldest = session.pending.peekFirst();
-        fail(session, oldest, oldest.mayBeLogged() ? unknownOutcome() : rejection);
-      }
+      failAll(session, rejection);
+    }
+  }
+
+  private void failAll(WriteSession session, RequestRejectedException rejection) {
+    while (!session.isEmpty()) {
+      PendingWrite oldest = session.pending().getFirst();
+      fail(session, oldest, oldest.mayBeLogged() ? unknownOutcome() : rejection);
     }
   }
 
@@ -575,11 +540,12 @@ public final class PendingWrites {
     boolean isLate = false;
     for (WriteSession session : List.copyOf(active)) {
       failOverdue(session, nowNanos);
-      PendingWrite oldest = session.pending.peekFirst();
-      if (oldest != null && channel.isOpen()) {
-        boolean isLost = oldest.inFlight && nowNanos - oldest.sentNanos >= forwards.resendNanos();
-        if (isLost || (!oldest.inFlight && !held.contains(session))) {
-          session.resentFrom = 0;
+      if (!session.isEmpty() && channel.isOpen()) {
+        PendingWrite oldest = session.pending().getFirst();
+        boolean isLost =
+            oldest.isInFlight() && nowNanos - oldest.sentNanos() >= forwards.resendNanos();
+        if (isLost || (!oldest.isInFlight() && !held.contains(session))) {
+          session.onResendAll();
           resend(session);
         }
         isLate |= isLost;
@@ -591,9 +557,9 @@ public final class PendingWrites {
   }
 
   private void failOverdue(WriteSession session, long nowNanos) {
-    while (!session.pending.isEmpty()) {
-      PendingWrite oldest = session.pending.peekFirst();
-      long waited = nowNanos - oldest.arrivedNanos;
+    while (!session.isEmpty()) {
+      PendingWrite oldest = session.pending().getFirst();
+      long waited = nowNanos - oldest.arrivedNanos();
       if (waited >= timeoutNanos && oldest.mayBeLogged()) {
         fail(session, oldest, unknownOutcome());
       } else if (waited >= timeoutNanos && held.contains(session)) {
@@ -620,7 +586,7 @@ public final class PendingWrites {
   private static RequestRejectedException noPrimary(PendingWrite write) {
     return new RequestRejectedException(
         ErrorCode.NO_PRIMARY,
-        write.retryable
+        write.isRetryable()
             ? "this attempt to write was rejected: no primary reachable. An earlier attempt that got TIMEOUT"
                 + " may still be committed; retry with the same request_id"
             : "write rejected: no primary reachable; retry the request");
@@ -632,14 +598,15 @@ public final class PendingWrites {
         "timed out: the write may still take effect; retry with the same request_id");
   }
 
-  /// Drops the pending writes of a closed connection. Those that are already in a log may still
-  /// take effect.
+  /// Fails the pending writes of a closed connection. Those that are already in a log may still
+  /// take effect. No write of this session may be submitted afterwards.
   public void drop(WriteSession session) {
-    session.closed = true;
-    for (PendingWrite write : List.copyOf(session.pending)) {
-      finish(session, write);
+    for (PendingWrite write : List.copyOf(session.pending())) {
+      finish(session, write)
+          .failed(write.mayBeLogged() ? unknownOutcome() : RequestRejectedException.closed());
     }
-    sessionsById.remove(session.id);
+
+    sessionsById.remove(session.id());
   }
 
   /// Returns a session id for a single command that this server proposes on its own behalf.
@@ -650,8 +617,8 @@ public final class PendingWrites {
   /// Returns the arrival time of the oldest pending write.
   OptionalLong oldestNanos() {
     return active.stream()
-        .filter(session -> !session.pending.isEmpty())
-        .mapToLong(session -> session.pending.getFirst().arrivedNanos)
+        .filter(session -> !session.isEmpty())
+        .mapToLong(session -> session.pending().getFirst().arrivedNanos())
         .min();
   }
 
@@ -668,5 +635,10 @@ public final class PendingWrites {
 
   public boolean isEmpty() {
     return active.isEmpty();
+  }
+
+  /// Returns the number of sessions that have sent a write and have not been dropped.
+  public int sessions() {
+    return sessionsById.size();
   }
 }

@@ -281,7 +281,7 @@ final class Proposals {
     record Local(WriteSession session, PendingWrite write) implements ProposalOrigin {
       @Override
       public AckLevel ack() {
-        return write.ack;
+        return write.ack();
       }
     }
 

@@ -260,12 +260,13 @@ public final class RequestRouter {
     @Override
     public boolean send(WriteSession session, PendingWrite write) {
       if (route.isLocal()) {
-        slowWrites.onProposed(write.arrivedNanos);
-        proposals.propose(write.body, new ProposalOrigin.Local(session, write));
+        slowWrites.onProposed(write.arrivedNanos());
+        proposals.propose(write.body(), new ProposalOrigin.Local(session, write));
         return true;
       }
       return sendToPrimary(
-          new PeerFrame.Forward(route.term(), session.id, write.number, write.body, write.ack));
+          new PeerFrame.Forward(
+              route.term(), session.id(), write.number(), write.body(), write.ack()));
     }
   }
 }

@@ -135,19 +135,13 @@ public final class RescuedWriteReplayer {
       this.row = row;
     }
 
-    private boolean isCurrent() {
-      return current.equals(Optional.of(row));
-    }
-
     @Override
     public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {
-      if (isCurrent()) {
-        finish(
-            row,
-            outcome instanceof Outcome.Rejected rejected
-                ? Optional.of(rejected.message())
-                : Optional.empty());
-      }
+      finish(
+          row,
+          outcome instanceof Outcome.Rejected rejected
+              ? Optional.of(rejected.message())
+              : Optional.empty());
     }
 
     @Override
@@ -158,9 +152,7 @@ public final class RescuedWriteReplayer {
 
     @Override
     public void failed(RequestRejectedException rejection) {
-      if (!isCurrent()) {
-        return;
-      }
+
       // UNKNOWN_TYPE means that a member is too old to read the command. A client has already been
       // told that this write succeeded, so keep retrying until that member is upgraded.
       if (rejection.code().retry() || rejection.code() == ErrorCode.UNKNOWN_TYPE) {

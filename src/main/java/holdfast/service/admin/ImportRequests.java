@@ -28,10 +28,8 @@ import holdfast.node.status.ClusterViews;
 import holdfast.service.files.FileService;
 import holdfast.service.write.WriteFuture;
 import holdfast.session.ClientConnection;
-import holdfast.session.PendingWrite;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.ImportReads;
-import holdfast.wire.CommandCodec;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -352,11 +350,9 @@ final class ImportRequests {
         await(pending);
       }
       WriteFuture future = new WriteFuture();
-      byte[] body = CommandCodec.body(command);
       replicaExecutor.submit(
-          connection.session(),
-          new PendingWrite(
-              command.request(), body, AckLevel.MAJORITY, false, future, System.nanoTime()));
+          connection, command, AckLevel.MAJORITY, false, future, System.nanoTime());
+
       pending.add(future);
     }
     await(pending);

@@ -28,7 +28,6 @@ import holdfast.service.write.WriteHandler;
 import holdfast.session.ClientConnection;
 import holdfast.session.Login;
 import holdfast.session.NameCache;
-import holdfast.session.PendingWrite;
 import holdfast.session.Presence;
 import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
@@ -36,7 +35,6 @@ import holdfast.storage.chat.AdminReads.AccountRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ExportReads.ExportPage;
 import holdfast.storage.chat.Page;
-import holdfast.wire.CommandCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,14 +101,13 @@ final class UserRequests {
                 : Optional.of(RequestGate.requireLogin(connection).id()));
     WriteFuture pending = new WriteFuture();
     replicaExecutor.submit(
-        connection.session(),
-        new PendingWrite(
-            key,
-            CommandCodec.body(command(request, key)),
-            AckLevel.MAJORITY,
-            requestId.isPresent(),
-            pending,
-            startNanos));
+        connection,
+        command(request, key),
+        AckLevel.MAJORITY,
+        requestId.isPresent(),
+        pending,
+        startNanos);
+
     Outcome outcome = pending.await().outcome();
     if (outcome instanceof Outcome.Rejected rejected) {
       throw RequestRejectedException.of(rejected);

@@ -138,7 +138,7 @@ public final class AccountWrites {
             Account account = attempt.check(owner);
             String hash =
                 passwords.hashReplacement(set.password(), account, key.requestId(), origin);
-            responder.connection().addNewPasswordHash(hash);
+
             return new Command.SetPassword(UNSTAMPED, key, hash, account.passwordDigest());
           });
     }
@@ -215,7 +215,12 @@ public final class AccountWrites {
   private void awaitLogged(Responder responder, Login login)
       throws RequestRejectedException, InterruptedException {
     CompletableFuture<Void> logged =
-        replicaExecutor.call((_, sessions) -> sessions.whenLogged(responder.connection(), login));
+        replicaExecutor
+            .call((_, sessions) ->
+                sessions
+                    .find(responder.connection())
+                    .map(client -> sessions.whenLogged(client, login)))
+            .orElseThrow(RequestRejectedException::closed);
     if (!logged.isDone()) {
       // Without a primary, the session would never be recorded. Confirm a read index first, so that
       // the client gets an error about the missing primary instead of a timeout.
@@ -238,7 +243,7 @@ public final class AccountWrites {
   /// Logs out one connection, which changes no replicated state.
   private void logout(Responder responder) throws RequestRejectedException, InterruptedException {
     replicaExecutor.call((_, sessions) -> {
-      sessions.logOut(responder.connection());
+      sessions.find(responder.connection()).ifPresent(sessions::logOut);
       responder.ok(new OkPayload.Empty());
       return true;
     });
@@ -282,7 +287,6 @@ public final class AccountWrites {
         writeHandler.submitAndWait(
             responder.connection(),
             register.header(),
-            key,
             new Command.Register(
                 UNSTAMPED,
                 key,

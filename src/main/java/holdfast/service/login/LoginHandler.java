@@ -11,8 +11,10 @@ import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.node.status.ClusterViews;
+import holdfast.quota.Quotas;
 import holdfast.service.token.FileLinks;
 import holdfast.service.token.LoginTokens;
+import holdfast.session.Clients;
 import holdfast.session.Login;
 import holdfast.session.Responder;
 import holdfast.session.ResultCounts;
@@ -65,6 +67,7 @@ public final class LoginHandler {
   private final ReplicaExecutor replicaExecutor;
   private final ReadConsistency consistency;
   private final ClusterViews views;
+  private final Quotas quotas;
   private final LoginTokens tokens;
   private final LoginTickets tickets;
   private final FileLinks fileLinks;
@@ -78,6 +81,7 @@ public final class LoginHandler {
   /// @param tokenKeys supplies one token key for each valid cluster secret
   public LoginHandler(
       Node node,
+      Clients clients,
       PasswordHasher hasher,
       KnownAddresses known,
       Supplier<List<byte[]>> tokenKeys,
@@ -86,6 +90,7 @@ public final class LoginHandler {
     this.replicaExecutor = node.executor();
     this.consistency = node.consistency();
     this.views = node.views();
+    this.quotas = clients.quotas();
     this.throttle = new LoginThrottle(known, System::nanoTime);
     this.passwords = new PasswordVerifier(reads, hasher, throttle, views::time);
     this.registrations = new RegistrationGate(reads, consistency, throttle, views::time);
@@ -172,8 +177,15 @@ public final class LoginHandler {
     }
     Account account = authenticate(request, responder.connection().origin());
     boolean isNamed = given.username().map(account.username()::equals).orElse(true);
-    if (!isNamed || !inSlot(() -> logIn(responder, request, cursor, account))) {
+    if (!isNamed) {
       throw badCredentials();
+    }
+    // The rest is the account's work. Otherwise it could evade its quota by reconnecting.
+    try (var _ = quotas.ofAccount(account.id()).bind();
+        var _ = responder.connection().beginQuery()) {
+      if (!inSlot(() -> logIn(responder, request, cursor, account))) {
+        throw badCredentials();
+      }
     }
   }
 
@@ -253,8 +265,12 @@ public final class LoginHandler {
             /* guest= */ account.isGuest(),
             /* administrator= */ reads.isAdministrator(account.id()),
             /* sso= */ account.isSso());
-    return replicaExecutor.call((_, sessions) ->
-        sessions.logIn(responder.connection(), login, from, () -> responder.ok(ok)));
+    return replicaExecutor
+        .call((_, sessions) ->
+            sessions
+                .find(responder.connection())
+                .map(client -> sessions.logIn(client, login, from, () -> responder.ok(ok))))
+        .orElseThrow(RequestRejectedException::closed);
   }
 
   /// Returns the connection's current login if the new sign-in should continue that login's

@@ -148,7 +148,6 @@ public final class LoginWrites {
         .submitAndWait(
             connection,
             RequestHeader.PLAIN,
-            key,
             new Command.EnterAsGuest(WriteHandler.UNSTAMPED, key),
             System.nanoTime())
         .outcome();
@@ -164,7 +163,7 @@ public final class LoginWrites {
       throws RequestRejectedException, InterruptedException {
     RequestKey key = writeHandler.key(request, ticket.account(), Optional.empty());
     Command.Write command = ticket.use(key, connection.client());
-    if (writeHandler.submitAndWait(connection, request.header(), key, command, startNanos).outcome()
+    if (writeHandler.submitAndWait(connection, request.header(), command, startNanos).outcome()
         instanceof Outcome.Rejected rejected) {
       // NOT_LOGGED_IN here means that the account was deleted. Report it as BAD_CREDENTIALS,
       // because this client is only trying to log in.

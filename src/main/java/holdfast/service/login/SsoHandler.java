@@ -222,8 +222,7 @@ public final class SsoHandler {
       throws RequestRejectedException, InterruptedException {
     Outcome outcome =
         writeHandler
-            .submitAndWait(
-                connection, RequestHeader.PLAIN, command.request(), command, System.nanoTime())
+            .submitAndWait(connection, RequestHeader.PLAIN, command, System.nanoTime())
             .outcome();
     if (outcome instanceof Outcome.Rejected rejected) {
       throw RequestRejectedException.of(rejected);

@@ -1,7 +1,9 @@
 package holdfast.service.read;
 
 import holdfast.api.OkPayload;
+import holdfast.quota.Quota;
 import io.nayuki.qrcodegen.QrCode;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -20,7 +22,16 @@ final class QrCodes {
 
   /// Blocks until the text is encoded.
   static OkPayload.QrCode of(String text) {
-    return CompletableFuture.supplyAsync(() -> encode(text), ENCODER).join();
+    Optional<Quota> quota = Quota.current();
+    return CompletableFuture.supplyAsync(
+            () -> {
+              long startNanos = System.nanoTime();
+              OkPayload.QrCode code = encode(text);
+              quota.ifPresent(payer -> payer.chargeSince(startNanos));
+              return code;
+            },
+            ENCODER)
+        .join();
   }
 
   private static OkPayload.QrCode encode(String text) {

@@ -793,7 +793,7 @@ public final class Queries {
           if (new EventCursor.Position(event.id(), event.part()).compareTo(until) > 0) {
             break; // Later events were already delivered live.
           }
-          events.event(event, login.account()).ifPresent(connection::pushNow);
+          events.event(event, login.account()).ifPresent(connection::respondWith);
         }
         EventCursor.Position last = new EventCursor.Position(page.lastId(), page.lastPart());
         EventCursor.Position end = last.compareTo(until) < 0 ? last : until;

@@ -93,32 +93,23 @@ public final class ReadHandler {
   }
 
   /// Serves a read on its own virtual thread, so that a slow read does not delay later requests.
-  public void read(Responder responder, ClientRequest.Read request) {
+  public void read(Responder responder, ClientRequest.Read request)
+      throws RequestRejectedException {
     ClientConnection connection = responder.connection();
-    responder.handle(() -> {
-      int epoch = connection.epoch();
-      Login login = RequestGate.requireLogin(connection);
-      gate.checkAvailable();
-      CompletableFuture<Void> writesBefore = connection.lastWrite();
-      connection.beginRead();
-      Thread.ofVirtual()
-          .name("client-" + connection.number() + "-read")
-          .start(() -> {
-            responder.handle(() -> readWhenReady(responder, request, login, epoch, writesBefore));
-            connection.endRead();
-          });
-    });
+    int epoch = connection.epoch();
+    Login login = RequestGate.requireLogin(connection);
+    gate.checkAvailable();
+    CompletableFuture<Void> writesBefore = connection.lastWrite();
+    responder.continueAsRead(() -> readWhenReady(responder, request, login, epoch, writesBefore));
   }
 
   /// Handles EXISTS, which needs no login. Blocks the calling virtual thread.
-  public void exists(Responder responder, ClientRequest.Exists request) {
-    responder.handle(() -> {
-      limits.onExists(responder.connection().allowance());
-      gate.checkAvailable();
-      awaitState(request.header());
-      responder.ok(
-          consistency.confirmed(() -> queries.exists(request), existence -> !existence.exists()));
-    });
+  public OkPayload exists(ClientConnection connection, ClientRequest.Exists request)
+      throws RequestRejectedException, InterruptedException {
+    limits.onExists(connection.allowance());
+    gate.checkAvailable();
+    awaitState(request.header());
+    return consistency.confirmed(() -> queries.exists(request), existence -> !existence.exists());
   }
 
   private void readWhenReady(
@@ -130,19 +121,15 @@ public final class ReadHandler {
       throws RequestRejectedException, InterruptedException {
     awaitWrites(writesBefore);
     ClientConnection connection = responder.connection();
-    if (connection.acquireReadSlot()) {
-      try {
-        OkPayload result = query(connection, request, login);
-        // Reject the read if its login has ended. A client can delay its reads for minutes by not
-        // reading the responses. If the login was revoked during that time, the result may contain
-        // messages that were sent after the revocation.
-        if (connection.epoch() != epoch) {
-          throw RequestGate.notLoggedIn();
-        }
-        responder.ok(result);
-      } finally {
-        connection.releaseReadSlot();
+    try (var _ = connection.beginRead()) {
+      OkPayload result = query(connection, request, login);
+      // Reject the read if its login has ended. A client can delay its reads for minutes by not
+      // reading the responses. If the login was revoked during that time, the result may contain
+      // messages that were sent after the revocation.
+      if (connection.epoch() != epoch) {
+        throw RequestGate.notLoggedIn();
       }
+      responder.ok(result);
     }
   }
 
@@ -160,39 +147,45 @@ public final class ReadHandler {
       throws RequestRejectedException, InterruptedException {
     awaitState(request.header());
     consistency.awaitVisible(connection);
-    String reader =
-        isGuest.test(login.account()) ? connection.origin() : Long.toString(login.account());
     return switch (request) {
-      case ClientRequest.AccountRead read -> inSlot(reader, () -> queries.handle(read, login));
+      case ClientRequest.AccountRead read ->
+          inSlot(connection, login, () -> queries.handle(read, login));
       case ClientRequest.Push _ ->
           inSlot(
-              reader, () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login)));
+              connection,
+              login,
+              () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login)));
       case ClientRequest.Ticket ticket -> {
         PasswordVerifier.Confirmation owner =
             loginHandler.passwords().confirmation(ticket.password(), connection.origin());
         consistency.confirmed(() -> owner.check(login));
         yield new OkPayload.Ticket(loginHandler.tickets().issue(login));
       }
-      case ClientRequest.QrCode code -> inSlot(reader, () -> QrCodes.of(code.text()));
+      case ClientRequest.QrCode code -> inSlot(connection, login, () -> QrCodes.of(code.text()));
       case ClientRequest.MessageRead read ->
-          consistency.confirmed(() -> inSlot(reader, () -> queries.handle(read, login)));
+          consistency.confirmed(() -> inSlot(connection, login, () -> queries.handle(read, login)));
       case ClientRequest.RoomRead read ->
-          consistency.confirmed(() -> inSlot(reader, () -> queries.handle(read, login)));
-      case ClientRequest.Sync sync -> inSlot(reader, () -> queries.handle(connection, sync, login));
+          consistency.confirmed(() -> inSlot(connection, login, () -> queries.handle(read, login)));
+      case ClientRequest.Sync sync ->
+          inSlot(connection, login, () -> queries.handle(connection, sync, login));
     };
   }
 
-  /// Runs a query once `reader` has a slot. The query must not wait for anything except the read
-  /// pool or the QR encoder.
-  private <T> T inSlot(String reader, ReadConsistency.Query<T> query)
+  /// Runs a query once the account's quota allows it, and a slot is free. The query must not wait
+  /// for anything except the read pool or the QR encoder.
+  private <T> T inSlot(ClientConnection connection, Login login, ReadConsistency.Query<T> query)
       throws RequestRejectedException, InterruptedException {
-    if (!slots.acquire(reader).join()) {
-      throw new RequestRejectedException(ErrorCode.BUSY, "too many reads are waiting; try again");
-    }
-    try {
-      return query.run();
-    } finally {
-      slots.release();
+    String reader =
+        isGuest.test(login.account()) ? connection.origin() : Long.toString(login.account());
+    try (var _ = connection.beginQuery()) {
+      if (!slots.acquire(reader).join()) {
+        throw new RequestRejectedException(ErrorCode.BUSY, "too many reads are waiting; try again");
+      }
+      try {
+        return query.run();
+      } finally {
+        slots.release();
+      }
     }
   }
 

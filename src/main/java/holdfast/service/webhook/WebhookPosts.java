@@ -15,11 +15,13 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Webhook;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
+import holdfast.quota.Quotas;
 import holdfast.service.request.Audiences;
 import holdfast.service.write.WriteFuture;
 import holdfast.service.write.WriteHandler;
 import holdfast.session.ClientConnection;
 import holdfast.session.Clients;
+import holdfast.session.NameCache;
 import holdfast.session.Presence;
 import holdfast.session.limits.DiskBudget;
 import holdfast.session.limits.RateLimits;
@@ -72,6 +74,8 @@ public final class WebhookPosts {
   private final WriteHandler writeHandler;
   private final Audiences audiences;
   private final RateLimits limits;
+  private final Quotas quotas;
+  private final NameCache names;
   private final DiskBudget diskBudget;
   private final Presence presence;
   private final LongSupplier time;
@@ -91,7 +95,7 @@ public final class WebhookPosts {
   private record Attempt(
       Digest content, long time, Optional<ClientConnection> waiting, boolean hasResponse) {
     boolean mayBeRetried() {
-      return waiting.map(ClientConnection::isClosed).orElse(!hasResponse);
+      return waiting.map(ClientConnection::isAbandoned).orElse(!hasResponse);
     }
   }
 
@@ -102,6 +106,8 @@ public final class WebhookPosts {
     this.writeHandler = writeHandler;
     this.audiences = audiences;
     this.limits = clients.limits();
+    this.quotas = clients.quotas();
+    this.names = clients.names();
     this.diskBudget = clients.diskBudget();
     this.presence = clients.presence();
     this.time = node.views()::time;
@@ -125,7 +131,19 @@ public final class WebhookPosts {
                 () -> new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
     limits.onPost(webhook.id());
     diskBudget.checkWrite(webhook.by());
-    ClientRequest.PostWebhook post = body.read();
+    var _ = names.accountName(webhook.by()); // caches the name, for reports about the quota
+    try (var _ = quotas.ofAccount(webhook.by()).bind()) {
+      connection.awaitQuota();
+      return post(connection, header, webhook, body.read());
+    }
+  }
+
+  private OkPayload post(
+      ClientConnection connection,
+      RequestHeader header,
+      Webhook webhook,
+      ClientRequest.PostWebhook post)
+      throws RequestRejectedException, InterruptedException {
     Digest content = Digest.of(webhook.secret().toBytes(), Digest.bytesOf(post.text()));
     if (header.requestId().isPresent()) {
       // Several webhooks can post under the same account, so their senders' request ids could
@@ -137,7 +155,7 @@ public final class WebhookPosts {
     boolean hasResponse = false;
     try {
       OkPayload written = submit(connection, webhook, post, requestId, content);
-      hasResponse = !connection.isClosed();
+      hasResponse = !connection.isAbandoned();
       return written;
     } finally {
       end(requestId, connection, hasResponse);
@@ -230,7 +248,7 @@ public final class WebhookPosts {
     while (true) {
       WriteFuture pending = new WriteFuture();
       writeHandler.submitCommand(
-          connection, RequestHeader.PLAIN, key, command, pending, System.nanoTime());
+          connection, RequestHeader.PLAIN, command, pending, System.nanoTime());
       try {
         Outcome outcome = pending.await().outcome();
         if (outcome instanceof Outcome.Rejected rejected) {
@@ -239,7 +257,7 @@ public final class WebhookPosts {
         return new OkPayload.Written(consistency.indexOf(outcome.id()), OptionalInt.empty());
       } catch (RequestRejectedException e) {
         if (e.code() != ErrorCode.TIMEOUT
-            || connection.isClosed()
+            || connection.isAbandoned()
             || System.nanoTime() - deadline >= 0) {
           throw e;
         }

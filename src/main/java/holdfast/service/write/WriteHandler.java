@@ -16,14 +16,12 @@ import holdfast.node.ReplicaExecutor;
 import holdfast.service.request.AuditLog;
 import holdfast.session.ClientConnection;
 import holdfast.session.Clients;
+import holdfast.session.LocalClient;
 import holdfast.session.Login;
-import holdfast.session.PendingWrite;
 import holdfast.session.RequestGate;
 import holdfast.session.Responder;
 import holdfast.session.WriteReply;
-import holdfast.session.WriteSession;
 import holdfast.session.limits.DiskBudget;
-import holdfast.wire.CommandCodec;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -84,22 +82,40 @@ public final class WriteHandler {
     long startNanos = System.nanoTime();
     RequestKey key = key(write, login.account(), Optional.empty()).sentBy(login.id());
     CompletableFuture<Void> earlier = responder.connection().lastWrite();
-    WriteReply reply = replyTo(responder, write, key, responder.connection().beginWrite());
+    CompletableFuture<Void> responded = responder.connection().beginWrite();
+    WriteReply reply = replyTo(responder, write, key, responded);
+    try {
+      submit(responder.connection(), write, key, builder, earlier, reply, startNanos);
+    } catch (RequestRejectedException | InterruptedException | RuntimeException | Error e) {
+      // The caller sends the response, so later requests must not wait for `reply`.
+      responded.complete(null);
+      throw e;
+    }
+  }
+
+  private void submit(
+      ClientConnection connection,
+      ClientRequest.Write write,
+      RequestKey key,
+      CommandBuilder builder,
+      CompletableFuture<Void> earlier,
+      WriteReply reply,
+      long startNanos)
+      throws RequestRejectedException, InterruptedException {
     Command.Write command;
     try {
       gate.checkAvailable();
       if (!protectsAccount(write)) {
-        diskBudget.checkWrite(login.account());
+        diskBudget.checkWrite(key.account());
       }
       command = resolve(builder, key, earlier);
     } catch (RequestRejectedException e) {
-      if (!respondIfDuplicate(write, key, reply)) {
-        replicaExecutor.failEarly(
-            responder.connection().session(), write.header().requestId(), reply, e);
+      if (!respondIfDuplicate(connection, write, key, reply)) {
+        replicaExecutor.failEarly(connection, write.header().requestId(), reply, e);
       }
       return;
     }
-    submitCommand(responder.connection(), write.header(), key, command, reply, startNanos);
+    submitCommand(connection, write.header(), command, reply, startNanos);
   }
 
   /// Rejects a write with a retryable error, in order with the connection's other writes. Does not
@@ -109,7 +125,7 @@ public final class WriteHandler {
     ClientConnection connection = responder.connection();
     RequestKey key = key(write, connection.accountOrZero(), Optional.empty());
     replicaExecutor.failEarly(
-        connection.session(),
+        connection,
         write.header().requestId(),
         replyTo(responder, write, key, connection.beginWrite()),
         rejection);
@@ -118,10 +134,11 @@ public final class WriteHandler {
   /// Lets the connection's later writes proceed if `write` retries the write that blocks them. Call
   /// it before the write is handled, because a retry may be answered without being submitted.
   public void unblockIfRetry(ClientConnection connection, ClientRequest.Write write) {
-    WriteSession session = connection.session();
     Optional<String> requestId = write.header().requestId();
-    if (session.isBlockedBy(requestId)) {
-      var _ = replicaExecutor.post((_, _) -> session.onRetry(requestId));
+    if (requestId.isPresent() && connection.hasFailedRequest()) {
+      var _ =
+          replicaExecutor.post((_, sessions) ->
+              sessions.find(connection).ifPresent(client -> client.writes().onRetry(requestId)));
     }
   }
 
@@ -136,11 +153,13 @@ public final class WriteHandler {
     // response is sent here, so the future is never completed. A future from `beginWrite` would
     // then block the connection's later requests, which wait for it.
     return respondIfDuplicate(
-        write, key, replyTo(responder, write, key, new CompletableFuture<>()));
+        responder.connection(),
+        write,
+        key,
+        replyTo(responder, write, key, new CompletableFuture<>()));
   }
 
-  /// Waits until the response to a write has been sent. A timeout is ignored, because a write on a
-  /// closed connection may never get a response.
+  /// Waits until the response to a write has been sent, but no longer than `RESPONSE_TIMEOUT`.
   ///
   /// @param write a future from `ClientConnection.lastWrite`
   public static void awaitResponse(CompletableFuture<Void> write) throws InterruptedException {
@@ -155,14 +174,10 @@ public final class WriteHandler {
   ///
   /// @param startNanos see `submitCommand`
   public WriteFuture.Result submitAndWait(
-      ClientConnection connection,
-      RequestHeader header,
-      RequestKey key,
-      Command.Write command,
-      long startNanos)
+      ClientConnection connection, RequestHeader header, Command.Write command, long startNanos)
       throws RequestRejectedException, InterruptedException {
     WriteFuture pending = new WriteFuture();
-    submitCommand(connection, header, key, command, pending, startNanos);
+    submitCommand(connection, header, command, pending, startNanos);
     return pending.await();
   }
 
@@ -173,24 +188,17 @@ public final class WriteHandler {
   public void submitCommand(
       ClientConnection connection,
       RequestHeader header,
-      RequestKey key,
       Command.Write command,
       WriteReply reply,
       long startNanos) {
     boolean needsOutcome =
-        reply.needsOutcome() || endsAllLogins(command) || command instanceof Command.SetPassword;
-    if (endsAllLogins(command) && connection.accountOrZero() == key.account()) {
-      connection.pendingRevocations().add(key);
-    }
+        reply.needsOutcome()
+            || LocalClient.endsAllLogins(command)
+            || command instanceof Command.SetPassword;
+    AckLevel ack =
+        needsOutcome && header.ack() == AckLevel.PRIMARY ? AckLevel.MAJORITY : header.ack();
     replicaExecutor.submit(
-        connection.session(),
-        new PendingWrite(
-            key,
-            CommandCodec.body(command),
-            needsOutcome && header.ack() == AckLevel.PRIMARY ? AckLevel.MAJORITY : header.ack(),
-            header.requestId().isPresent(),
-            reply,
-            startNanos));
+        connection, command, ack, header.requestId().isPresent(), reply, startNanos);
   }
 
   /// Returns the key that identifies duplicates of `write`.
@@ -242,17 +250,11 @@ public final class WriteHandler {
 
   /// If `write` is a duplicate, responds with the outcome of the original and returns true. This
   /// works even if the write refers to a room, account or message that no longer exists.
-  private boolean respondIfDuplicate(ClientRequest.Write write, RequestKey key, WriteReply reply)
+  private boolean respondIfDuplicate(
+      ClientConnection connection, ClientRequest.Write write, RequestKey key, WriteReply reply)
       throws RequestRejectedException, InterruptedException {
-    if (write.header().requestId().isEmpty()) {
-      return false;
-    }
-    return replicaExecutor.call(
-        (driver, _) -> driver.pendingWrites().duplicates().respond(key, reply));
-  }
-
-  private static boolean endsAllLogins(Command.Write command) {
-    return command instanceof Command.LogoutAll || command instanceof Command.DeleteAccount;
+    return write.header().requestId().isPresent()
+        && replicaExecutor.respondIfDuplicate(connection, key, reply);
   }
 
   /// Creates the callback that sends the response to a write.
@@ -268,26 +270,17 @@ public final class WriteHandler {
     return new WriteReply() {
       @Override
       public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {
-        boolean done = outcome instanceof Outcome.Done;
-        if (duplicate || !done) {
-          connection.pendingRevocations().remove(key);
-        }
-        boolean endsLogin =
-            write instanceof ClientRequest.Logout || write instanceof ClientRequest.DeleteAccount;
-        if (done && endsLogin) {
-          replicaExecutor.logOut(connection);
-        }
         respondWithOutcome(responder, write, key.account(), outcome, duplicate, acked);
         if (!duplicate) {
           AuditLog.onApplied(connection, username, write, outcome);
         }
         responded.complete(null);
-        connection.releaseEvents(this);
       }
 
       @Override
-      public void appliedButNotAcked() {
-        connection.holdEvents(this);
+      public boolean endsLogin() {
+        return write instanceof ClientRequest.Logout
+            || write instanceof ClientRequest.DeleteAccount;
       }
 
       @Override
@@ -298,14 +291,8 @@ public final class WriteHandler {
 
       @Override
       public void failed(RequestRejectedException rejection) {
-        if (rejection.code() != ErrorCode.TIMEOUT) {
-          // The write has definitely failed, so it will not revoke any tokens. A write that timed
-          // out may still be applied, so it stays in `pendingRevocations`.
-          connection.pendingRevocations().remove(key);
-        }
         responder.reject(rejection);
         responded.complete(null);
-        connection.releaseEvents(this);
       }
     };
   }

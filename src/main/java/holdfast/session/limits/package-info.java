@@ -1,20 +1,21 @@
 /// Limits what one client may use: request rates ([RateLimits]), and the disk space of guests and
-/// uninvited users ([DiskBudget]).
+/// uninvited users ([DiskBudget]). `Quota` limits an account's processing time and requests in
+/// flight.
 ///
 /// Clients share the following pools and queues. The last column says how each stays fair under
 /// load.
 ///
 /// | pool or queue | class | policy |
 /// |---|---|---|
-/// | connection memory | `ConnectionBudget` | evicts unauthenticated, slow, then largest clients |
+/// | connection memory | `ConnectionBudget` | a share per account; then evicts the least useful |
 /// | TLS handshakes | `HandshakeSlots` | round-robin by address |
 /// | reads at the web port | `ReadScheduler` | round-robin by address |
 /// | password hashing | `HashingThread` | round-robin by address; rejects the busiest |
 /// | database reads | `ReadHandler.ReadSlots` | round-robin by account; rejects the busiest |
 /// | file I/O, webhook bodies | `WorkerPool` | round-robin by owner; rejects the busiest |
 /// | logins, missed events | `LoginHandler`, `CatchUp` | round-robin by connection |
-/// | the replica thread's input | `TaskQueue` | FIFO; `RequestWindow` bounds each connection |
-/// | uncommitted writes | `PendingWrites` | a connection may hold no more bytes than remain free |
+/// | the replica thread's input | `TaskQueue` | FIFO; `Quota` bounds each account |
+/// | uncommitted writes | `PendingWrites` | FIFO; `Quota` bounds each account |
 /// | disk space | `DiskBudget` | accounts over their own budget get only half the shared budget |
 /// | new guests | `RateLimits` | a rate per address, and a total rate |
 /// | file storage | `Uploads` | an account holds at most a tenth, and at most as much as is free |

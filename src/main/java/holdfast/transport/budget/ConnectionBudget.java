@@ -1,6 +1,10 @@
 package holdfast.transport.budget;
 
 import holdfast.api.service.ClientChannel;
+import holdfast.quota.LifeCycle;
+import holdfast.quota.Quota;
+import holdfast.quota.Quotas;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -22,6 +27,9 @@ import java.util.stream.Collectors;
 /// A memory budget that all connections of a port share. It covers partial lines, requests in
 /// flight, TLS state and queued frames. Each connection, whatever its protocol, has a `Reservation`
 /// that tracks its part. Thread-safe.
+///
+/// An account that exceeds its share of the budget loses its largest connections. Memory stays
+/// charged until it is freed, even after its connection was evicted.
 ///
 /// When the budget is exhausted, connections are evicted in this order: unauthenticated clients,
 /// slow readers, and then the connections of the user who holds the most memory. Unauthenticated
@@ -51,8 +59,14 @@ public final class ConnectionBudget {
   /// The memory of a connection that has sent nothing yet.
   static final int CONNECTION_BYTES = 2 << 10;
 
-  /// The memory of a queue's reference to a frame that is shared with other queues.
-  private static final int REFERENCE_BYTES = 16;
+  /// The fraction (1/n) of the budget that one account may hold in requests and unread responses.
+  private static final int SHARE_DIVISOR = 8;
+
+  /// An account's minimum share, which fits one connection's full queues.
+  private static final long SHARE_BYTES_MIN = 8 << 20;
+
+  /// The number of requests that a connection may send before its address's quota applies.
+  static final int FREE_REQUESTS = 10;
 
   /// Determines how much is evicted in one round. When the memory limit is reached, a round frees
   /// the budget's size divided by this value. When the connection limit is reached, a round evicts
@@ -87,8 +101,17 @@ public final class ConnectionBudget {
 
   private final long bytesMax;
   private final long unauthenticatedBytesMax;
+  private final long shareBytes;
+  private final Quotas quotas;
   private final AtomicLong used = new AtomicLong();
+
+  /// The part of `used` that evicted and closed connections are about to free. Evicting further
+  /// connections would not free it any sooner.
+  private final AtomicLong usedByClosed = new AtomicLong();
+
+  // These two exclude evicted and closed connections.
   private final AtomicLong usedByUnauthenticated = new AtomicLong();
+  private final Map<Long, Long> usedByAccount = new ConcurrentHashMap<>();
 
   /// The number of queues that hold each frame, keyed by the frame's identity. The count lets a
   /// shared frame be charged only once. Frames are added to this map only while more than half of
@@ -108,8 +131,17 @@ public final class ConnectionBudget {
 
   private long rejectedSinceNanos = System.nanoTime();
 
-  /// @param unauthenticatedBytesMax the part of `bytesMax` that unauthenticated clients may use
+  /// Creates the budget of a port that no account uses.
   public ConnectionBudget(long bytesMax, long unauthenticatedBytesMax) {
+    this(bytesMax, unauthenticatedBytesMax, new Quotas(Duration.ofSeconds(1), Long::toString));
+  }
+
+  /// @param unauthenticatedBytesMax the part of `bytesMax` that unauthenticated clients may use
+  /// @param quotas supplies the quota of each reservation
+  public ConnectionBudget(long bytesMax, long unauthenticatedBytesMax, Quotas quotas) {
+    this.shareBytes = Math.max(SHARE_BYTES_MIN, bytesMax / SHARE_DIVISOR);
+    this.quotas = quotas;
+
     this.bytesMax = bytesMax;
     this.unauthenticatedBytesMax = unauthenticatedBytesMax;
   }
@@ -128,8 +160,27 @@ public final class ConnectionBudget {
     return used.get();
   }
 
+  /// Returns the number of connections that can be evicted.
+  public int connections() {
+    return reservations.size();
+  }
+
+  private long usedByOpen() {
+    return used.get() - usedByClosed.get();
+  }
+
+  private long usedBy(long account) {
+    return usedByAccount.getOrDefault(account, 0L);
+  }
+
+  /// Returns the usage at which a round of evictions ends, given the `limit` at which it begins.
+  private static long target(long limit) {
+    return limit - limit / EVICTION_DIVISOR;
+  }
+
+  /// Returns whether memory is low even after the evicted connections have freed theirs.
   private boolean isLow() {
-    return used.get() > bytesMax - bytesMax / EVICTION_DIVISOR;
+    return usedByOpen() > target(bytesMax);
   }
 
   /// Returns the bytes that unauthenticated clients hold beyond their reserve.
@@ -139,7 +190,7 @@ public final class ConnectionBudget {
 
   /// Returns whether memory would be low even after evicting unauthenticated clients.
   private boolean isLowForUsers() {
-    return used.get() - beyondReserve() > bytesMax - bytesMax / EVICTION_DIVISOR;
+    return usedByOpen() - beyondReserve() > target(bytesMax);
   }
 
   /// Evicts connections to make room for a new connection from `origin`. Returns false if no
@@ -222,29 +273,55 @@ public final class ConnectionBudget {
         .toList();
   }
 
-  private void evictIfFull() {
-    boolean isFull = used.get() > bytesMax || usedByUnauthenticated.get() > unauthenticatedBytesMax;
-    if (!isFull || evicting.isHeldByCurrentThread() || !evicting.tryLock()) {
+  /// @param account the account whose memory has changed, or 0
+  private void evictIfFull(long account) {
+    boolean isOverShare = account != 0 && usedBy(account) > shareBytes;
+    if (!(isOverShare || isFull()) || evicting.isHeldByCurrentThread() || !evicting.tryLock()) {
       return;
     }
     try {
-      long unauthenticatedTarget =
-          unauthenticatedBytesMax - unauthenticatedBytesMax / EVICTION_DIVISOR;
-      for (Candidate candidate : unauthenticated()) {
-        if (usedByUnauthenticated.get() <= unauthenticatedTarget
-            && !(isLow() && beyondReserve() > 0)) {
-          break;
-        }
-        candidate.reservation.evict();
+      if (isOverShare) {
+        evictLargestOf(account);
       }
-      if (isLow()) {
-        evictWhileLow(slowReaders());
-      }
-      if (used.get() > bytesMax) {
-        evictWhileLow(authenticated());
+      if (isFull()) {
+        evictToTarget();
       }
     } finally {
       evicting.unlock();
+    }
+  }
+
+  private boolean isFull() {
+    return usedByOpen() > bytesMax || usedByUnauthenticated.get() > unauthenticatedBytesMax;
+  }
+
+  private void evictLargestOf(long account) {
+    List<Candidate> own = new ArrayList<>();
+    for (Reservation reservation : reservations) {
+      if (reservation.account() == account) {
+        reservation.recount(); // credits the memory that was freed since the last count
+        own.add(new Candidate(reservation, reservation.own.steps, 0));
+      }
+    }
+    own.sort(Candidate.ORDER);
+    for (int i = 0; i < own.size() && usedBy(account) > target(shareBytes); i++) {
+      own.get(i).reservation.evict();
+    }
+  }
+
+  private void evictToTarget() {
+    for (Candidate candidate : unauthenticated()) {
+      if (usedByUnauthenticated.get() <= target(unauthenticatedBytesMax)
+          && !(isLow() && beyondReserve() > 0)) {
+        break;
+      }
+      candidate.reservation.evict();
+    }
+    if (isLow()) {
+      evictWhileLow(slowReaders());
+    }
+    if (usedByOpen() > bytesMax) {
+      evictWhileLow(authenticated());
     }
   }
 
@@ -311,13 +388,33 @@ public final class ConnectionBudget {
     return found;
   }
 
-  /// The memory of one connection.
+  /// Bytes that change often, and are therefore charged to the budget only in steps.
+  private static final class Held {
+    final AtomicLong bytes = new AtomicLong();
+
+    /// The part that is charged. Written under the reservation's lock.
+    volatile long steps;
+
+    void recount() {
+      long now = bytes.get();
+      steps = now <= UNCHARGED_BYTES ? 0 : Math.ceilDiv(now, STEP_BYTES) * STEP_BYTES;
+    }
+  }
+
+  /// What one connection holds: its memory, and its part of a [Quota].
   public final class Reservation implements ClientChannel.Memory, AutoCloseable {
     private final String origin;
     private final long openedNanos = System.nanoTime();
 
-    /// The bytes held for requests and frames, as opposed to the fixed `overhead`.
-    private final AtomicLong held = new AtomicLong();
+    private final LifeCycle lifeCycle = new LifeCycle();
+
+    /// The number of requests read, up to one more than `FREE_REQUESTS`.
+    private final AtomicInteger requests = new AtomicInteger();
+
+    /// The bytes held for requests and responses, as opposed to `events` and the fixed `overhead`.
+    private final Held own = new Held();
+
+    private final Held events = new Held();
 
     /// This connection's queued frames that are counted in `queuesByFrame`, oldest first. Guarded
     /// by this object's lock.
@@ -325,12 +422,13 @@ public final class ConnectionBudget {
 
     // Written under this object's lock.
     private long overhead;
-    private volatile long steps;
     private volatile long counted;
     private volatile boolean isTrusted;
     private volatile long user;
+
+    /// Whether the connection is evicted or closed.
     private volatile boolean isClosed;
-    private boolean isEvicted;
+
     private volatile Runnable evict = () -> {};
     private volatile LongSupplier writeNanos = () -> 0;
 
@@ -338,13 +436,71 @@ public final class ConnectionBudget {
       this.origin = origin;
     }
 
+    /// Returns the connection's life cycle. An eviction moves it to CLOSING, and `close` to CLOSED.
+    public LifeCycle lifeCycle() {
+      return lifeCycle;
+    }
+
+    /// Returns the quota of the signed-in account, or else that of the client's address.
+    public Quota quota() {
+      return isTrusted ? quotas.ofAccount(user) : addressQuota();
+    }
+
+    /// Returns the quota that applies while the client is unauthenticated.
+    public Quota addressQuota() {
+      return requests.get() > FREE_REQUESTS
+          ? quotas.ofAddress(origin)
+          : quotas.ofNewConnections(origin);
+    }
+
+    /// Counts a request towards `FREE_REQUESTS`.
+    public void onRequest() {
+      if (requests.get() <= FREE_REQUESTS) {
+        requests.incrementAndGet();
+      }
+    }
+
+    /// Runs `handler` for a request of `bytes` bytes, as soon as the quota allows it. Does nothing
+    /// if the connection starts to close first.
+    public void handleRequest(int bytes, Runnable handler) {
+      onRequest();
+      Quota quota = quota();
+      add(bytes);
+      try {
+        if (quota.awaitInput(lifeCycle, LifeCycle.State.CLOSING, bytes)) {
+          try (var _ = quota.beginWork(lifeCycle)) {
+            if (lifeCycle.isOpen()) {
+              handler.run();
+            }
+          }
+        }
+      } finally {
+        add(-bytes);
+      }
+    }
+
+    /// Waits until the quota allows input that is not a whole request, or the connection is closed.
+    public void awaitInput() {
+      Quota quota = quota();
+      quota.awaitInput(lifeCycle, LifeCycle.State.CLOSED, 0);
+      quota.pauseIfDue(lifeCycle);
+    }
+
     /// Makes the connection eligible for eviction.
     ///
-    /// @param close the callback that closes the connection when it is evicted. It is called at
-    ///   most once, on any thread, and must not block.
+    /// @param close the callback that closes the connection when it is evicted. It is called on any
+    ///   thread, and must not block.
     public void onEvict(Runnable close) {
       evict = close;
-      reservations.add(this);
+      synchronized (this) {
+        if (!isClosed) {
+          reservations.add(this);
+          return;
+        }
+      }
+      if (!lifeCycle.hasReached(LifeCycle.State.CLOSED)) {
+        close.run();
+      }
     }
 
     /// Lets the budget recognize a slow reader.
@@ -358,15 +514,25 @@ public final class ConnectionBudget {
     /// Returns whether the connection holds more than `GUARANTEED_BYTES` and its current write has
     /// taken at least `nanos`.
     private boolean hasBacklog(long nanos) {
-      return held.get() > GUARANTEED_BYTES && writeNanos.getAsLong() >= nanos;
+      return own.bytes.get() + events.bytes.get() > GUARANTEED_BYTES
+          && writeNanos.getAsLong() >= nanos;
     }
 
     /// Changes the memory that this connection holds by `bytes`, which may be negative. An increase
     /// is charged to the budget at once. A decrease is credited only at the next `releaseUnused`.
     @Override
     public void add(long bytes) {
-      long now = held.addAndGet(bytes);
-      if ((now > UNCHARGED_BYTES && now > steps) || (isClosed && now < steps)) {
+      add(own, bytes);
+    }
+
+    @Override
+    public void addEvents(long bytes) {
+      add(events, bytes);
+    }
+
+    private void add(Held held, long bytes) {
+      long now = held.bytes.addAndGet(bytes);
+      if ((now > UNCHARGED_BYTES && now > held.steps) || (isClosed && now < held.steps)) {
         count();
       }
     }
@@ -374,16 +540,16 @@ public final class ConnectionBudget {
     /// Registers a frame that this connection is about to queue, so that a frame shared by several
     /// connections is charged to the budget only once. An event for many clients is encoded as one
     /// byte array, which would otherwise be charged once per client. Call this before queuing the
-    /// frame and passing its size to `add`.
+    /// frame and passing its size to `addEvents`.
     public void onQueued(byte[] frame) {
       if (used.get() <= bytesMax / 2 || !isTrusted) {
         return;
       }
       synchronized (this) {
-        if (!isClosed && !isEvicted) {
+        if (!isClosed) {
           trackedFrames.add(frame);
           if (queuesByFrame.merge(frame, 1, Integer::sum) > 1) {
-            used.addAndGet(REFERENCE_BYTES - frame.length);
+            used.addAndGet(-frame.length);
           }
         }
       }
@@ -419,7 +585,7 @@ public final class ConnectionBudget {
     private void untrackFirst() {
       byte[] frame = trackedFrames.remove();
       if (queuesByFrame.compute(frame, (_, queues) -> queues > 1 ? queues - 1 : null) != null) {
-        used.addAndGet(frame.length - REFERENCE_BYTES);
+        used.addAndGet(frame.length);
       }
     }
 
@@ -427,7 +593,7 @@ public final class ConnectionBudget {
     /// `CONNECTION_BYTES`, such as TLS state.
     public void setOverhead(long bytes) {
       synchronized (this) {
-        overhead = isClosed ? 0 : CONNECTION_BYTES + bytes;
+        overhead = isClosed ? overhead : CONNECTION_BYTES + bytes;
       }
       count();
     }
@@ -443,11 +609,15 @@ public final class ConnectionBudget {
 
     @Override
     public synchronized void markAuthenticated(long newUser) {
+      book(-1);
       user = newUser;
-      if (!isTrusted) {
-        isTrusted = true;
-        usedByUnauthenticated.addAndGet(-counted);
-      }
+      isTrusted = true;
+      book(1);
+    }
+
+    /// Returns the account whose share this connection counts towards, or 0 if there is none.
+    private long account() {
+      return isTrusted ? user : 0;
     }
 
     /// Returns the argument of `markAuthenticated`, or empty if the client is unauthenticated.
@@ -461,10 +631,11 @@ public final class ConnectionBudget {
         if (!isTrusted) {
           return;
         }
+        book(-1);
         isTrusted = false;
-        usedByUnauthenticated.addAndGet(counted);
+        book(1);
       }
-      evictIfFull();
+      evictIfFull(0);
     }
 
     @Override
@@ -474,7 +645,15 @@ public final class ConnectionBudget {
 
     @Override
     public boolean allows(long bytes) {
-      return bytes <= GUARANTEED_BYTES || !isLow();
+      return bytes <= GUARANTEED_BYTES || used.get() <= target(bytesMax);
+    }
+
+    /// An account stops sending requests well below its share, so that a client that merely
+    /// pipelines requests is not evicted.
+    @Override
+    public boolean allowsRequests(long bytes) {
+      return bytes <= GUARANTEED_BYTES
+          || (isTrusted && allows(bytes) && usedBy(user) <= shareBytes / 2);
     }
 
     /// Returns whether the connection may read more of a line, given that it already holds `bytes`
@@ -493,7 +672,7 @@ public final class ConnectionBudget {
     /// evicted. Otherwise its backlog would keep memory low, which limits every other connection to
     /// `GUARANTEED_BYTES`.
     public void releaseUnused() {
-      if (held.get() < steps) {
+      if (own.bytes.get() < own.steps || events.bytes.get() < events.steps) {
         count();
       }
       if (isLowForUsers() && hasBacklog(STALLED_WRITE_NANOS)) {
@@ -505,43 +684,65 @@ public final class ConnectionBudget {
     /// subtracted with `add`.
     @Override
     public void close() {
-      reservations.remove(this);
+      markClosed();
       synchronized (this) {
-        isClosed = true;
         overhead = 0;
       }
       count();
+      lifeCycle.advanceTo(LifeCycle.State.CLOSED);
+    }
+
+    /// Closes the connection. From now on, it reads and queues nothing.
+    private void evict() {
+      if (markClosed()) {
+        recount();
+        lifeCycle.advanceTo(LifeCycle.State.CLOSING);
+        evict.run();
+      }
+    }
+
+    /// Returns false if the connection was already evicted or closed.
+    private synchronized boolean markClosed() {
+      boolean wasOpen = !isClosed;
+      reservations.remove(this);
+      book(-1);
+      isClosed = true;
+      book(1);
+      return wasOpen;
     }
 
     private void count() {
       recount();
-      evictIfFull();
+      evictIfFull(account());
     }
 
     private synchronized void recount() {
-      long now = isEvicted ? 0 : held.get();
-      steps = now <= UNCHARGED_BYTES ? 0 : (now + STEP_BYTES - 1) / STEP_BYTES * STEP_BYTES;
-      long before = counted;
-      counted = isEvicted ? 0 : overhead + steps;
-      used.addAndGet(counted - before);
-      if (!isTrusted) {
-        usedByUnauthenticated.addAndGet(counted - before);
-      }
-      if (isEvicted || isClosed) {
+      long countedBefore = counted;
+      long ownBefore = own.steps;
+      own.recount();
+      events.recount();
+      counted = overhead + own.steps + events.steps;
+      used.addAndGet(counted - countedBefore);
+      book(counted - countedBefore, own.steps - ownBefore);
+      if (isClosed) {
         untrackAll();
       }
     }
 
-    private void evict() {
-      reservations.remove(this);
-      synchronized (this) {
-        if (isClosed || isEvicted) {
-          return;
-        }
-        isEvicted = true;
+    /// Adds this connection to the totals of its kind, or removes it if `sign` is -1. Call this
+    /// before and after changing its kind.
+    private void book(int sign) {
+      book(sign * counted, sign * own.steps);
+    }
+
+    private void book(long bytes, long ownBytes) {
+      if (isClosed) {
+        usedByClosed.addAndGet(bytes);
+      } else if (!isTrusted) {
+        usedByUnauthenticated.addAndGet(bytes);
+      } else if (user != 0 && ownBytes != 0) {
+        usedByAccount.merge(user, ownBytes, (old, more) -> old + more == 0 ? null : old + more);
       }
-      count();
-      evict.run();
     }
   }
 }

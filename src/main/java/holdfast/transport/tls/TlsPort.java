@@ -1,7 +1,6 @@
 package holdfast.transport.tls;
 
 import holdfast.transport.budget.ConnectionBudget;
-import holdfast.transport.budget.LinePacer;
 import holdfast.transport.budget.Origin;
 import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
@@ -54,7 +53,7 @@ public final class TlsPort {
   private final ServerCertificates certificates;
   private final Predicate<Socket> allowsPlain;
   private final HandshakeSlots slots = new HandshakeSlots();
-  private final LinePacer pacer = new LinePacer();
+
   private final LargeRecordLocks largeRecords = new LargeRecordLocks();
 
   /// Limits the handshakes that use a CPU at the same time. Thousands of clients may connect at
@@ -154,11 +153,6 @@ public final class TlsPort {
   private final class RecordInput extends FilterInputStream {
     private final ConnectionBudget.Reservation reservation;
 
-    /// Rate-limits the reads from the socket. `LinePacer` counts lines, so each read is reported to
-    /// it as one line. Counting only complete lines would not be enough, because a client can keep
-    /// the thread busy with one-byte TLS records that never complete a line.
-    private final LinePacer.Pace pace = pacer.newPace();
-
     private Optional<HandshakeSlots.Slot> handshake;
     private int largestRecord;
 
@@ -180,7 +174,7 @@ public final class TlsPort {
         largestRecord = length;
       }
       if (handshake.isEmpty()) {
-        pace.onLine(0, reservation.isAuthenticated());
+
         return in.read(bytes, offset, length);
       }
       cpuPermits.release();

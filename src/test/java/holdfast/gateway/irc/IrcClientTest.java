@@ -1,5 +1,6 @@
 package holdfast.gateway.irc;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,11 +9,11 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.service.ChatSession;
 import holdfast.api.service.ClientChannel;
+import holdfast.transport.budget.ConnectionBudget;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,8 @@ class IrcClientTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final AtomicLong memory = new AtomicLong();
-  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final ConnectionBudget.Reservation reservation =
+      new ConnectionBudget(1 << 20, 1 << 20).open("");
   private final CompletableFuture<Thread> requester = new CompletableFuture<>();
 
   private final ClientChannel.Memory account =
@@ -36,8 +38,14 @@ class IrcClientTest {
               (method, _) ->
                   switch (method) {
                     case "memory" -> account;
-                    case "close" -> isClosed.getAndSet(true);
-                    case "isClosed", "flush" -> isClosed.get();
+                    case "lifeCycle" -> reservation.lifeCycle();
+                    case "quota" -> reservation.quota();
+                    case "close" -> {
+                      reservation.close();
+                      yield true;
+                    }
+                    case "isClosed", "flush" -> isClosed();
+
                     default -> throw new AssertionError(method);
                   }),
           IrcConnection.Shared.of("holdfast", "1", TIMEOUT));
@@ -50,8 +58,13 @@ class IrcClientTest {
             (_, method, arguments) -> calls.apply(method.getName(), arguments)));
   }
 
+  private boolean isClosed() {
+    return !reservation.lifeCycle().isOpen();
+  }
+
   private void ask() {
     client.sendUnsolicited(
+        0,
         reply -> reply.tryRequest(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.class));
   }
 
@@ -59,11 +72,11 @@ class IrcClientTest {
   void tooManyWaitingTasksCloseTheConnectionWhichEndsItsThreadAndFreesItsMemory() throws Exception {
     ask();
     Thread thread = requester.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    for (int i = 0; i < 10_000 && !isClosed.get(); i++) {
+    await().until(() -> memory.get() > 0);
+    for (int i = 0; i < 10_000 && !isClosed(); i++) {
       ask();
     }
-    assertTrue(isClosed.get());
-    assertTrue(memory.get() > 0);
+    assertTrue(isClosed());
 
     client.onClosed();
 

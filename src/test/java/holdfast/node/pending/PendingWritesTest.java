@@ -75,7 +75,7 @@ class PendingWritesTest {
 
             @Override
             public boolean send(WriteSession from, PendingWrite write) {
-              return submitted.add(write.key.requestId());
+              return submitted.add(write.key().requestId());
             }
           },
           5 * SECOND,
@@ -215,19 +215,14 @@ class PendingWritesTest {
   }
 
   @Test
-  void sessionsThatHoldTheMostAreRejectedFirst() {
-    byte[] body = new byte[1 << 20];
-    for (int hog = 0; hog < 3; hog++) {
-      WriteSession large = new WriteSession();
-      for (int i = 0; i < 30; i++) {
-        String id = hog + "-" + i;
-        pendingWrites.submit(large, new PendingWrite(keyOf(id), body, ack, true, replyTo(id), 0));
-      }
-    }
-    assertEquals("0-12 BUSY", failures.getFirst());
-    failures.clear();
-    submit("small", 0);
-    assertEquals(List.of(), failures);
+  void writesOfAClosedConnectionGetAResult() {
+    submit("sent", 0);
+    open = false;
+    submit("unsent", 0);
+    pendingWrites.drop(session);
+    assertEquals(List.of("sent TIMEOUT", "unsent SHUTTING_DOWN"), failures);
+    assertTrue(pendingWrites.isEmpty());
+    assertEquals(0, pendingWrites.sessions());
   }
 
   @Test
@@ -248,8 +243,8 @@ class PendingWritesTest {
     ack = AckLevel.PRIMARY;
     submit("a", 0);
     submit("b", 0);
-    pendingWrites.onAcked(session.id, 1, 1);
-    pendingWrites.onAcked(session.id, 1, 1);
+    pendingWrites.onAcked(session.id(), 1, 1);
+    pendingWrites.onAcked(session.id(), 1, 1);
     assertEquals(List.of("a"), accepted);
     submitted.clear();
     pendingWrites.resendAll();
@@ -262,7 +257,7 @@ class PendingWritesTest {
     submit("a", 0);
     RequestKey key = keyOf("a");
     pendingWrites.onApplied(key, new Outcome.Done(1), false);
-    pendingWrites.onAcked(session.id, 1, 1);
+    pendingWrites.onAcked(session.id(), 1, 1);
     assertEquals(List.of("a"), accepted);
     assertEquals(true, pendingWrites.isEmpty());
   }
@@ -290,13 +285,13 @@ class PendingWritesTest {
       submit(code.name(), arrived);
       forwardAgain();
       assertEquals(List.of(code.name(), code.name()), submitted);
-      pendingWrites.onRejected(session.id, session.nextNumber - 1, code);
+      pendingWrites.onRejected(session.id(), session.pending().getLast().number(), code);
       open = false;
       pendingWrites.onTime(arrived * SECOND + PendingWrites.HOLD_NANOS);
       assertEquals(List.of(), failures);
       pendingWrites.onTime((arrived + 5) * SECOND);
       assertEquals(List.of(code + " TIMEOUT"), failures);
-      session.blockedBy = Optional.empty();
+      session.unblock();
     }
   }
 
@@ -305,8 +300,8 @@ class PendingWritesTest {
     long arrived = secondToCome();
     submit("a", arrived);
     forwardAgain();
-    pendingWrites.onRejected(session.id, 1, ErrorCode.NO_PRIMARY);
-    pendingWrites.onRejected(session.id, 1, ErrorCode.NO_PRIMARY);
+    pendingWrites.onRejected(session.id(), 1, ErrorCode.NO_PRIMARY);
+    pendingWrites.onRejected(session.id(), 1, ErrorCode.NO_PRIMARY);
     pendingWrites.onTime(arrived * SECOND + PendingWrites.HOLD_NANOS);
     assertEquals(List.of("a NO_PRIMARY"), failures);
   }
@@ -345,8 +340,8 @@ class PendingWritesTest {
     long arrived = secondToCome();
     submit("a", arrived);
     pendingWrites.resendAll();
-    pendingWrites.onRejected(session.id, 1, ErrorCode.DISK_FULL);
-    pendingWrites.onRejected(session.id, 1, ErrorCode.DISK_FULL);
+    pendingWrites.onRejected(session.id(), 1, ErrorCode.DISK_FULL);
+    pendingWrites.onRejected(session.id(), 1, ErrorCode.DISK_FULL);
     assertEquals(List.of(), failures);
   }
 
@@ -356,7 +351,7 @@ class PendingWritesTest {
     submit("b", 0);
     submit("c", 0);
     open = false;
-    pendingWrites.onGap(session.id, 3, 2);
+    pendingWrites.onGap(session.id(), 3, 2);
     pendingWrites.onTime(5 * SECOND);
     assertEquals(List.of("a TIMEOUT", "b TIMEOUT", "c BUSY"), failures.stream().sorted().toList());
   }
@@ -368,8 +363,8 @@ class PendingWritesTest {
       submit(id, 0);
     }
     submitted.clear();
-    pendingWrites.onGap(session.id, 2, 1);
-    pendingWrites.onGap(session.id, 3, 1);
+    pendingWrites.onGap(session.id(), 2, 1);
+    pendingWrites.onGap(session.id(), 3, 1);
     assertEquals(List.of("a", "b", "c"), submitted);
   }
 
@@ -381,7 +376,7 @@ class PendingWritesTest {
     pendingWrites.resendAll();
     submit("b", 0);
     submit("c", 0);
-    pendingWrites.onRejected(session.id, 2, ErrorCode.BUSY);
+    pendingWrites.onRejected(session.id(), 2, ErrorCode.BUSY);
     assertEquals(List.of("b BUSY", "c TIMEOUT"), failures.stream().sorted().toList());
     pendingWrites.onApplied(keyOf("a"), new Outcome.Done(1), false);
     assertEquals(List.of("a"), applied);
@@ -395,7 +390,7 @@ class PendingWritesTest {
     pendingWrites.onApplied(keyOf("a"), new Outcome.Done(1), false);
     assertEquals(List.of("a"), applied);
     submitted.clear();
-    pendingWrites.onGap(session.id, 3, 2);
+    pendingWrites.onGap(session.id(), 3, 2);
     assertEquals(List.of("b", "c"), submitted);
   }
 
@@ -405,7 +400,7 @@ class PendingWritesTest {
     submit("b", 0);
     submit("c", 0);
     open = false;
-    pendingWrites.onGap(session.id, 2, 1);
+    pendingWrites.onGap(session.id(), 2, 1);
     open = true;
     submitted.clear();
     submit("d", 0);

@@ -93,7 +93,7 @@ final class ProposalsTest {
 
             @Override
             public boolean send(WriteSession session, PendingWrite write) {
-              proposals.propose(write.body, new ProposalOrigin.Local(session, write));
+              proposals.propose(write.body(), new ProposalOrigin.Local(session, write));
               return true;
             }
           },

@@ -15,12 +15,10 @@ import holdfast.chat.TestCommands;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
-import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import holdfast.node.pending.PendingWrites;
 import holdfast.replication.log.Timeline;
 import holdfast.session.PendingWrite;
-import holdfast.session.WriteReply;
 import holdfast.session.WriteSession;
 import holdfast.storage.TimelineServer;
 import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
@@ -32,7 +30,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -143,13 +140,13 @@ final class RescuedWriteReplayerTest {
   }
 
   private List<String> submittedRequests() {
-    return submitted.stream().map(write -> write.key.requestId()).toList();
+    return submitted.stream().map(write -> write.key().requestId()).toList();
   }
 
   /// The winner logs and applies the last submitted write.
   private PendingWrite log() throws Exception {
     PendingWrite write = submitted.getLast();
-    winner.write(FIRST, CommandCodec.decode(CommandCodec.stamp(write.body, 2)));
+    winner.write(FIRST, CommandCodec.decode(CommandCodec.stamp(write.body(), 2)));
     return write;
   }
 
@@ -160,7 +157,8 @@ final class RescuedWriteReplayerTest {
     replayer.write();
     List<ApplyResult> applied = loser.follow(winner);
     for (int i = 0; i < applied.size(); i++) {
-      pendingWrites.onApplied(logged[i].key, applied.get(i).outcome(), applied.get(i).duplicate());
+      pendingWrites.onApplied(
+          logged[i].key(), applied.get(i).outcome(), applied.get(i).duplicate());
     }
   }
 
@@ -393,27 +391,6 @@ final class RescuedWriteReplayerTest {
     waits(1, 0);
     assertEquals(List.of("one"), submittedRequests());
     assertEquals(2, loser.store.reads().lastSeq(NOTES));
-  }
-
-  // ---- late replies
-
-  @Test
-  void lateReplyToAnEarlierWriteIsIgnored() throws Exception {
-    lose(note("one"), note("two"));
-    pass(System.nanoTime());
-    WriteReply stale = submitted.getFirst().reply;
-    commit(log());
-    commit();
-    pass(System.nanoTime());
-    stale.applied(new Outcome.Done(9), true, OptionalInt.empty());
-    stale.failed(new RequestRejectedException(ErrorCode.BAD_REQUEST, "no"));
-    assertFalse(replayer.hasRows());
-    stale.failed(new RequestRejectedException(ErrorCode.BUSY, "later"));
-    assertFalse(replayer.isIdle(), "write two must still be in progress");
-    waits(1, 0);
-    commit(log());
-    commit();
-    waits(0, 0);
   }
 
   // ---- deletion by operators

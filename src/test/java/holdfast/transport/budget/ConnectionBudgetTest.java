@@ -2,8 +2,11 @@ package holdfast.transport.budget;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.quota.Quota;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +43,7 @@ final class ConnectionBudgetTest {
     }
     assertTrue(closed.contains("unauthenticated"));
     assertFalse(closed.contains("member"));
-    assertTrue(budget.used() <= 7 * MB + 100_000, "used " + budget.used());
+    assertTrue(closed.size() >= 6, "closed " + closed);
   }
 
   @Test
@@ -233,6 +236,57 @@ final class ConnectionBudgetTest {
     healthy.releaseUnused();
     stalled.releaseUnused();
     assertEquals(List.of("stalled"), closed);
+    stalled.add(-3 * MB);
     assertTrue(healthy.allows(MB));
+  }
+
+  @Test
+  void evictedConnectionStopsAtOnceAndStaysChargedWithoutCausingFurtherEvictions() {
+    ConnectionBudget.Reservation other = member("a", "other");
+    ConnectionBudget.Reservation large = budget.open("a");
+    large.onEvict(() -> closed.add("large"));
+    large.markAuthenticated(7_000);
+    large.addEvents(9 * MB);
+    assertFalse(large.lifeCycle().isOpen());
+    assertTrue(budget.used() >= 9 * MB);
+    assertFalse(other.allows(MB));
+    other.add(MB);
+    assertEquals(List.of("large"), closed);
+    large.addEvents(-9 * MB);
+    assertTrue(other.allows(MB));
+  }
+
+  @Test
+  void accountOverItsShareLosesItsLargestConnectionButNotBecauseOfEvents() {
+    ConnectionBudget roomy = new ConnectionBudget(80 * MB, 40 * MB);
+    List<ConnectionBudget.Reservation> own = new ArrayList<>();
+    for (String name : List.of("listener", "small", "large", "growing")) {
+      own.add(roomy.open("a"));
+      own.getLast().onEvict(() -> closed.add(name));
+      own.getLast().markAuthenticated(1);
+    }
+    own.get(0).addEvents(30 * MB);
+    own.get(1).add(MB);
+    own.get(2).add(6 * MB);
+    assertFalse(own.get(1).allowsRequests(MB), "the account is slowed down first");
+    assertEquals(List.of(), closed);
+    own.get(3).add(4 * MB);
+    assertEquals(List.of("large"), closed);
+  }
+
+  @Test
+  void quotaIsTheAddressesAfterTheFreeRequestsAndTheAccountsAfterSignIn() {
+    ConnectionBudget.Reservation one = open("proxy", "one");
+    ConnectionBudget.Reservation newcomer = open("proxy", "newcomer");
+    for (int i = 0; i < ConnectionBudget.FREE_REQUESTS; i++) {
+      one.handleRequest(1, () -> assertSame(newcomer.quota(), one.quota()));
+    }
+    one.handleRequest(1, () -> assertNotSame(newcomer.quota(), one.quota()));
+    Quota ofAddress = one.quota();
+    one.markAuthenticated(1);
+    newcomer.markAuthenticated(1);
+    assertSame(one.quota(), newcomer.quota());
+    one.markUnauthenticated();
+    assertSame(ofAddress, one.quota());
   }
 }

@@ -1,0 +1,295 @@
+package holdfast.quota;
+
+import static holdfast.quota.LifeCycle.State.CLOSED;
+import static holdfast.quota.LifeCycle.State.CLOSING;
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/// What one account may use of this server, summed over its connections and protocols. Before
+/// sign-in, a client's address has the quota. A client over its quota waits; it is never rejected.
+/// Thread-safe.
+///
+/// Like Kafka's request quota (KIP-124), the quota is a rate of processing time. Work is charged
+/// after it is done, and the owner's next input or query waits until the debt is paid off. That
+/// limits the average. To limit how long *other* users wait, the owner can also have only a little
+/// work in each queue that all users share:
+///
+/// | shared queue | method | limit |
+/// |---|---|---|
+/// | the scheduler of virtual threads | [#beginWork] | `SLICE_NANOS` at a time |
+/// | requests | [#awaitInput] | `REQUESTS_MAX` in flight |
+/// | the log | [#beginWrite] | `WRITES_MAX` unapplied, and more only while the server keeps up |
+/// | the read pool | [#beginQuery] | `QUERIES_MAX` |
+public final class Quota {
+  /// Maximum number of requests in flight. It is twice the limit of one connection, so that a busy
+  /// connection does not block the account's other devices.
+  static final int REQUESTS_MAX = 2_048;
+
+  /// The number of unapplied writes that are always allowed.
+  static final int WRITES_MAX = 16;
+
+  /// The rate at which further writes are admitted while the server keeps up with its log. Writes
+  /// then wait only for disks and links, and delay nobody.
+  private static final int EXTRA_WRITES_PER_SECOND = 2_000;
+
+  /// Maximum number of concurrent queries.
+  static final int QUERIES_MAX = 4;
+
+  /// After an idle period, the processing time of this long may be used at once.
+  private static final long BURST_NANOS = SECONDS.toNanos(4);
+
+  /// Maximum time that a debt delays its owner.
+  private static final long DELAY_NANOS_MAX = SECONDS.toNanos(10);
+
+  /// Maximum charge for one piece of work. Work is timed with the monotonic clock, which also runs
+  /// while the process is paused.
+  private static final long CHARGE_NANOS_MAX = MILLISECONDS.toNanos(500);
+
+  /// The charge for reading or writing a frame, plus `BYTE_NANOS` per byte. These are estimates:
+  /// socket I/O cannot be timed, because it includes waiting for the client.
+  private static final long FRAME_NANOS = MICROSECONDS.toNanos(5);
+
+  private static final long BYTE_NANOS = 5;
+
+  /// Virtual threads are not preempted. After this much work, all threads of the owner therefore
+  /// pause for `YIELD_NANOS`. `Thread.yield` would still let them monopolize a carrier thread.
+  private static final long SLICE_NANOS = MILLISECONDS.toNanos(2);
+
+  private static final long YIELD_NANOS = MICROSECONDS.toNanos(50);
+
+  private static final ThreadLocal<Quota> BOUND = new ThreadLocal<>();
+
+  private final Quotas quotas;
+  private final Optional<Supplier<Quotas.Owner>> owner;
+
+  /// Counts microseconds.
+  private final TokenBucket time;
+
+  /// The work done since the last pause.
+  private final AtomicLong sliceNanos = new AtomicLong();
+
+  private final Turnstile carriers = new Carriers();
+  private final Requests requests = new Requests();
+  private final Writes writes = new Writes();
+  private final Queries queries = new Queries();
+
+  /// Ends something that was begun. Must be closed exactly once.
+  public interface Scope extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /// @param owner empty if only `beginWork` ever waits
+  Quota(Quotas quotas, Optional<Supplier<Quotas.Owner>> owner) {
+    this.quotas = quotas;
+    this.owner = owner;
+    this.time =
+        new TokenBucket(
+            quotas.microsecondNanos(), BURST_NANOS / quotas.microsecondNanos(), System.nanoTime());
+  }
+
+  // ---- processing time
+
+  /// Returns the quota on whose behalf the calling thread works, if any. Code that passes work to
+  /// another thread charges that work to this quota.
+  public static Optional<Quota> current() {
+    return Optional.ofNullable(BOUND.get());
+  }
+
+  /// Makes this the calling thread's [#current] quota, until the scope is closed.
+  public Scope bind() {
+    Quota previous = BOUND.get();
+    BOUND.set(this);
+    return () -> BOUND.set(previous);
+  }
+
+  /// Charges the work that began at `startNanos` (`System.nanoTime`) and ends now. The work must
+  /// not have waited for anything.
+  public void chargeSince(long startNanos) {
+    long now = System.nanoTime();
+    charge(now - startNanos, now);
+  }
+
+  /// Charges the socket I/O of a frame.
+  public void chargeFrame(int bytes) {
+    charge(FRAME_NANOS + BYTE_NANOS * bytes, System.nanoTime());
+  }
+
+  void charge(long nanos, long nowNanos) {
+    time.add(Quotas.micros(Math.min(nanos, CHARGE_NANOS_MAX)), nowNanos, DELAY_NANOS_MAX);
+  }
+
+  /// Returns how much of the burst is used up, from 0 to 1.
+  public double usage() {
+    return time.usage(System.nanoTime());
+  }
+
+  private long debtNanos() {
+    return owner.isPresent() ? MILLISECONDS.toNanos(time.waitMs(System.nanoTime())) : 0;
+  }
+
+  private void onThrottled() {
+    quotas.onThrottled(owner.orElseThrow().get());
+  }
+
+  /// Returns true if this object has the same state as a new one.
+  boolean isIdle() {
+    return usage() == 0
+        && !carriers.hasWaiters()
+        && List.of(requests, writes, queries).stream().allMatch(Slots::isIdle);
+  }
+
+  // ---- virtual threads
+
+  /// Waits until the owner may use a carrier thread, or the connection is closed. Call this before
+  /// each piece of work on a virtual thread, and close the scope afterwards. The work may block.
+  public Scope beginWork(LifeCycle connection) {
+    carriers.pass(connection, CLOSED);
+    long startNanos = System.nanoTime();
+    return () -> sliceNanos.addAndGet(System.nanoTime() - startNanos);
+  }
+
+  /// Counts a frame's worth of work, and pauses like [#beginWork].
+  public void pauseIfDue(LifeCycle connection) {
+    sliceNanos.addAndGet(FRAME_NANOS);
+    carriers.pass(connection, CLOSED);
+  }
+
+  private final class Carriers extends Turnstile {
+    @Override
+    long pauseNanos() {
+      return sliceNanos.get() < SLICE_NANOS ? 0 : YIELD_NANOS;
+    }
+
+    @Override
+    void onPause() {
+      sliceNanos.set(0);
+    }
+  }
+
+  /// A turnstile that counts the things that it has admitted.
+  private abstract static class Slots extends Turnstile {
+    /// Guarded by `this`.
+    int taken;
+
+    synchronized void release() {
+      taken--;
+      wakeFirst();
+    }
+
+    synchronized boolean isIdle() {
+      return taken == 0 && !hasWaiters();
+    }
+
+    /// Waits for a slot. Returns empty if the connection starts to close first.
+    Optional<Scope> acquire(LifeCycle connection) {
+      return pass(connection, CLOSING) ? Optional.of(this::release) : Optional.empty();
+    }
+  }
+
+  // ---- requests
+
+  /// Waits until the owner may send input, and then charges `bytes` of it. Returns false if the
+  /// connection reaches `limit` first.
+  public boolean awaitInput(LifeCycle connection, LifeCycle.State limit, int bytes) {
+    boolean isAdmitted = requests.pass(connection, limit);
+    chargeFrame(bytes);
+    return isAdmitted;
+  }
+
+  /// Counts a request as in flight, until the scope is closed. Never blocks.
+  public Scope beginRequest() {
+    synchronized (requests) {
+      requests.taken++;
+    }
+    return requests::release;
+  }
+
+  private final class Requests extends Slots {
+    @Override
+    long pauseNanos() {
+      return debtNanos();
+    }
+
+    @Override
+    void onPause() {
+      onThrottled();
+    }
+
+    @Override
+    long tryPass() {
+      if (taken < REQUESTS_MAX || owner.isEmpty()) {
+        return 0;
+      }
+      onThrottled();
+      return UNTIL_WOKEN;
+    }
+  }
+
+  // ---- writes
+
+  /// Waits until a write may enter the log. Close the scope when the write no longer waits to be
+  /// applied. Returns empty if the connection starts to close first.
+  ///
+  /// The cost of a command is known only after it is applied, and every later command waits for it.
+  /// Limiting the processing time alone would therefore let thousands of expensive commands enter
+  /// the log before the first one is charged.
+  public Optional<Scope> beginWrite(LifeCycle connection) {
+    return writes.acquire(connection);
+  }
+
+  private final class Writes extends Slots {
+    private final TokenBucket extra =
+        new TokenBucket(
+            TokenBucket.perSecond(EXTRA_WRITES_PER_SECOND), WRITES_MAX, System.nanoTime());
+
+    @Override
+    long tryPass() {
+      if (taken >= WRITES_MAX && owner.isPresent()) {
+        long now = System.nanoTime();
+        long backlogMs = quotas.backlogMs(now);
+        long waitMs = backlogMs > 0 ? backlogMs : extra.take(now);
+        if (waitMs > 0) {
+          return MILLISECONDS.toNanos(waitMs);
+        }
+      }
+      taken++;
+      return 0;
+    }
+  }
+
+  // ---- queries
+
+  /// Waits until a query may start. Close the scope when the query has ended. Returns empty if the
+  /// connection starts to close first.
+  public Optional<Scope> beginQuery(LifeCycle connection) {
+    return queries.acquire(connection);
+  }
+
+  private final class Queries extends Slots {
+    @Override
+    long pauseNanos() {
+      return debtNanos();
+    }
+
+    @Override
+    void onPause() {
+      onThrottled();
+    }
+
+    @Override
+    long tryPass() {
+      if (taken >= QUERIES_MAX && owner.isPresent()) {
+        return UNTIL_WOKEN;
+      }
+      taken++;
+      return 0;
+    }
+  }
+}

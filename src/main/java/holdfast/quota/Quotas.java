@@ -1,0 +1,142 @@
+package holdfast.quota;
+
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import holdfast.util.LogThrottle;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The [Quota] of each account and address on one server. A quota exists only while it is in use,
+/// so look it up for each use instead of keeping it. Thread-safe.
+public final class Quotas {
+  /// The server has a backlog once applying commands has taken more than half of the time, by this
+  /// many microseconds.
+  private static final long BACKLOG_MICROS = 5_000;
+
+  /// Maximum time for which a backlog is assumed after the last command was applied.
+  private static final long BACKLOG_NANOS_MAX = MILLISECONDS.toNanos(100);
+
+  /// Maximum number of owners that `throttled` and the log keep track of.
+  private static final int REPORTED_MAX = 100;
+
+  /// Minimum interval between two log lines about the same owner.
+  private static final Duration LOG_INTERVAL = Duration.ofMinutes(10);
+
+  private static final Logger log = LoggerFactory.getLogger(Quotas.class);
+
+  private final long microsecondNanos;
+  private final LongFunction<String> accountNames;
+  private final Map<Long, Quota> accounts = new ConcurrentHashMap<>();
+  private final Map<String, Quota> addresses = new ConcurrentHashMap<>();
+  private final Map<String, Quota> newConnections = new ConcurrentHashMap<>();
+  private final List<Map<?, Quota>> tables = List.of(accounts, addresses, newConnections);
+  private final Quota operators;
+  private final TokenBucket applying =
+      new TokenBucket(MICROSECONDS.toNanos(2), BACKLOG_MICROS, System.nanoTime());
+  private final LogThrottle throttledLog = new LogThrottle(LOG_INTERVAL, 1, REPORTED_MAX);
+
+  /// In access order. Guarded by its own lock.
+  private final LinkedHashMap<Owner, Long> throttled = new LinkedHashMap<>(16, 0.75f, true);
+
+  /// The counts that were evicted from `throttled`. Guarded by the same lock.
+  private long throttledEarlier;
+
+  /// The owner of a quota. At most one of the components is not empty.
+  public record Owner(String account, String address) {}
+
+  /// @param timePerSecond the processing time that each owner may use per second
+  /// @param accountNames returns the name of the account with an id; must not block
+  public Quotas(Duration timePerSecond, LongFunction<String> accountNames) {
+    this.microsecondNanos = Duration.ofSeconds(1).dividedBy(timePerSecond.dividedBy(1_000));
+    this.accountNames = accountNames;
+    this.operators = new Quota(this, Optional.empty());
+  }
+
+  /// Returns the quota of an account. Account 0 stands for operators and servers, which are exempt.
+  public Quota ofAccount(long account) {
+    return account == 0
+        ? operators
+        : accounts.computeIfAbsent(
+            account,
+            id -> new Quota(this, Optional.of(() -> new Owner(accountNames.apply(id), ""))));
+  }
+
+  /// Returns the quota of the unauthenticated clients at an address.
+  public Quota ofAddress(String origin) {
+    return addresses.computeIfAbsent(
+        origin, key -> new Quota(this, Optional.of(() -> new Owner("", key))));
+  }
+
+  /// Returns the quota of the connections at an address that have not had the time to sign in yet.
+  /// It limits only how long their threads keep those of other clients waiting. Users behind a
+  /// proxy share an address, so one of them must not be able to delay the others' sign-in.
+  public Quota ofNewConnections(String origin) {
+    return newConnections.computeIfAbsent(origin, _ -> new Quota(this, Optional.empty()));
+  }
+
+  /// Charges the time that this server took to apply a command and to queue its events.
+  ///
+  /// @param account see `ofAccount`
+  public void onApplied(long account, long nanos, long nowNanos) {
+    applying.add(micros(nanos), nowNanos, BACKLOG_NANOS_MAX);
+    ofAccount(account).charge(nanos, nowNanos);
+  }
+
+  /// Removes the quotas that are not in use. Call this about once a second. A thread that has just
+  /// looked up such a quota may still use it, which loses at most the charge for one request.
+  public void removeIdle() {
+    tables.forEach(table -> table.values().removeIf(Quota::isIdle));
+  }
+
+  /// Returns the number of quotas in use.
+  public int size() {
+    return tables.stream().mapToInt(Map::size).sum();
+  }
+
+  /// Returns how often each of the most recently throttled owners has had to wait. The entry
+  /// without a name has the sum for all earlier owners.
+  public Map<Owner, Long> throttled() {
+    synchronized (throttled) {
+      Map<Owner, Long> counts = new HashMap<>(throttled);
+      counts.put(new Owner("", ""), throttledEarlier);
+      return counts;
+    }
+  }
+
+  void onThrottled(Owner owner) {
+    synchronized (throttled) {
+      throttled.merge(owner, 1L, Long::sum);
+      if (throttled.size() > REPORTED_MAX) {
+        throttledEarlier += throttled.pollFirstEntry().getValue();
+      }
+    }
+    String name =
+        owner.account().isEmpty() ? "address " + owner.address() : "account " + owner.account();
+    if (throttledLog.next(name, System.nanoTime()).isPresent()) {
+      log.warn("{} has exceeded its quota: its requests are slowed down (see quota.time)", name);
+    }
+  }
+
+  /// Returns the time in which an owner earns one microsecond of processing time.
+  long microsecondNanos() {
+    return microsecondNanos;
+  }
+
+  /// Returns how long this server is assumed to have a backlog of commands, or 0 if it has none.
+  long backlogMs(long nowNanos) {
+    return applying.waitMs(nowNanos);
+  }
+
+  static long micros(long nanos) {
+    return Math.ceilDiv(nanos, MICROSECONDS.toNanos(1));
+  }
+}

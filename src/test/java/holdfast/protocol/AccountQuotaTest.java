@@ -1,0 +1,213 @@
+package holdfast.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.protocol.TestServers.TestUser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests the quota of processing time through the protocols, on servers that allow very little.
+@Tag("slow")
+final class AccountQuotaTest {
+  private static final int BATCH = 200;
+
+  private static TestServers servers;
+  private static int irc;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    irc = FreePorts.take(3).getFirst();
+    servers =
+        TestServers.start(
+            directory,
+            3,
+            "quota.time=20ms",
+            "http.address=127.0.0.1:0",
+            "web.address=127.0.0.1:0",
+            "irc.port=" + irc);
+  }
+
+  @AfterAll
+  static void stop() {
+    servers.close();
+  }
+
+  /// Returns how often server `number` has throttled the owner with this label.
+  private static long throttled(TestServers in, int number, String label) throws IOException {
+    try (InputStream metrics = in.server(number).metrics().orElseThrow().toURL().openStream()) {
+      return new String(metrics.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("holdfast_throttled_total{") && line.contains(label))
+          .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf("} ") + 2)))
+          .sum();
+    }
+  }
+
+  private static String label(TestUser user) {
+    return "account=\"%s\"".formatted(user.name());
+  }
+
+  /// Repeats `load` until server `number` throttles the owner with this label.
+  private static void awaitThrottled(int number, String label, Callable<?> load) throws Exception {
+    long before = throttled(servers, number, label);
+    await(label + " is throttled")
+        .pollInterval(Duration.ofMillis(1))
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> {
+          load.call();
+          return throttled(servers, number, label) > before;
+        });
+  }
+
+  /// Pipelines `count` requests, all of which must succeed.
+  private static int pipeline(RawClient client, int count, String type, String payload)
+      throws IOException {
+    List<String> ids = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      ids.add(client.send(type, payload));
+    }
+    for (String id : ids) {
+      RawClient.okPayload(client.reply(id));
+    }
+    client.discardEvents();
+    return count;
+  }
+
+  @Test
+  void accountOverItsQuotaIsSlowedDownOnEveryProtocolAndNeverRejected() throws Exception {
+    TestUser json = servers.newUser("json");
+    try (RawClient client = servers.as(json, 1)) {
+      awaitThrottled(1, label(json), () -> pipeline(client, BATCH, "ROOMS", "{}"));
+    }
+    TestUser web = servers.newUser("web");
+    try (RawClient client = RawClient.connectByWeb(servers.server(1).web().orElseThrow(), 0)) {
+      client.ok("LOGIN", "{'token':'%s'}".formatted(web.token()));
+      awaitThrottled(1, label(web), () -> pipeline(client, BATCH, "STATUS", "{}"));
+    }
+    TestUser chatter = servers.newUser("irc");
+    try (IrcSocket client = IrcSocket.signIn(irc, chatter.name(), "")) {
+      awaitThrottled(
+          1,
+          label(chatter),
+          () -> {
+            client.send("VERSION\r\n".repeat(10 * BATCH));
+            return client.all();
+          });
+    }
+  }
+
+  @Test
+  void commandsAreChargedOnServersThatOnlyApplyThem() throws Exception {
+    TestUser user = servers.newUser("spread");
+    String message = "{'to':'@%s','text':'%s'}".formatted(user.name(), "hello");
+    try (RawClient writer = servers.operator(1);
+        RawClient idle = servers.as(user, 3)) {
+      // Server 1 does not slow this connection down, because it belongs to an operator.
+      writer.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+      awaitThrottled(
+          3,
+          label(user),
+          () -> {
+            pipeline(writer, BATCH, "SEND", message);
+            return pipeline(idle, 1, "PING", "{}");
+          });
+    }
+  }
+
+  @Test
+  void webhookIsChargedToItsCreator() throws Exception {
+    TestUser creator = servers.newUser("creator");
+    List<String> posts = new ArrayList<>();
+    try (RawClient client = servers.as(creator, 1)) {
+      client.ok("CREATE_ROOM", "{'room':'#hooks'}");
+      for (int i = 10; i < 30; i++) {
+        String secret = i + "x7Kq".repeat(9);
+        client.ok(
+            "CREATE_WEBHOOK", "{'room':'#hooks','secret':'%s','name':'ci'}".formatted(secret));
+        posts.add("{'secret':'%s','text':'%s'}".formatted(secret, "@word ".repeat(1_000)));
+      }
+    }
+    try (RawClient operator = servers.operator(1)) {
+      awaitThrottled(
+          1,
+          label(creator),
+          () -> {
+            for (String post : posts) {
+              pipeline(operator, 1, "POST_WEBHOOK", post);
+            }
+            return posts;
+          });
+    }
+  }
+
+  @Test
+  void addressHasTheQuotaBeforeSignInExceptForTheFirstRequestsOfAConnection() throws Exception {
+    String label = "address=\"127.0.0.1\"";
+    TestUser user = servers.newUser("behind-the-proxy");
+    try (RawClient flooder = servers.client(2)) {
+      awaitThrottled(2, label, () -> pipeline(flooder, BATCH, "STATUS", "{}"));
+    }
+    long before = throttled(servers, 2, label);
+    for (int i = 0; i < BATCH; i++) {
+      try (RawClient newcomer = servers.client(2)) {
+        pipeline(newcomer, 9, "STATUS", "{}");
+        if (i % 20 == 0) {
+          newcomer.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+        }
+      }
+    }
+    assertEquals(before, throttled(servers, 2, label));
+  }
+
+  @Test
+  void operatorsAreExempt() throws Exception {
+    TestUser user = servers.newUser("operator-too");
+    try (RawClient operator = servers.operator(3)) {
+      operator.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+      long before = throttled(servers, 3, label(user));
+      for (int i = 0; i < 10; i++) {
+        pipeline(operator, BATCH, "ROOMS", "{}");
+      }
+      assertEquals(before, throttled(servers, 3, label(user)));
+    }
+  }
+
+  @Test
+  void waitingForTheQuotaIsNoReasonForAnIdleTimeout(@TempDir Path directory) throws Exception {
+    try (TestServers alone =
+        TestServers.start(
+            directory,
+            1,
+            "quota.time=10ms",
+            "idle.timeout=1s",
+            "http.address=127.0.0.1:0",
+            "web.address=127.0.0.1:0")) {
+      for (boolean isWeb : List.of(false, true)) {
+        TestUser user = alone.newUser("throttled");
+        try (RawClient client =
+            isWeb
+                ? RawClient.connectByWeb(alone.server(1).web().orElseThrow(), 0)
+                : alone.client(1)) {
+          client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+          // Work is charged afterwards, so each large QR code causes one long wait.
+          while (throttled(alone, 1, label(user)) < 2) {
+            client.ok("QR_CODE", "{'text':'%s'}".formatted("x".repeat(500)));
+          }
+          client.ok("PING", "{}");
+        }
+      }
+    }
+  }
+}

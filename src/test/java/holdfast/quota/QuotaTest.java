@@ -1,0 +1,136 @@
+package holdfast.quota;
+
+import static holdfast.quota.LifeCycle.State.CLOSING;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class QuotaTest {
+  private static final long LONG_COMMAND_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+  private final Quotas quotas = new Quotas(Duration.ofMillis(10), id -> "user" + id);
+  private final Quota quota = quotas.ofAccount(1);
+  private final LifeCycle connection = new LifeCycle();
+
+  /// Runs `wait` on another thread, and returns once that thread is parked.
+  private static <T> FutureTask<T> waiting(Callable<T> wait) {
+    FutureTask<T> result = new FutureTask<>(wait);
+    Thread thread = Thread.startVirtualThread(result);
+    Set<Thread.State> parked = Set.of(Thread.State.WAITING, Thread.State.TIMED_WAITING);
+    await().until(() -> parked.contains(thread.getState()) || result.isDone());
+    assertFalse(result.isDone());
+    return result;
+  }
+
+  @Test
+  void debtDelaysOnlyItsOwnerUntilTheConnectionCloses() throws Exception {
+    quotas.onApplied(1, LONG_COMMAND_NANOS, System.nanoTime());
+    FutureTask<Boolean> input = waiting(() -> quota.awaitInput(connection, CLOSING, 0));
+    assertTrue(quotas.ofAccount(2).awaitInput(connection, CLOSING, 0));
+    await().until(() -> quotas.throttled().containsKey(new Quotas.Owner("user1", "")));
+    connection.advanceTo(CLOSING);
+    assertFalse(input.get());
+  }
+
+  @Test
+  void operatorsAndNewConnectionsNeverWait() {
+    for (Quota exempt : List.of(quotas.ofAccount(0), quotas.ofNewConnections("proxy"))) {
+      exempt.charge(LONG_COMMAND_NANOS, System.nanoTime());
+      for (int i = 0; i < 2 * Quota.REQUESTS_MAX; i++) {
+        assertTrue(exempt.awaitInput(connection, CLOSING, 0));
+        exempt.beginRequest();
+        assertTrue(exempt.beginQuery(connection).isPresent());
+        assertTrue(exempt.beginWrite(connection).isPresent());
+      }
+    }
+    assertEquals(List.of(0L), List.copyOf(quotas.throttled().values()));
+  }
+
+  @Test
+  void inputWaitsWhileTooManyRequestsAreInFlight() throws Exception {
+    List<Quota.Scope> requests =
+        Stream.generate(quota::beginRequest).limit(Quota.REQUESTS_MAX).toList();
+    FutureTask<Boolean> input = waiting(() -> quota.awaitInput(connection, CLOSING, 0));
+    requests.getFirst().close();
+    assertTrue(input.get());
+  }
+
+  @Test
+  void waitingQueriesStartInOrderAndSkipClosedConnections() throws Exception {
+    List<Quota.Scope> running =
+        Stream.generate(() -> quota.beginQuery(connection).orElseThrow())
+            .limit(Quota.QUERIES_MAX)
+            .toList();
+    List<Integer> started = new CopyOnWriteArrayList<>();
+    List<LifeCycle> connections = new ArrayList<>();
+    List<FutureTask<Boolean>> results = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      int number = i;
+      LifeCycle own = new LifeCycle();
+      connections.add(own);
+      results.add(
+          waiting(() -> {
+            Optional<Quota.Scope> query = quota.beginQuery(own);
+            query.ifPresent(scope -> {
+              started.add(number);
+              scope.close();
+            });
+            return query.isPresent();
+          }));
+    }
+    for (int closed : List.of(0, 2)) {
+      connections.get(closed).advanceTo(CLOSING);
+      assertFalse(results.get(closed).get());
+    }
+    running.getFirst().close();
+    assertTrue(results.getLast().get());
+    assertEquals(List.of(1, 3), started);
+  }
+
+  @Test
+  void furtherWritesAreAdmittedWhileNothingWaitsToBeApplied() {
+    for (int i = 0; i < 10 * Quota.WRITES_MAX; i++) {
+      assertTrue(quota.beginWrite(connection).isPresent());
+    }
+    assertEquals(List.of(0L), List.copyOf(quotas.throttled().values()));
+  }
+
+  @Test
+  void furtherWritesWaitWhileTheServerHasABacklog() throws Exception {
+    List<Quota.Scope> writes =
+        Stream.generate(() -> quota.beginWrite(connection).orElseThrow())
+            .limit(Quota.WRITES_MAX)
+            .toList();
+    // A backlog that is recorded for a time in the future lasts until then.
+    quotas.onApplied(2, LONG_COMMAND_NANOS, System.nanoTime() + TimeUnit.HOURS.toNanos(1));
+    FutureTask<Optional<Quota.Scope>> next = waiting(() -> quota.beginWrite(connection));
+    assertTrue(quotas.ofAccount(3).beginWrite(connection).isPresent());
+    writes.getFirst().close();
+    assertTrue(next.get().isPresent());
+  }
+
+  @Test
+  void quotaIsRemovedOnlyWhenItHoldsNothing() {
+    Quota.Scope request = quota.beginRequest();
+    quotas.onApplied(2, LONG_COMMAND_NANOS, System.nanoTime());
+    quotas.ofAddress("home");
+    quotas.removeIdle();
+    assertEquals(2, quotas.size());
+    request.close();
+    quotas.removeIdle();
+    assertEquals(1, quotas.size());
+  }
+}
