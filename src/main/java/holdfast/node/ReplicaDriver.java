@@ -493,7 +493,7 @@ public final class ReplicaDriver {
       clock.onNewestEntry(applier.newestTime(replica));
     }
     requests.onTime(now);
-    clients.onTime(now, requests::propose);
+    clients.onTime(now, requests::propose, replica.roundTripTicks() * settings.tickNanos());
     bootstrap.onTime(now);
     members.dial(statusTable.reportedMembers());
     events.addAll(members.onTime(now, bootstrap.isJoining()));

@@ -40,9 +40,6 @@ public final class ReplicaExecutor {
   /// replica thread has still not responded, it is probably blocked on the disk.
   private static final Duration RESPONSE_GRACE = Duration.ofSeconds(2);
 
-  /// Maximum time that a write keeps its place in the quota after its response.
-  private static final Duration UNAPPLIED_TIMEOUT = Duration.ofSeconds(10);
-
   private final ReplicaDriver driver;
   private final SessionRegistry sessions;
   private final TaskQueue tasks = new TaskQueue();
@@ -147,7 +144,7 @@ public final class ReplicaExecutor {
     byte[] body = CommandCodec.body(command);
     long elapsedNanos = System.nanoTime() - startNanos;
     try {
-      Quota.Scope slot = connection.awaitWriteSlot();
+      Quota.Scope slot = connection.awaitWriteSlot(body.length);
       long arrivedNanos = System.nanoTime() - elapsedNanos;
       Runnable task =
           () -> {
@@ -159,7 +156,7 @@ public final class ReplicaExecutor {
             }
             client.get().onSubmit(command);
             WriteReply tracked =
-                client.get().track(key, reply, isUnapplied -> release(slot, isUnapplied));
+                client.get().track(key, reply, isUnapplied -> release(key, slot, isUnapplied));
             driver
                 .pendingWrites()
                 .submit(
@@ -177,20 +174,13 @@ public final class ReplicaExecutor {
     }
   }
 
-  /// Frees a write's place in its quota. A write that has ended without being applied keeps it
-  /// until the log is applied. Otherwise a client could fill the log by using ack=primary, or by
-  /// disconnecting.
-  private void release(Quota.Scope slot, boolean isUnapplied) {
-    if (!isUnapplied) {
+  /// Frees the slot of a write that has ended, unless the write may still be applied.
+  private void release(RequestKey key, Quota.Scope slot, boolean isUnapplied) {
+    if (isUnapplied && driver.pendingWrites().duplicates().findEarlier(key).isEmpty()) {
+      sessions.unappliedWrites().hold(key, slot);
+    } else {
       slot.close();
-      return;
     }
-    CompletableFuture<Void> applied = new CompletableFuture<>();
-    CompletableFuture<Void> _ = applied.whenComplete((_, _) -> slot.close());
-    driver
-        .readIndexes()
-        .await(
-            driver.core().last().index(), applied, System.nanoTime() + UNAPPLIED_TIMEOUT.toNanos());
   }
 
   /// Fails a write that was never submitted. The failure is queued as a task, so that it stays in

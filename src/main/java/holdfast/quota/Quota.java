@@ -24,19 +24,21 @@ import java.util.function.Supplier;
 /// |---|---|---|
 /// | the scheduler of virtual threads | [#beginWork] | `SLICE_NANOS` at a time |
 /// | requests | [#awaitInput] | `REQUESTS_MAX` in flight |
-/// | the log | [#beginWrite] | `WRITES_MAX` unapplied, and more only while the server keeps up |
+/// | the log | [#beginWrite] | `OWN_WRITE_SLOTS`, and more from a small shared pool |
 /// | the read pool | [#beginQuery] | `QUERIES_MAX` |
 public final class Quota {
   /// Maximum number of requests in flight. It is twice the limit of one connection, so that a busy
   /// connection does not block the account's other devices.
   static final int REQUESTS_MAX = 2_048;
 
-  /// The number of unapplied writes that are always allowed.
-  static final int WRITES_MAX = 16;
+  /// The number of slots for unapplied writes that are always available. A write takes one slot,
+  /// and one more for each `WRITE_SLOT_BYTES`.
+  static final int OWN_WRITE_SLOTS = 8;
 
-  /// The rate at which further writes are admitted while the server keeps up with its log. Writes
-  /// then wait only for disks and links, and delay nobody.
-  private static final int EXTRA_WRITES_PER_SECOND = 2_000;
+  static final int WRITE_SLOT_BYTES = 2 << 10;
+
+  /// Interval at which a waiting write checks whether the shared pool has a slot.
+  private static final long WRITE_RETRY_NANOS = MILLISECONDS.toNanos(20);
 
   /// Maximum number of concurrent queries.
   static final int QUERIES_MAX = 4;
@@ -173,23 +175,28 @@ public final class Quota {
     }
   }
 
-  /// A turnstile that counts the things that it has admitted.
+  /// A turnstile that counts the slots of those who have passed it.
   private abstract static class Slots extends Turnstile {
     /// Guarded by `this`.
     int taken;
 
-    synchronized void release() {
-      taken--;
-      wakeFirst();
+    /// Takes slots without waiting, or frees them if `count` is negative.
+    synchronized void take(int count) {
+      taken += count;
+      if (count < 0) {
+        wakeFirst();
+      }
+    }
+
+    /// Waits for `count` slots. Returns empty if the connection starts to close first.
+    Optional<Scope> acquire(LifeCycle connection, int count) {
+      return pass(connection, CLOSING, () -> take(count))
+          ? Optional.of(() -> take(-count))
+          : Optional.empty();
     }
 
     synchronized boolean isIdle() {
       return taken == 0 && !hasWaiters();
-    }
-
-    /// Waits for a slot. Returns empty if the connection starts to close first.
-    Optional<Scope> acquire(LifeCycle connection) {
-      return pass(connection, CLOSING) ? Optional.of(this::release) : Optional.empty();
     }
   }
 
@@ -205,10 +212,8 @@ public final class Quota {
 
   /// Counts a request as in flight, until the scope is closed. Never blocks.
   public Scope beginRequest() {
-    synchronized (requests) {
-      requests.taken++;
-    }
-    return requests::release;
+    requests.take(1);
+    return () -> requests.take(-1);
   }
 
   private final class Requests extends Slots {
@@ -223,7 +228,7 @@ public final class Quota {
     }
 
     @Override
-    long tryPass() {
+    long retryNanos() {
       if (taken < REQUESTS_MAX || owner.isEmpty()) {
         return 0;
       }
@@ -240,27 +245,30 @@ public final class Quota {
   /// The cost of a command is known only after it is applied, and every later command waits for it.
   /// Limiting the processing time alone would therefore let thousands of expensive commands enter
   /// the log before the first one is charged.
-  public Optional<Scope> beginWrite(LifeCycle connection) {
-    return writes.acquire(connection);
+  ///
+  /// @param bytes the length of the command
+  public Optional<Scope> beginWrite(LifeCycle connection, int bytes) {
+    return writes.acquire(connection, 1 + bytes / WRITE_SLOT_BYTES);
   }
 
   private final class Writes extends Slots {
-    private final TokenBucket extra =
-        new TokenBucket(
-            TokenBucket.perSecond(EXTRA_WRITES_PER_SECOND), WRITES_MAX, System.nanoTime());
+    @Override
+    long retryNanos() {
+      boolean hasSlot =
+          taken < OWN_WRITE_SLOTS
+              || owner.isEmpty()
+              || quotas.writePool().hasSlot(System.nanoTime());
+      return hasSlot ? 0 : WRITE_RETRY_NANOS;
+    }
 
     @Override
-    long tryPass() {
-      if (taken >= WRITES_MAX && owner.isPresent()) {
-        long now = System.nanoTime();
-        long backlogMs = quotas.backlogMs(now);
-        long waitMs = backlogMs > 0 ? backlogMs : extra.take(now);
-        if (waitMs > 0) {
-          return MILLISECONDS.toNanos(waitMs);
-        }
+    synchronized void take(int count) {
+      int borrowed = Math.max(0, taken - OWN_WRITE_SLOTS);
+      super.take(count);
+      int change = Math.max(0, taken - OWN_WRITE_SLOTS) - borrowed;
+      if (change != 0 && owner.isPresent()) {
+        quotas.writePool().onBorrowed(change);
       }
-      taken++;
-      return 0;
     }
   }
 
@@ -269,7 +277,7 @@ public final class Quota {
   /// Waits until a query may start. Close the scope when the query has ended. Returns empty if the
   /// connection starts to close first.
   public Optional<Scope> beginQuery(LifeCycle connection) {
-    return queries.acquire(connection);
+    return queries.acquire(connection, 1);
   }
 
   private final class Queries extends Slots {
@@ -284,12 +292,8 @@ public final class Quota {
     }
 
     @Override
-    long tryPass() {
-      if (taken >= QUERIES_MAX && owner.isPresent()) {
-        return UNTIL_WOKEN;
-      }
-      taken++;
-      return 0;
+    long retryNanos() {
+      return taken < QUERIES_MAX || owner.isEmpty() ? 0 : UNTIL_WOKEN;
     }
   }
 }

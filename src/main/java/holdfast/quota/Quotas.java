@@ -1,7 +1,6 @@
 package holdfast.quota;
 
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import holdfast.util.LogThrottle;
 import java.time.Duration;
@@ -18,13 +17,6 @@ import org.slf4j.LoggerFactory;
 /// The [Quota] of each account and address on one server. A quota exists only while it is in use,
 /// so look it up for each use instead of keeping it. Thread-safe.
 public final class Quotas {
-  /// The server has a backlog once applying commands has taken more than half of the time, by this
-  /// many microseconds.
-  private static final long BACKLOG_MICROS = 5_000;
-
-  /// Maximum time for which a backlog is assumed after the last command was applied.
-  private static final long BACKLOG_NANOS_MAX = MILLISECONDS.toNanos(100);
-
   /// Maximum number of owners that `throttled` and the log keep track of.
   private static final int REPORTED_MAX = 100;
 
@@ -40,8 +32,8 @@ public final class Quotas {
   private final Map<String, Quota> newConnections = new ConcurrentHashMap<>();
   private final List<Map<?, Quota>> tables = List.of(accounts, addresses, newConnections);
   private final Quota operators;
-  private final TokenBucket applying =
-      new TokenBucket(MICROSECONDS.toNanos(2), BACKLOG_MICROS, System.nanoTime());
+  private final WritePool writePool = new WritePool();
+
   private final LogThrottle throttledLog = new LogThrottle(LOG_INTERVAL, 1, REPORTED_MAX);
 
   /// In access order. Guarded by its own lock.
@@ -87,7 +79,7 @@ public final class Quotas {
   ///
   /// @param account see `ofAccount`
   public void onApplied(long account, long nanos, long nowNanos) {
-    applying.add(micros(nanos), nowNanos, BACKLOG_NANOS_MAX);
+    writePool.onApplied(nanos, nowNanos);
     ofAccount(account).charge(nanos, nowNanos);
   }
 
@@ -131,9 +123,8 @@ public final class Quotas {
     return microsecondNanos;
   }
 
-  /// Returns how long this server is assumed to have a backlog of commands, or 0 if it has none.
-  long backlogMs(long nowNanos) {
-    return applying.waitMs(nowNanos);
+  public WritePool writePool() {
+    return writePool;
   }
 
   static long micros(long nanos) {

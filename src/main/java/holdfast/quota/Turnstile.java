@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 /// condition, so thousands of waiting connections use no CPU time, and never become runnable all at
 /// once. Thread-safe.
 abstract class Turnstile {
-  /// The result of `tryPass` if only `wakeFirst` can end the wait.
+  /// The result of `retryNanos` if only `wakeFirst` can end the wait.
   static final long UNTIL_WOKEN = Long.MAX_VALUE;
 
   /// Guarded by `this`, like all calls of the methods that subclasses implement.
@@ -23,17 +23,23 @@ abstract class Turnstile {
   /// Called when the first thread begins to pause.
   void onPause() {}
 
-  /// Returns 0 if the calling thread passes, and otherwise the time after which to try again.
-  long tryPass() {
+  /// Returns 0 if the first thread may pass, and otherwise the time after which to try again.
+  long retryNanos() {
     return 0;
   }
 
   /// Waits until the calling thread has passed. Returns false if its connection reaches `limit`
   /// first.
   final boolean pass(LifeCycle connection, LifeCycle.State limit) {
+    return pass(connection, limit, () -> {});
+  }
+
+  /// Waits like the other `pass`, and runs `onPass` before the next thread is checked.
+  final boolean pass(LifeCycle connection, LifeCycle.State limit, Runnable onPass) {
     Thread self = Thread.currentThread();
     synchronized (this) {
-      if (waiting.isEmpty() && pauseNanos() == 0 && tryPass() == 0) {
+      if (waiting.isEmpty() && pauseNanos() == 0 && retryNanos() == 0) {
+        onPass.run();
         return true;
       }
       waiting.add(self);
@@ -50,6 +56,7 @@ abstract class Turnstile {
           return false;
         }
       }
+      onPass.run();
       return true;
     } finally {
       leave(self);
@@ -70,7 +77,7 @@ abstract class Turnstile {
 
   private synchronized long waitNanos(long pauseEndNanos) {
     long leftNanos = pauseEndNanos - System.nanoTime();
-    return leftNanos > 0 ? leftNanos : tryPass();
+    return leftNanos > 0 ? leftNanos : retryNanos();
   }
 
   private synchronized void leave(Thread thread) {
@@ -81,7 +88,7 @@ abstract class Turnstile {
     }
   }
 
-  /// Makes the first thread call `tryPass` again.
+  /// Makes the first thread call `retryNanos` again.
   final synchronized void wakeFirst() {
     if (!waiting.isEmpty()) {
       LockSupport.unpark(waiting.getFirst());

@@ -504,6 +504,11 @@ public final class Replica {
         : 0;
   }
 
+  /// Returns the longest round-trip time from the primary to a responsive voter, as last announced.
+  public int roundTripTicks() {
+    return timeout.roundTripTicks();
+  }
+
   /// Returns the median of the recent round-trip times to `peer`, including its disk latency, or
   /// empty if this process has not measured any.
   public OptionalInt roundTripTicks(ServerId peer) {

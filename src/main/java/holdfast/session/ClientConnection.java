@@ -244,9 +244,9 @@ public final class ClientConnection {
   }
 
   /// Waits until the calling thread's quota allows a write; see `Quota.beginWrite`.
-  public Quota.Scope awaitWriteSlot() throws RequestRejectedException {
+  public Quota.Scope awaitWriteSlot(int bytes) throws RequestRejectedException {
     return currentQuota()
-        .beginWrite(channel.lifeCycle())
+        .beginWrite(channel.lifeCycle(), bytes)
         .orElseThrow(RequestRejectedException::closed);
   }
 

@@ -30,7 +30,8 @@ public interface LocalClients {
   /// Runs periodic work.
   ///
   /// @param propose proposes an internal command, and returns false if no primary can accept it now
-  void onTime(long nowNanos, Predicate<byte[]> propose);
+  /// @param roundTripNanos see `WritePool.setRoundTrip`
+  void onTime(long nowNanos, Predicate<byte[]> propose, long roundTripNanos);
 
   /// Sends the presence changes since the last call to the other servers.
   void flushPresence();

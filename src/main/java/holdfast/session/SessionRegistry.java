@@ -64,6 +64,7 @@ public final class SessionRegistry implements LocalClients {
   private final LongSupplier time;
   private final long tokenLifetimeMs;
   private final Map<ClientConnection, LocalClient> localClients = new HashMap<>();
+  private final UnappliedWrites unapplied = new UnappliedWrites();
   private final Set<ServerId> linked = new LinkedHashSet<>();
   private final Set<Long> cameOnline = new LinkedHashSet<>();
   private final Set<Long> wentOffline = new LinkedHashSet<>();
@@ -137,6 +138,10 @@ public final class SessionRegistry implements LocalClients {
   /// Returns the number of connections that have a state.
   public int size() {
     return localClients.size();
+  }
+
+  public UnappliedWrites unappliedWrites() {
+    return unapplied;
   }
 
   public TypingNotifier typingNotifier() {
@@ -267,6 +272,9 @@ public final class SessionRegistry implements LocalClients {
     long startNanos = System.nanoTime();
     long payer = entry.command() instanceof Command.Write write ? payerOf(write) : 0;
     announce(entry, payer);
+    if (entry.command() instanceof Command.Write write) {
+      unapplied.onApplied(write.request());
+    }
     long now = System.nanoTime();
     quotas.onApplied(payer, entry.nanos() + now - startNanos, now);
   }
@@ -497,7 +505,9 @@ public final class SessionRegistry implements LocalClients {
   }
 
   @Override
-  public void onTime(long nowNanos, Predicate<byte[]> propose) {
+  public void onTime(long nowNanos, Predicate<byte[]> propose, long roundTripNanos) {
+    quotas.writePool().setRoundTrip(roundTripNanos);
+    unapplied.onTime(nowNanos);
     notifier.onTime(nowNanos, publisher.isEmpty());
     guests.onTime(nowNanos, propose);
     if (!seen.isEmpty() && nowNanos - seenLoggedNanos >= SEEN_INTERVAL_NANOS) {

@@ -53,7 +53,7 @@ final class QuotaTest {
         assertTrue(exempt.awaitInput(connection, CLOSING, 0));
         exempt.beginRequest();
         assertTrue(exempt.beginQuery(connection).isPresent());
-        assertTrue(exempt.beginWrite(connection).isPresent());
+        assertTrue(exempt.beginWrite(connection, 0).isPresent());
       }
     }
     assertEquals(List.of(0L), List.copyOf(quotas.throttled().values()));
@@ -100,26 +100,45 @@ final class QuotaTest {
     assertEquals(List.of(1, 3), started);
   }
 
-  @Test
-  void furtherWritesAreAdmittedWhileNothingWaitsToBeApplied() {
-    for (int i = 0; i < 10 * Quota.WRITES_MAX; i++) {
-      assertTrue(quota.beginWrite(connection).isPresent());
-    }
-    assertEquals(List.of(0L), List.copyOf(quotas.throttled().values()));
+  /// Records progress for a time in the future, so that the cluster never counts as stalled.
+  private void neverStall() {
+    quotas.onApplied(2, 0, System.nanoTime() + TimeUnit.HOURS.toNanos(1));
   }
 
   @Test
-  void furtherWritesWaitWhileTheServerHasABacklog() throws Exception {
-    List<Quota.Scope> writes =
-        Stream.generate(() -> quota.beginWrite(connection).orElseThrow())
-            .limit(Quota.WRITES_MAX)
-            .toList();
-    // A backlog that is recorded for a time in the future lasts until then.
-    quotas.onApplied(2, LONG_COMMAND_NANOS, System.nanoTime() + TimeUnit.HOURS.toNanos(1));
-    FutureTask<Optional<Quota.Scope>> next = waiting(() -> quota.beginWrite(connection));
-    assertTrue(quotas.ofAccount(3).beginWrite(connection).isPresent());
-    writes.getFirst().close();
+  void accountThatHasBorrowedThePoolWaitsButOthersKeepTheirOwnSlots() throws Exception {
+    int slots = Quota.OWN_WRITE_SLOTS + WritePool.SLOTS_MIN;
+    Quota.Scope large = quota.beginWrite(connection, slots * Quota.WRITE_SLOT_BYTES).orElseThrow();
+    neverStall();
+    FutureTask<Optional<Quota.Scope>> next = waiting(() -> quota.beginWrite(connection, 0));
+    for (int i = 0; i < Quota.OWN_WRITE_SLOTS; i++) {
+      assertTrue(quotas.ofAccount(3).beginWrite(connection, 0).isPresent());
+    }
+    large.close();
     assertTrue(next.get().isPresent());
+  }
+
+  @Test
+  void poolGrowsWithTheDistanceUnlessApplyingIsTheBottleneck() {
+    WritePool pool = quotas.writePool();
+    long now = System.nanoTime();
+    pool.onApplied(0, now);
+    pool.onBorrowed(WritePool.SLOTS_MIN + 100);
+    assertFalse(pool.hasSlot(now));
+    pool.setRoundTrip(TimeUnit.MILLISECONDS.toNanos(80));
+    assertTrue(pool.hasSlot(now));
+    pool.onApplied(LONG_COMMAND_NANOS, now);
+    assertFalse(pool.hasSlot(now));
+  }
+
+  @Test
+  void poolHasNoLimitWhileNothingIsApplied() {
+    WritePool pool = quotas.writePool();
+    long now = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+    assertTrue(pool.hasSlot(now));
+    pool.onBorrowed(Quota.REQUESTS_MAX);
+    assertFalse(pool.hasSlot(now), "the time without writes does not count");
+    assertTrue(pool.hasSlot(now + WritePool.STALL_NANOS));
   }
 
   @Test

@@ -354,7 +354,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   public void pushCluster(ServerEvent.Cluster event, boolean isPrimary) {}
 
   @Override
-  public void onTime(long nowNanos, Predicate<byte[]> propose) {}
+  public void onTime(long nowNanos, Predicate<byte[]> propose, long roundTripNanos) {}
 
   @Override
   public void flushPresence() {}
