@@ -68,6 +68,17 @@ public final class LifeCycle {
     }
   }
 
+  /// Waits for `nanos`. Returns false if `limit` is reached first, or the thread is interrupted.
+  boolean sleep(State limit, long nanos) {
+    long endNanos = System.nanoTime() + nanos;
+    for (long left = nanos; left > 0; left = endNanos - System.nanoTime()) {
+      if (!park(limit, left)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Parks the calling thread like `LockSupport.parkNanos`, so it may return early. Returns false
   /// if `limit` is reached, or the thread is interrupted.
   public boolean park(State limit, long nanos) {

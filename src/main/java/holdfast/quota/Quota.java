@@ -60,10 +60,11 @@ public final class Quota {
   private static final long BYTE_NANOS = 5;
 
   /// Virtual threads are not preempted. After this much work, all threads of the owner therefore
-  /// pause for `YIELD_NANOS`. `Thread.yield` would still let them monopolize a carrier thread.
+  /// pause; see [Yielding].
   private static final long SLICE_NANOS = MILLISECONDS.toNanos(2);
 
-  private static final long YIELD_NANOS = MICROSECONDS.toNanos(50);
+  /// The most that one piece of work counts towards the slice. A longer one has usually blocked.
+  private static final long WORK_NANOS_MAX = SLICE_NANOS / 4;
 
   private static final ThreadLocal<Quota> BOUND = new ThreadLocal<>();
 
@@ -120,7 +121,9 @@ public final class Quota {
 
   /// Charges the socket I/O of a frame.
   public void chargeFrame(int bytes) {
-    charge(FRAME_NANOS + BYTE_NANOS * bytes, System.nanoTime());
+    long nanos = FRAME_NANOS + BYTE_NANOS * bytes;
+    sliceNanos.addAndGet(nanos);
+    charge(nanos, System.nanoTime());
   }
 
   void charge(long nanos, long nowNanos) {
@@ -134,6 +137,11 @@ public final class Quota {
 
   private long debtNanos() {
     return owner.isPresent() ? MILLISECONDS.toNanos(time.waitMs(System.nanoTime())) : 0;
+  }
+
+  private boolean awaitDebt(LifeCycle connection, LifeCycle.State limit) {
+    onThrottled();
+    return connection.sleep(limit, debtNanos());
   }
 
   private void onThrottled() {
@@ -154,24 +162,22 @@ public final class Quota {
   public Scope beginWork(LifeCycle connection) {
     carriers.pass(connection, CLOSED);
     long startNanos = System.nanoTime();
-    return () -> sliceNanos.addAndGet(System.nanoTime() - startNanos);
-  }
-
-  /// Counts a frame's worth of work, and pauses like [#beginWork].
-  public void pauseIfDue(LifeCycle connection) {
-    sliceNanos.addAndGet(FRAME_NANOS);
-    carriers.pass(connection, CLOSED);
+    return () -> sliceNanos.addAndGet(Math.min(System.nanoTime() - startNanos, WORK_NANOS_MAX));
   }
 
   private final class Carriers extends Turnstile {
     @Override
-    long pauseNanos() {
-      return sliceNanos.get() < SLICE_NANOS ? 0 : YIELD_NANOS;
+    boolean isPauseDue() {
+      return sliceNanos.get() >= SLICE_NANOS;
     }
 
     @Override
-    void onPause() {
+    boolean pause(LifeCycle connection, LifeCycle.State limit) {
+      if (!quotas.yielding().pass(connection, limit)) {
+        return false;
+      }
       sliceNanos.set(0);
+      return true;
     }
   }
 
@@ -218,13 +224,13 @@ public final class Quota {
 
   private final class Requests extends Slots {
     @Override
-    long pauseNanos() {
-      return debtNanos();
+    boolean isPauseDue() {
+      return debtNanos() > 0;
     }
 
     @Override
-    void onPause() {
-      onThrottled();
+    boolean pause(LifeCycle connection, LifeCycle.State limit) {
+      return awaitDebt(connection, limit);
     }
 
     @Override
@@ -282,13 +288,13 @@ public final class Quota {
 
   private final class Queries extends Slots {
     @Override
-    long pauseNanos() {
-      return debtNanos();
+    boolean isPauseDue() {
+      return debtNanos() > 0;
     }
 
     @Override
-    void onPause() {
-      onThrottled();
+    boolean pause(LifeCycle connection, LifeCycle.State limit) {
+      return awaitDebt(connection, limit);
     }
 
     @Override

@@ -33,6 +33,7 @@ public final class Quotas {
   private final List<Map<?, Quota>> tables = List.of(accounts, addresses, newConnections);
   private final Quota operators;
   private final WritePool writePool = new WritePool();
+  private final Yielding yielding = new Yielding();
 
   private final LogThrottle throttledLog = new LogThrottle(LOG_INTERVAL, 1, REPORTED_MAX);
 
@@ -121,6 +122,10 @@ public final class Quotas {
   /// Returns the time in which an owner earns one microsecond of processing time.
   long microsecondNanos() {
     return microsecondNanos;
+  }
+
+  Yielding yielding() {
+    return yielding;
   }
 
   public WritePool writePool() {

@@ -11,19 +11,23 @@ abstract class Turnstile {
   /// The result of `retryNanos` if only `wakeFirst` can end the wait.
   static final long UNTIL_WOKEN = Long.MAX_VALUE;
 
-  /// Guarded by `this`, like all calls of the methods that subclasses implement.
+  /// Guarded by `this`.
   private final SequencedSet<Thread> waiting = new LinkedHashSet<>();
 
-  /// Returns how long the first thread must pause before it may try to pass. Each thread pauses at
-  /// most once, so that it makes progress even if others keep the result above 0.
-  long pauseNanos() {
-    return 0;
+  /// Returns whether the first thread must `pause` before it may try to pass. Each thread pauses at
+  /// most once, so that it makes progress even if others keep this condition true.
+  boolean isPauseDue() {
+    return false;
   }
 
-  /// Called when the first thread begins to pause.
-  void onPause() {}
+  /// Pauses the first thread. Returns false if its connection reaches `limit` first. Called without
+  /// the lock.
+  boolean pause(LifeCycle connection, LifeCycle.State limit) {
+    return true;
+  }
 
   /// Returns 0 if the first thread may pass, and otherwise the time after which to try again.
+  /// Called with the lock.
   long retryNanos() {
     return 0;
   }
@@ -38,7 +42,7 @@ abstract class Turnstile {
   final boolean pass(LifeCycle connection, LifeCycle.State limit, Runnable onPass) {
     Thread self = Thread.currentThread();
     synchronized (this) {
-      if (waiting.isEmpty() && pauseNanos() == 0 && retryNanos() == 0) {
+      if (waiting.isEmpty() && !isPauseDue() && retryNanos() == 0) {
         onPass.run();
         return true;
       }
@@ -50,8 +54,10 @@ abstract class Turnstile {
           return false;
         }
       }
-      long endNanos = System.nanoTime() + beginPause();
-      for (long nanos = waitNanos(endNanos); nanos > 0; nanos = waitNanos(endNanos)) {
+      if (isPauseDue() && !pause(connection, limit)) {
+        return false;
+      }
+      for (long nanos = lockedRetryNanos(); nanos > 0; nanos = lockedRetryNanos()) {
         if (!connection.park(limit, nanos)) {
           return false;
         }
@@ -67,17 +73,8 @@ abstract class Turnstile {
     return waiting.getFirst().equals(thread);
   }
 
-  private synchronized long beginPause() {
-    long nanos = pauseNanos();
-    if (nanos > 0) {
-      onPause();
-    }
-    return nanos;
-  }
-
-  private synchronized long waitNanos(long pauseEndNanos) {
-    long leftNanos = pauseEndNanos - System.nanoTime();
-    return leftNanos > 0 ? leftNanos : retryNanos();
+  private synchronized long lockedRetryNanos() {
+    return retryNanos();
   }
 
   private synchronized void leave(Thread thread) {

@@ -9,9 +9,12 @@ import holdfast.chat.EventFilter;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Room;
+import holdfast.quota.TokenBucket;
 import holdfast.session.RoomSubscribers.OnlineAccount;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Pushes events to the logged-in connections of this server, each event once and in log order. A
@@ -36,6 +40,16 @@ final class EventPublisher {
   /// No presence notifications are sent in rooms with more connections than this.
   private static final int PRESENCE_ROOM_MAX = 256;
 
+  /// The number of connections per account that always get events as they happen.
+  private static final int OWN_CONNECTIONS = 8;
+
+  /// The fraction (1/n) of its time that the replica thread may spend on pushing events to accounts
+  /// with more connections. Thousands of connections would otherwise make every command that their
+  /// account sees expensive, even if the command came through another server.
+  private static final int CROWDED_TIME_DIVISOR = 10;
+
+  private static final long CROWDED_BURST_NANOS = 30_000_000;
+
   private final ChatState state;
   private final NameCache nameCache;
   private final RecentEvents recent;
@@ -43,6 +57,13 @@ final class EventPublisher {
   private final Map<Long, OnlineAccount> byAccount = new HashMap<>();
   private final RoomSubscribers subscribers = new RoomSubscribers();
   private final Set<LocalClient> loggedIn = new LinkedHashSet<>();
+
+  /// The accounts with more than `OWN_CONNECTIONS` live connections.
+  private final Set<OnlineAccount> crowded = new HashSet<>();
+
+  /// Counts nanoseconds.
+  private final TokenBucket crowdedTime =
+      new TokenBucket(CROWDED_TIME_DIVISOR, CROWDED_BURST_NANOS, System.nanoTime());
 
   /// The logged-in connections that receive presence notifications for their rooms.
   private final Set<LocalClient> watching = new LinkedHashSet<>();
@@ -73,6 +94,9 @@ final class EventPublisher {
     loggedIn.remove(client);
     watching.remove(client);
     OnlineAccount account = byAccount.get(login.account());
+    if (account != null && account.live().remove(client)) {
+      onLiveChanged(account);
+    }
     if (account == null
         || !account.connections().remove(client)
         || !account.connections().isEmpty()) {
@@ -121,8 +145,39 @@ final class EventPublisher {
     }
     client.sentUpTo(recent.endAfter(client.position()));
     client.goLive();
-    subscribers.subscribe(byAccount.get(login.account()), rooms);
+    OnlineAccount account = byAccount.get(login.account());
+    account.live().add(client);
+    onLiveChanged(account);
+    subscribers.subscribe(account, rooms);
     return true;
+  }
+
+  private void onLiveChanged(OnlineAccount account) {
+    if (account.live().size() > OWN_CONNECTIONS) {
+      crowded.add(account);
+    } else {
+      crowded.remove(account);
+    }
+  }
+
+  /// If accounts with many connections take too much time, stops pushing to the further connections
+  /// of the account that has the most, and returns them. They must catch up, which is charged to
+  /// the account's quota. Call this only between two commands.
+  List<LocalClient> shedLoad() {
+    if (crowded.isEmpty() || !isOverloaded()) {
+      return List.of();
+    }
+    OnlineAccount account =
+        Collections.max(crowded, Comparator.comparingInt(one -> one.live().size()));
+    List<LocalClient> behind = new ArrayList<>();
+    for (LocalClient client : account.live().stream().skip(OWN_CONNECTIONS).toList()) {
+      if (client.fallBehind(recent.endAfter(client.position()))) {
+        account.live().remove(client);
+        behind.add(client);
+      }
+    }
+    onLiveChanged(account);
+    return behind;
   }
 
   private static Set<EventIndex.Party> parties(long account, List<Long> rooms) {
@@ -265,7 +320,9 @@ final class EventPublisher {
     } else if (conversation.isDirectOf(account)) {
       long other = conversation.other(account);
       if (!state.isBlocked(other, account)) {
-        pushTyping(account, conversation, connectionsOf(other));
+        Optional.ofNullable(byAccount.get(other))
+            .filter(online -> online.live().size() <= TYPING_ROOM_MAX)
+            .ifPresent(online -> pushTyping(account, conversation, online.live()));
       }
     }
   }
@@ -298,10 +355,13 @@ final class EventPublisher {
   }
 
   private void offerTo(long account, Supplier<ServerEvent> event) {
-    List<LocalClient> connections = connectionsOf(account);
-    if (!connections.isEmpty()) {
+    OnlineAccount online = byAccount.get(account);
+    if (online != null) {
       SharedEvent shared = new SharedEvent(event.get());
-      connections.forEach(client -> client.connection().offer(shared));
+      Collection<LocalClient> all = online.connections();
+      forEach(
+          isOverloaded() ? all.stream().limit(OWN_CONNECTIONS).toList() : all,
+          client -> client.connection().offer(shared));
     }
   }
 
@@ -349,18 +409,31 @@ final class EventPublisher {
   ///
   /// @param known the encoded event, if an earlier call has encoded it
   /// @return the encoded event, or empty if no connection has needed it yet
-  private static Optional<SharedEvent> push(
+  private Optional<SharedEvent> push(
       OnlineAccount account, Optional<SharedEvent> known, Supplier<Optional<SharedEvent>> encode) {
-    Optional<SharedEvent> shared = known;
-    for (LocalClient client : account.connections()) {
-      if (client.isLive()) {
-        if (shared.isEmpty()) {
-          shared = encode.get();
-        }
-        shared.ifPresent(client::push);
-      }
+    Collection<LocalClient> live = account.live();
+    Optional<SharedEvent> shared = live.isEmpty() ? known : known.or(encode);
+    if (shared.isPresent()) {
+      forEach(live, client -> client.push(shared.get()));
     }
+
     return shared;
+  }
+
+  /// Delivers an event to some connections of one account, and times that if they are many.
+  private void forEach(Collection<LocalClient> clients, Consumer<LocalClient> deliver) {
+    if (clients.size() <= OWN_CONNECTIONS) {
+      clients.forEach(deliver);
+      return;
+    }
+    long startNanos = System.nanoTime();
+    clients.forEach(deliver);
+    long now = System.nanoTime();
+    crowdedTime.add(Math.min(now - startNanos, CROWDED_BURST_NANOS), now);
+  }
+
+  private boolean isOverloaded() {
+    return crowdedTime.waitMs(System.nanoTime()) > 0;
   }
 
   private void onRoomChanged(ChatEvent.RoomChanged changed) {

@@ -182,6 +182,16 @@ public final class LocalClient {
     isLive = true;
   }
 
+  /// Stops pushing events after `reached`, so that a catch-up can continue from there. Returns
+  /// false, and changes nothing, if events are held back, because the catch-up would overtake them.
+  boolean fallBehind(EventCursor.Position reached) {
+    if (writesAwaitingAcks == 0) {
+      isLive = false;
+      position = reached;
+    }
+    return !isLive;
+  }
+
   EventCursor.Position position() {
     return position;
   }

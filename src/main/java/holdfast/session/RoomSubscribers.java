@@ -82,6 +82,7 @@ final class RoomSubscribers {
   static final class OnlineAccount {
     private final long id;
     private final Set<LocalClient> connections = new LinkedHashSet<>();
+    private final Set<LocalClient> live = new LinkedHashSet<>();
 
     OnlineAccount(long id) {
       this.id = id;
@@ -89,6 +90,11 @@ final class RoomSubscribers {
 
     long id() {
       return id;
+    }
+
+    /// Returns the connections that get events as they happen, oldest first.
+    Collection<LocalClient> live() {
+      return live;
     }
 
     /// Returns all connections, including those that are still catching up.

@@ -231,19 +231,22 @@ public final class SessionRegistry implements LocalClients {
       return;
     }
     if (!publisher.goLive(client, client.login().get())) {
-      catchUp.start(
-          client.connection(),
-          client.login().get(),
-          client.connection().epoch(),
-          client.position());
+      startCatchUp(client);
     }
+  }
+
+  private void startCatchUp(LocalClient client) {
+    ClientConnection connection = client.connection();
+    catchUp.start(connection, client.login().orElseThrow(), connection.epoch(), client.position());
   }
 
   /// Called when `CatchUp` has sent a resuming connection its missed events up to `position`.
   private void caughtUp(LocalClient client, int epoch, EventCursor.Position position) {
     if (client.connection().epoch() == epoch && client.login().isPresent()) {
+      long startNanos = System.nanoTime();
       client.sentUpTo(position);
       advance(client);
+      client.connection().quota().chargeSince(startNanos);
     }
   }
 
@@ -275,6 +278,7 @@ public final class SessionRegistry implements LocalClients {
     if (entry.command() instanceof Command.Write write) {
       unapplied.onApplied(write.request());
     }
+    publisher.shedLoad().forEach(this::startCatchUp);
     long now = System.nanoTime();
     quotas.onApplied(payer, entry.nanos() + now - startNanos, now);
   }

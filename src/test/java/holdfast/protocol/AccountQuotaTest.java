@@ -210,4 +210,34 @@ final class AccountQuotaTest {
       }
     }
   }
+
+  /// The burst exceeds what is pushed to the further connections of one account, so they alternate
+  /// between catching up and receiving events as they happen.
+  @Test
+  void manyConnectionsOfOneAccountGetEveryEventOnceAndInOrder(@TempDir Path directory)
+      throws Exception {
+    int messages = 300;
+    List<RawClient> listeners = new ArrayList<>();
+    try (TestServers alone = TestServers.start(directory, 1)) {
+      TestUser crowd = alone.newUser("crowd");
+      for (int i = 0; i < 400; i++) {
+        listeners.add(alone.client(1));
+        listeners.getLast().ok("LOGIN", "{'token':'%s'}".formatted(crowd.token()));
+      }
+      String message = "{'to':'@%s','text':'hello'}".formatted(crowd.name());
+      try (RawClient writer = alone.as(alone.newUser("writer"), 1)) {
+        pipeline(writer, messages - 1, "SEND", message);
+        pipeline(writer, 1, "SEND", message);
+      }
+      for (RawClient listener : listeners) {
+        for (int seq = 1; seq <= messages; seq++) {
+          assertEquals(seq, listener.event("MESSAGE").path("seq").asInt());
+        }
+      }
+    } finally {
+      for (RawClient listener : listeners) {
+        listener.close();
+      }
+    }
+  }
 }

@@ -483,7 +483,7 @@ public final class ConnectionBudget {
     public void awaitInput() {
       Quota quota = quota();
       quota.awaitInput(lifeCycle, LifeCycle.State.CLOSED, 0);
-      quota.pauseIfDue(lifeCycle);
+      quota.beginWork(lifeCycle).close();
     }
 
     /// Makes the connection eligible for eviction.
