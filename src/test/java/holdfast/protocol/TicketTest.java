@@ -155,14 +155,29 @@ final class TicketTest {
   }
 
   @Test
-  void wrongTicketsCountAsWrongPasswords() throws Exception {
+  void forgedTicketsLockNobodyOut() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    try (RawClient desktop = servers.as(alice, 1);
+        RawClient phone = servers.client(2)) {
+      String ticket = ticket(desktop);
+      String forged = ticket.substring(0, ticket.length() - 6) + "AAAA'}";
+      for (int attempt = 0; attempt < 30; attempt++) {
+        phone.error("BAD_CREDENTIALS", "LOGIN", forged);
+      }
+      RawClient.okPayload(phone.ask("LOGIN", ticket));
+      RawClient.okPayload(phone.ask("LOGIN", TestServers.credentials(alice.name())));
+    }
+  }
+
+  @Test
+  void usedTicketsCountAsWrongPasswords() throws Exception {
     TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient desktop = servers.as(alice, 1);
         RawClient thief = servers.client(2)) {
       String ticket = ticket(desktop);
-      String forged = ticket.substring(0, ticket.length() - 6) + "AAAA'}";
+      desktop.ok("LOGIN", ticket);
       for (int attempt = 0; attempt < 5; attempt++) {
-        thief.error("BAD_CREDENTIALS", "LOGIN", forged);
+        thief.error("BAD_CREDENTIALS", "LOGIN", ticket);
       }
       thief.error("RATE_LIMITED", "LOGIN", ticket);
       thief.error("RATE_LIMITED", "LOGIN", TestServers.credentials(alice.name()));

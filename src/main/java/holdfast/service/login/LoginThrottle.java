@@ -30,10 +30,14 @@ final class LoginThrottle {
   /// How long an attempt waits for the results of other attempts before it fails with BUSY.
   private static final long WAIT_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-  /// Maximum number of counters. A server cannot check anywhere near this many passwords within one
-  /// window, so the limit should never be reached. If it is, attempts that need a new counter are
-  /// rejected, so that recent failures are never forgotten.
+  /// The number of counters at which the table is full. A server cannot check anywhere near this
+  /// many passwords within one window. If the table still fills up, attempts from unknown addresses
+  /// are rejected, so that recent failures are never forgotten. Known addresses still get counters:
+  /// `KnownAddresses` bounds their number.
   private static final int SOURCES_MAX = 65_536;
+
+  /// Minimum interval between two scans for expired counters.
+  private static final long SWEEP_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// Minimum interval between two log lines about rejected logins.
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
@@ -48,6 +52,9 @@ final class LoginThrottle {
 
   /// Guarded by `lock`.
   private final Map<Source, Count> counts = new HashMap<>();
+
+  /// When expired counters were last removed. Guarded by `lock`.
+  private long sweptNanos;
 
   /// What is counted, and how many failures are allowed within the window.
   private enum Kind {
@@ -120,6 +127,7 @@ final class LoginThrottle {
   LoginThrottle(KnownAddresses known, LongSupplier nanoTime) {
     this.known = known;
     this.nanoTime = nanoTime;
+    this.sweptNanos = nanoTime.getAsLong();
   }
 
   /// A login attempt in flight. If it is closed without a call to `failed` or `succeeded`, it
@@ -199,10 +207,13 @@ final class LoginThrottle {
 
   private Attempt begin(List<Source> sources)
       throws RequestRejectedException, InterruptedException {
+    Source own = sources.getFirst();
+    boolean isKnown = known.contains(own.username(), own.origin());
     long left = WAIT_TIMEOUT_NANOS;
     lock.lockInterruptibly();
     try {
-      while (!mayBegin(sources, nanoTime.getAsLong())) {
+      removeExpired(nanoTime.getAsLong());
+      while (!mayBegin(sources, isKnown, nanoTime.getAsLong())) {
         if (left <= 0) {
           throw new RequestRejectedException(
               ErrorCode.BUSY, "too many logins for this name at once; try again in a few seconds");
@@ -216,18 +227,26 @@ final class LoginThrottle {
     }
   }
 
-  /// Records that the account has logged in from this address.
+  /// Records that the account has logged in from this address. The address also becomes known for
+  /// the kinds of attempt that name no account.
   void addKnownAddress(String username, String origin) {
     known.add(username, origin);
+    known.add("", origin);
   }
 
   /// Returns false if the attempt must wait for the results of attempts in flight.
-  private boolean mayBegin(List<Source> sources, long now) throws RequestRejectedException {
+  private boolean mayBegin(List<Source> sources, boolean isKnown, long now)
+      throws RequestRejectedException {
     boolean isFree = true;
     for (Source source : sources) {
       Count count = counts.get(source);
       if (count == null) {
-        makeRoom(now);
+        if (!isKnown && counts.size() >= SOURCES_MAX) {
+          throw new RequestRejectedException(
+              ErrorCode.RATE_LIMITED,
+              "too many failed logins at this server; retry after retry_after_ms",
+              TimeUnit.NANOSECONDS.toMillis(WINDOW_NANOS));
+        }
         continue;
       }
       count.resetIfExpired(now);
@@ -239,17 +258,11 @@ final class LoginThrottle {
     return isFree;
   }
 
-  private void makeRoom(long now) throws RequestRejectedException {
-    if (counts.size() < SOURCES_MAX) {
-      return;
-    }
-    counts.values().forEach(count -> count.resetIfExpired(now));
-    counts.values().removeIf(Count::isUnused);
-    if (counts.size() >= SOURCES_MAX) {
-      throw new RequestRejectedException(
-          ErrorCode.RATE_LIMITED,
-          "too many failed logins at this server; retry after retry_after_ms",
-          TimeUnit.NANOSECONDS.toMillis(WINDOW_NANOS));
+  private void removeExpired(long now) {
+    if (now - sweptNanos >= SWEEP_INTERVAL_NANOS) {
+      sweptNanos = now;
+      counts.values().forEach(count -> count.resetIfExpired(now));
+      counts.values().removeIf(Count::isUnused);
     }
   }
 

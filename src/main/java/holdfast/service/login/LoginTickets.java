@@ -12,7 +12,6 @@ import holdfast.service.write.WriteHandler;
 import holdfast.session.Login;
 import holdfast.storage.Reads;
 import java.nio.ByteBuffer;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
@@ -96,18 +95,20 @@ public final class LoginTickets {
     return PREFIX + tokens.sign(tokenKey(), fields);
   }
 
-  /// Uses a ticket to start a login session, and returns the session's token. An invalid ticket
-  /// counts as a wrong password for the account whose id is in the ticket.
+  /// Uses a ticket to start a login session, and returns the session's token.
+  ///
+  /// A forged ticket is not counted as a failure. Its signature cannot be guessed, and rejecting it
+  /// is so cheap that the counters would fill `LoginThrottle`. A genuine ticket that was already
+  /// used counts as a wrong password, because each attempt costs a write.
   public String redeem(String ticket, String origin, Use use)
       throws RequestRejectedException, InterruptedException {
-    long named = accountNamedBy(ticket).orElseThrow(LoginHandler::badCredentials);
+    Ticket valid = verify(ticket).orElseThrow(LoginHandler::badCredentials);
     Account account =
         consistency
-            .confirmed(() -> reads.account(named), Optional::isEmpty)
+            .confirmed(() -> reads.account(valid.account()), Optional::isEmpty)
             .orElseThrow(LoginHandler::badCredentials);
     try (LoginThrottle.Attempt attempt = throttle.begin(account.username(), origin)) {
       try {
-        Ticket valid = verify(ticket).orElseThrow(LoginHandler::badCredentials);
         use.run(valid);
         attempt.succeeded();
         return tokens.issue(
@@ -123,22 +124,10 @@ public final class LoginTickets {
     }
   }
 
-  /// Returns the account id in a ticket. The signature is not verified, so the id may be forged.
-  private static Optional<Long> accountNamedBy(String ticket) {
+  private Optional<Ticket> verify(String ticket) throws RequestRejectedException {
     if (!ticket.startsWith(PREFIX)) {
       return Optional.empty();
     }
-    try {
-      byte[] bytes = Base64.getUrlDecoder().decode(ticket.substring(PREFIX.length()));
-      return bytes.length < FIELDS_BYTES
-          ? Optional.empty()
-          : Optional.of(ByteBuffer.wrap(bytes).getLong());
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
-  }
-
-  private Optional<Ticket> verify(String ticket) throws RequestRejectedException {
     return tokens
         .open(tokenKey(), ticket.substring(PREFIX.length()), FIELDS_BYTES)
         .map(Ticket::of)

@@ -146,4 +146,18 @@ final class LoginThrottleTest {
     now += TimeUnit.SECONDS.toNanos(61);
     logIn("one more name", "attacker");
   }
+
+  @Test
+  void aFullTableAdmitsKnownAddressesAndStillCountsTheirFailures() throws Exception {
+    throttle.addKnownAddress("alice", HOME);
+    for (int i = 0; i < 32_768; i++) {
+      guess("name " + i, 1, "attacker");
+    }
+    assertRejected("elsewhere");
+    logIn("alice", HOME);
+    throttle.beginSso(HOME).close();
+    throttle.beginCode(HOME).close();
+    guess("alice", 5, HOME);
+    assertRejected(HOME);
+  }
 }
