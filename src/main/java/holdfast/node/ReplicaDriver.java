@@ -122,7 +122,7 @@ public final class ReplicaDriver {
     nanoTime = host.nanoTime();
     replica = newCore();
     rescuedIndex = store.savedCommitIndex();
-    applier = new Applier(store, settings.limits());
+    applier = new Applier(store, settings.limits(), nanoTime);
     clock = new ClusterClock(self, host.wallClock(), nanoTime);
     statusTable = new ClusterStatusTable(self, settings.version(), nanoTime, settings.tickNanos());
     views =

@@ -78,7 +78,7 @@ public final class ReplicaLoop {
   private final Histogram applyTimes =
       Latencies.histogram(
           "holdfast_log_apply_seconds",
-          "Time to apply a batch of committed entries to the database");
+          "Time to apply a batch of committed entries and to queue their events");
   private long ticks;
 
   /// How many ticks the thread planned to sleep after the last pass; at least 1. If more ticks than
@@ -290,7 +290,6 @@ public final class ReplicaLoop {
     try {
       if (applies && applier.hasWork(replica)) {
         apply(applied);
-        announce(applied);
       }
       applyPending = !applies;
       if (saves) {
@@ -311,7 +310,18 @@ public final class ReplicaLoop {
 
   private void apply(List<AppliedEntry> applied) {
     long startedNanos = nanoTime.getAsLong();
-    applied.addAll(applier.apply(replica));
+    try {
+      applier.apply(
+          replica,
+          entry -> {
+            applied.add(entry);
+            announce(entry);
+          });
+    } finally {
+      // Even if the disk has filled up, each connection must know what it was told before the
+      // rollback, so that its reads do not miss it.
+      clients.flush();
+    }
     if (!applied.isEmpty()) {
       applyTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - startedNanos));
     }
@@ -330,22 +340,16 @@ public final class ReplicaLoop {
     }
   }
 
-  /// Sends clients the outcomes and events of applied entries, without waiting for the SQL
-  /// transaction to commit. This is safe because a quorum has the entries, so they are final even
-  /// if the local disk fails. Entries that are applied a second time after a rollback are not sent
-  /// again.
-  private void announce(List<AppliedEntry> applied) {
+  /// Sends clients the outcome and events of an applied entry, without waiting for the SQL
+  /// transaction to commit. This is safe because a quorum has the entry, so it is final even if the
+  /// local disk fails. Entries that are applied a second time after a rollback are not sent again.
+  private void announce(AppliedEntry entry) {
     store.announceApplied();
-    for (AppliedEntry entry : applied) {
-      if (entry.index() > announcedIndex) {
-        driver.onApplied(entry);
-        announcedIndex = entry.index();
-      }
+    if (entry.index() > announcedIndex) {
+      driver.onApplied(entry);
+      announcedIndex = entry.index();
     }
-    if (!applied.isEmpty()) {
-      clients.setVisible(applied.getLast().id());
-    }
-    clients.flush();
+    clients.setVisible(entry.id());
   }
 
   private void onDiskFull(List<AppliedEntry> applied) {

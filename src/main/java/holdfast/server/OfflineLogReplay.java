@@ -30,7 +30,7 @@ public final class OfflineLogReplay {
         throw StoreException.rejected(
             "the directory with the newest log has a corrupt database; retry without that directory");
       }
-      Applier applier = new Applier(store, ChatLimits.defaults());
+      Applier applier = new Applier(store, ChatLimits.defaults(), System::nanoTime);
       applier.applyRemaining();
       if (applier.stopped().isPresent()) {
         throw StoreException.rejected(applier.stopped().get().text());

@@ -13,13 +13,14 @@ import holdfast.storage.Store;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.CommandCodec.UnreadableCommandException;
 import holdfast.wire.peer.PeerCodec.DecodedEntry;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// Applies committed entries to the chat state machine, in log order, inside the store's open
 /// transaction. Also computes the running digest that replicas use to detect divergence. Owned by
@@ -32,6 +33,10 @@ public final class Applier {
   private static final int ENTRIES_MAX = 1_024;
 
   private static final long BYTES_MAX = 4L << 20;
+
+  /// A batch also ends once it has taken this long, including the delivery of its events, so that
+  /// slow commands do not delay heartbeats. Where a batch ends has no effect on any outcome.
+  static final long BATCH_NANOS_MAX = 10_000_000L;
 
   /// A periodic digest is recorded every `DIGEST_INTERVAL` entries. This many of them are kept, for
   /// comparison with the digests of backups that lag a little.
@@ -66,6 +71,7 @@ public final class Applier {
 
   private final Store store;
   private final ChatLimits limits;
+  private final LongSupplier nanoTime;
   private final Map<Long, byte[]> digests = new LinkedHashMap<>();
 
   /// A ring buffer, indexed by log index modulo its length.
@@ -85,7 +91,8 @@ public final class Applier {
   /// No entry after this index is applied.
   private long stopIndex = Long.MAX_VALUE;
 
-  public Applier(Store store, ChatLimits limits) {
+  public Applier(Store store, ChatLimits limits, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.store = store;
     this.limits = limits;
     this.machine = new ChatMachine(store.chat(), limits);
@@ -158,17 +165,15 @@ public final class Applier {
         && appliedIndex < Math.min(replica.commitIndex(), stopIndex);
   }
 
-  /// Applies the next batch of committed entries. The caller must save the log up to the commit
-  /// index before it commits the SQL transaction.
-  public List<AppliedEntry> apply(Replica replica) {
+  /// Applies the next batch of committed entries, and passes each to `onApplied` before it applies
+  /// the next. The caller must save the log up to the commit index before it commits the SQL
+  /// transaction.
+  public void apply(Replica replica, Consumer<AppliedEntry> onApplied) {
     long last = Math.min(replica.commitIndex(), stopIndex);
     int wanted = (int) Math.min(ENTRIES_MAX, last - appliedIndex);
-    List<AppliedEntry> applied = new ArrayList<>(Math.max(wanted, 0));
-    if (wanted <= 0 || stopped.isPresent()) {
-      return applied;
+    if (wanted > 0 && stopped.isEmpty()) {
+      apply(replica.entries(appliedIndex + 1, wanted, BYTES_MAX), onApplied);
     }
-    apply(replica.entries(appliedIndex + 1, wanted, BYTES_MAX), applied);
-    return applied;
   }
 
   /// Applies the rest of the log, including uncommitted entries, with one SQL transaction per
@@ -176,12 +181,14 @@ public final class Applier {
   public void applyRemaining() {
     long last = store.lastIndex();
     while (appliedIndex < last && stopped.isEmpty()) {
-      apply(store.read(appliedIndex + 1, ENTRIES_MAX, BYTES_MAX), new ArrayList<>());
+      apply(store.read(appliedIndex + 1, ENTRIES_MAX, BYTES_MAX), _ -> {});
       store.commit();
     }
   }
 
-  private void apply(List<LogEntry> entries, List<AppliedEntry> applied) {
+  /// Applies at least one of `entries`, and more until the time limit is reached.
+  void apply(List<LogEntry> entries, Consumer<AppliedEntry> onApplied) {
+    long deadline = nanoTime.getAsLong() + BATCH_NANOS_MAX;
     store.begin();
     for (LogEntry entry : entries) {
       long startNanos = System.nanoTime();
@@ -200,7 +207,8 @@ public final class Applier {
       if (appliedIndex % DIGEST_INTERVAL == 0) {
         cacheDigest(appliedIndex, digest.value());
       }
-      applied.add(
+      store.setApplied(appliedIndex, id, digest.value());
+      onApplied.accept(
           new AppliedEntry(
               id,
               entry.index(),
@@ -208,9 +216,9 @@ public final class Applier {
               result,
               entry.command().length,
               System.nanoTime() - startNanos));
-    }
-    if (!applied.isEmpty()) {
-      store.setApplied(appliedIndex, applied.getLast().id(), digest.value());
+      if (nanoTime.getAsLong() - deadline >= 0) {
+        break;
+      }
     }
   }
 

@@ -14,12 +14,14 @@ import holdfast.wire.peer.PeerCodec.DecodedEntry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests which command is applied for an entry. The commands are distinguished by their timestamps.
+/// Tests which command is applied for an entry, and where a batch ends. The commands are
+/// distinguished by their timestamps.
 final class ApplierTest {
   private static final long LOGGED_TIME = 1_000;
   private static final long CACHED_TIME = 2_000;
@@ -28,6 +30,7 @@ final class ApplierTest {
 
   private SqliteStore store;
   private Applier applier;
+  private long nanos;
 
   @BeforeEach
   void logOneEntry() throws Exception {
@@ -35,7 +38,7 @@ final class ApplierTest {
     store = SqliteStore.open(temp.resolve("data"), StoreSettings.defaults(), codec, codec);
     StoreFixture.save(store, new HardState(1, Optional.empty()));
     StoreFixture.append(store, List.of(entry(LOGGED_TIME)));
-    applier = new Applier(store, ChatLimits.defaults());
+    applier = new Applier(store, ChatLimits.defaults(), () -> nanos);
   }
 
   @AfterEach
@@ -74,5 +77,18 @@ final class ApplierTest {
     }
     applier.applyRemaining();
     assertEquals(LOGGED_TIME, store.chat().time());
+  }
+
+  @Test
+  void aBatchEndsAtItsTimeLimit() {
+    byte[] command = entry(LOGGED_TIME).command();
+    List<LogEntry> entries =
+        LongStream.rangeClosed(1, 100).mapToObj(index -> new LogEntry(index, 1, command)).toList();
+    applier.apply(entries, _ -> nanos += Applier.BATCH_NANOS_MAX / 4);
+    assertEquals(4, store.appliedIndex());
+    applier.apply(entries.subList(4, 100), _ -> nanos += 100 * Applier.BATCH_NANOS_MAX);
+    assertEquals(5, store.appliedIndex());
+    applier.apply(entries.subList(5, 100), _ -> {});
+    assertEquals(100, store.appliedIndex());
   }
 }
