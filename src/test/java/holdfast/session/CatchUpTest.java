@@ -64,6 +64,9 @@ final class CatchUpTest {
 
     private int offers;
 
+    /// Runs while the catch-up waits for the client to read.
+    private Runnable whileWaiting = () -> {};
+
     /// Waits until a read has been rejected. The catch-up checks whether the connection is closed
     /// once before its first page, and then after each rejected read.
     void awaitRejectedRead() throws InterruptedException {
@@ -106,6 +109,7 @@ final class CatchUpTest {
 
     @Override
     public boolean awaitBelow(long bytes, Duration timeout) {
+      whileWaiting.run();
       return true;
     }
 
@@ -192,7 +196,7 @@ final class CatchUpTest {
     return new EventCursor.Position(fixture.reads().appliedId(), MissedEvents.WHOLE_COMMAND);
   }
 
-  private void resume(FakeChannel on) {
+  private ClientConnection resume(FakeChannel on) {
     ClientConnection connection =
         new ClientConnection(
             1,
@@ -202,6 +206,7 @@ final class CatchUpTest {
             new FlushQueue(),
             new ResultCounts());
     catchUp.start(connection, bob, connection.epoch(), cursor);
+    return connection;
   }
 
   /// Occupies the reader threads and their queue until `readersReleased` completes.
@@ -312,5 +317,23 @@ final class CatchUpTest {
     fixture.store.main.query("ALTER TABLE message RENAME TO unreadable").update();
     resume(channel);
     assertClosedWith("INTERNAL");
+  }
+
+  @Test
+  void loginThatIsRevokedWhileItsClientDoesNotReadGetsNoLaterMessage() throws Exception {
+    CompletableFuture<Thread> waiting = new CompletableFuture<>();
+    CompletableFuture<Void> clientReads = new CompletableFuture<>();
+    channel.whileWaiting =
+        () -> {
+          waiting.complete(Thread.currentThread());
+          clientReads.join();
+        };
+    ClientConnection connection = resume(channel);
+    Thread thread = waiting.get();
+    connection.onLoggedOut();
+    sendToBob(bob.account(), "after the revocation");
+    clientReads.complete(null);
+    thread.join();
+    assertEquals(List.of(), channel.texts);
   }
 }
