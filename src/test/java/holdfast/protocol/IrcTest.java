@@ -398,4 +398,20 @@ class IrcTest {
                   .has("irc.irc"));
     }
   }
+
+  @Test
+  void aListOfRoomsWithLongTopicsIsSentInFull() throws Exception {
+    TestServers.TestUser owner = servers.newUser("owner");
+    String room = "{'room':'#long-%d','topic':'" + "\uD83D\uDE00".repeat(512) + "'}";
+    try (RawClient client = servers.as(owner, 1)) {
+      for (int i = 0; i < 400; i++) {
+        client.ok("CREATE_ROOM", room.formatted(i));
+      }
+    }
+    try (IrcSocket socket = IrcSocket.signIn(irc, servers.newUser("lister").name(), "")) {
+      socket.send("LIST #long-*");
+      assertEquals(
+          400, socket.until(" 323 ").stream().filter(line -> line.contains(" 322 ")).count());
+    }
+  }
 }

@@ -256,6 +256,8 @@ final class Reply {
     }
     if (waiting.size() > PART_LINES) {
       queuePart();
+      // A read waits until the client's queue is short, so the queue must be sent first.
+      client.channel().flush();
     }
     long begun = System.nanoTime();
     while (true) {
