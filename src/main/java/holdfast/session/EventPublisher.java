@@ -50,6 +50,13 @@ final class EventPublisher {
 
   private static final long CROWDED_BURST_NANOS = 30_000_000;
 
+  /// Maximum size of the missed events that one call of `goLive` encodes, in characters. This takes
+  /// a few ms. `CatchUp` sends the rest from another thread.
+  private static final int REPLAYED_CHARACTERS_MAX = 64 << 10;
+
+  /// The estimated size of an event without its text, in characters.
+  private static final int EVENT_CHARACTERS = 200;
+
   private final ChatState state;
   private final NameCache nameCache;
   private final RecentEvents recent;
@@ -122,8 +129,8 @@ final class EventPublisher {
 
   /// Sends a resuming connection the events that it missed, from memory, and then starts pushing
   /// new events to it. Returns false if the events in memory do not reach back to the connection's
-  /// position, or if the connection's queue is full. `client.position()` then tells where catch-up
-  /// must continue.
+  /// position, if there are too many, or if the connection's queue is full. `client.position()`
+  /// then tells where catch-up must continue.
   boolean goLive(LocalClient client, Login login) {
     List<Long> rooms = state.roomsOf(login.account());
     Set<EventIndex.Party> parties = parties(login.account(), rooms);
@@ -133,7 +140,12 @@ final class EventPublisher {
     List<ChatEvent> missed = withCurrentTexts(recent.after(client.position(), parties));
     Set<Long> hidden = hiddenBy(login.account(), missed);
     EventFilter filter = new EventFilter(login.account(), joined(login.account(), rooms, missed));
+    int characters = 0;
     for (ChatEvent event : missed) {
+      if (characters > REPLAYED_CHARACTERS_MAX) {
+        return false;
+      }
+      characters += EVENT_CHARACTERS + EventRing.textOf(event).length();
       boolean shown = !(event instanceof ChatEvent.MessageSent m && hidden.contains(m.id()));
       if (shown && filter.accepts(event)) {
         Optional<SharedEvent> shared = encoder.event(event, login.account());
@@ -303,11 +315,9 @@ final class EventPublisher {
   /// Returns the live connections in the account's rooms, skipping large rooms.
   Set<LocalClient> inRoomsOf(long account) {
     Set<LocalClient> found = new LinkedHashSet<>();
-    for (long room : state.roomsOf(account)) {
-      subscribers.connectionsIn(room, PRESENCE_ROOM_MAX).stream()
-          .filter(LocalClient::isLive)
-          .forEach(found::add);
-    }
+    subscribers.connectionsIn(state.roomsOf(account), PRESENCE_ROOM_MAX).stream()
+        .filter(LocalClient::isLive)
+        .forEach(found::add);
     return found;
   }
 
@@ -316,7 +326,9 @@ final class EventPublisher {
   void pushTyping(long account, ConversationId conversation) {
     if (conversation.isRoom()) {
       pushTyping(
-          account, conversation, subscribers.connectionsIn(conversation.roomId(), TYPING_ROOM_MAX));
+          account,
+          conversation,
+          subscribers.connectionsIn(List.of(conversation.roomId()), TYPING_ROOM_MAX));
     } else if (conversation.isDirectOf(account)) {
       long other = conversation.other(account);
       if (!state.isBlocked(other, account)) {

@@ -13,7 +13,8 @@ import java.util.Optional;
 /// Plain messages are stored in columns: arrays of numbers, and one array of characters. If they
 /// were objects, every young garbage collection would have to copy them, which adds about 2 ms to
 /// each pause. All other events are stored as objects, including notices, mentions, messages with
-/// files, and large, edited or deleted messages.
+/// files, and large, edited or deleted messages. Their texts still count towards the capacity in
+/// characters.
 final class EventRing {
   private static final long NO_REPLY = -1;
 
@@ -128,10 +129,22 @@ final class EventRing {
     if (event instanceof ChatEvent.MessageSent message && isPlain(message)) {
       put(slot, message);
     } else {
+      int count = Math.min(textOf(event).length(), characters.length / LARGE_DIVISOR);
+      makeRoom(count);
       objects[slot] = event;
       offsets[slot] = charactersEnd;
+      charactersEnd += count;
     }
     next++;
+  }
+
+  /// Returns the text of a message or an edit, and an empty string for any other event.
+  static String textOf(ChatEvent event) {
+    return switch (event) {
+      case ChatEvent.MessageSent sent -> sent.text();
+      case ChatEvent.MessageEdited edited -> edited.text();
+      case ChatEvent _ -> "";
+    };
   }
 
   private boolean isPlain(ChatEvent.MessageSent message) {

@@ -1,6 +1,5 @@
 package holdfast.session;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,16 +64,18 @@ final class RoomSubscribers {
     return accounts.getOrDefault(room, Set.of());
   }
 
-  /// Returns the room's connections, or an empty list if there are more than `max`.
-  List<LocalClient> connectionsIn(long room, int max) {
-    List<LocalClient> found = new ArrayList<>();
-    for (OnlineAccount account : in(room)) {
-      if (found.size() + account.connections().size() > max) {
-        return List.of();
+  /// Returns the connections in any of these rooms, each once. Skips rooms that have more than
+  /// `max` connections.
+  List<LocalClient> connectionsIn(Collection<Long> someRooms, int max) {
+    Set<OnlineAccount> found = new LinkedHashSet<>();
+    for (long room : someRooms) {
+      Collection<OnlineAccount> online = in(room);
+      if (online.size() <= max
+          && online.stream().mapToInt(account -> account.connections().size()).sum() <= max) {
+        found.addAll(online);
       }
-      found.addAll(account.connections());
     }
-    return found;
+    return found.stream().flatMap(account -> account.connections().stream()).toList();
   }
 
   /// An account that is logged in on this server, with its connections. Owned by the replica

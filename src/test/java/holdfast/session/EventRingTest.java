@@ -66,14 +66,11 @@ final class EventRingTest {
     ring.add(event);
   }
 
-  /// Returns the characters that count towards the capacity, which are those of small, unedited
-  /// messages.
+  /// Returns at least the characters that count towards the capacity.
   private static int characters(ChatEvent event) {
-    if (!(event instanceof ChatEvent.MessageSent m) || m.edited() != 0 || m.deleted()) {
-      return 0;
-    }
-    int characters = m.text().length() + m.requestId().length();
-    return characters > CHARACTERS / 8 ? 0 : characters;
+    return event instanceof ChatEvent.MessageSent m
+        ? m.text().length() + m.requestId().length()
+        : 0;
   }
 
   private void check() {
@@ -120,12 +117,22 @@ final class EventRingTest {
   }
 
   @Test
-  void largeMessageEvictsNoOthers() {
+  void largeMessageEvictsOnlyItsShare() {
     for (int i = 0; i < 3 * EVENTS; i++) {
       add(event(i % 5 == 0 ? 2 * CHARACTERS : 8));
       check();
-      assertEquals(Math.min(EVENTS, all.size()), ring.next() - ring.first());
+      assertTrue(ring.next() - ring.first() >= Math.min(EVENTS / 4, all.size()));
     }
+  }
+
+  @Test
+  void editsAreLimitedByCharacters() {
+    String text = "a".repeat(CHARACTERS / 10);
+    for (long id = 1; id <= EVENTS; id++) {
+      add(new ChatEvent.MessageEdited(id, 0, ConversationId.room(1), 1, 1, text, 1));
+      check();
+    }
+    assertEquals(10, ring.next() - ring.first());
   }
 
   @Test
