@@ -10,6 +10,10 @@ import java.util.Optional;
 /// candidate room to its title, or to an empty string if it has none. Each search returns room
 /// names, sorted.
 public final class RoomTitles {
+  /// Normalized titles are compared up to this length, in UTF-16 units. Every title fits, unless
+  /// normalization expands it, which can make it 18 times as long.
+  private static final int KEY_CHARACTERS_MAX = 160;
+
   private RoomTitles() {}
 
   /// Returns the rooms whose name or title equals the text. If the text is the `#name` of an
@@ -41,7 +45,9 @@ public final class RoomTitles {
   /// Normalizes a title for comparison. Accents and other marks are kept, because in most scripts
   /// they distinguish different words.
   public static String key(String title) {
-    return CaseMapping.lower(Normalizer.normalize(title, Normalizer.Form.NFKC))
+    String normalized = Normalizer.normalize(title, Normalizer.Form.NFKC);
+    return CaseMapping.lower(
+            normalized.substring(0, Math.min(normalized.length(), KEY_CHARACTERS_MAX)))
         .strip()
         .replaceFirst("^#\\s*", "")
         .replaceAll("\\s+", " ");

@@ -17,16 +17,18 @@ public final class Mentions {
 
   /// Matches the Markdown code and links in a text, in which an `@` is not a mention.
   ///
-  /// Two details keep the matching time linear. First, a link's URL cannot extend past the start of
-  /// the next URL, so the rest of the text is not rescanned for every unclosed link. Second, `\b`
-  /// is tested only before a `w`, because that test scans backwards over all combining marks.
+  /// Three details keep the matching time linear. First, a link's URL cannot extend past the start
+  /// of the next URL, so the rest of the text is not rescanned for every unclosed link. Second,
+  /// `\b` is tested only before a `w`, because that test scans backwards over all combining marks.
+  /// Third, a run of more than eight backticks does not open code that needs a closing run, because
+  /// the rest of the text is scanned once for each length of run that is never closed.
   private static final Pattern NOT_PROSE =
       Pattern.compile(
           """
             \\\\[`\\[]                                           # an escaped delimiter
-          | (?<!`)(`{3,}+) (?s:.+?) (?<!`)\\1(?!`)               # a code block
+          | (?<!`)(`{3,8}+)(?!`) (?s:.+?) (?<!`)\\1(?!`)         # a code block
           | (?m:^) \\x20{0,3} `{3,}+ [^`\\n]*+ \\n (?s:.*)       # one that is never closed
-          | (?<!`)(`{1,2}+) [^\\n]+? (?<!`)\\2(?!`)              # inline code
+          | (?<!`)(?!`{9})(`{1,2}+) [^\\n]+? (?<!`)\\2(?!`)      # inline code
           | \\[ [^\\[\\]\\n]*+ \\] \\( \\w++: (?: (?!\\]\\() [^\\s)] )++ \\)  # a link with a label
           | (?: :// | (?=[wW])\\b(?i:www)\\. ) \\S++             # an address
           """,

@@ -588,10 +588,11 @@ public final class Reads {
             > 0);
   }
 
-  /// Returns the titles of the rooms of `account`, by room name. A room without a title maps to an
-  /// empty string.
-  public Map<String, String> roomTitlesOf(long account) {
-    return read(main -> new ListReads(main).roomTitlesOf(account));
+  /// Runs `search` on the titles of the rooms of `account`, by room name. A room without a title
+  /// maps to an empty string. Normalizing a thousand titles takes too long for a virtual thread.
+  public List<String> searchRoomTitles(
+      long account, Function<Map<String, String>, List<String>> search) {
+    return read(main -> search.apply(new ListReads(main).roomTitlesOf(account)));
   }
 
   /// Returns the names of the rooms that `account` is invited to.

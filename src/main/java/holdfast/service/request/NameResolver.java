@@ -13,7 +13,6 @@ import holdfast.session.Login;
 import holdfast.session.NameCache;
 import holdfast.storage.Reads;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// Resolves the names in requests to ids, and throws if a name is not in the local database. If
@@ -102,11 +101,13 @@ public final class NameResolver {
     if (text.startsWith("@") || (text.startsWith("#") && findRoom(text, login).isPresent())) {
       return text;
     }
-    Map<String, String> titles = reads.roomTitlesOf(login.account());
-    List<String> matches = RoomTitles.resolve(text, titles);
-    if (matches.isEmpty()) {
-      matches = RoomTitles.containing(text, titles);
-    }
+    List<String> matches =
+        reads.searchRoomTitles(
+            login.account(),
+            titles -> {
+              List<String> exact = RoomTitles.resolve(text, titles);
+              return exact.isEmpty() ? RoomTitles.containing(text, titles) : exact;
+            });
     if (matches.size() > 1) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,

@@ -85,7 +85,7 @@ public final class ListReads {
         .list(row -> row.getString(1));
   }
 
-  /// See `Reads.roomTitlesOf`.
+  /// Maps the name of each of the account's rooms to its title, which may be empty.
   public Map<String, String> roomTitlesOf(long account) {
     return main
         .query(
