@@ -8,11 +8,15 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RejectionCode;
+import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The rules for accounts, their profiles and preferences, and the accounts they block.
 final class AccountRules {
@@ -78,11 +82,9 @@ final class AccountRules {
       }
       return;
     }
-    List<LoginSession> valid = sessions(seen.account(), false);
-    if (valid.size() >= SESSIONS_MAX) {
-      valid.stream()
-          .min(Comparator.comparingLong(LoginSession::lastSeen))
-          .ifPresent(oldest -> state.removeLoginSession(oldest.account(), oldest.id()));
+    if (state.loginSessionCount(seen.account(), false) >= SESSIONS_MAX) {
+      LoginSession oldest = state.validLoginSessions(seen.account(), 1).getFirst();
+      state.removeLoginSession(oldest.account(), oldest.id());
     }
     state.putLoginSession(
         new LoginSession(
@@ -96,14 +98,12 @@ final class AccountRules {
             Optional.empty()));
   }
 
-  private List<LoginSession> sessions(long account, boolean ended) {
-    return state.loginSessions(account).stream()
-        .filter(session -> session.ended() == ended)
-        .toList();
+  private List<LoginSession> validSessions(long account) {
+    return state.validLoginSessions(account, Integer.MAX_VALUE);
   }
 
   /// Ends the login session `id`. If the request comes from another session or from an operator,
-  /// this also ends the descendants of `id` (see `addDescendants`).
+  /// this also ends the descendants of `id` (see `withDescendants`).
   ///
   /// @param own the session that made the request, or 0 for an operator. This session is not ended
   ///   even if it is a descendant of `id`
@@ -112,13 +112,11 @@ final class AccountRules {
       return change.reject(
           RejectionCode.BAD_REQUEST, "there is no such session; SESSIONS lists the current ones");
     }
-    Set<Long> ending = new LinkedHashSet<>(List.of(id));
-    if (id != own) {
-      addDescendants(ending, account, own);
-    }
+    Set<Long> ending = id == own ? Set.of(id) : withDescendants(id, account, own);
     List<LoginSession> valid =
-        sessions(account, false).stream().filter(found -> ending.contains(found.id())).toList();
-    if (!valid.isEmpty() && sessions(account, true).size() + valid.size() > ENDED_SESSIONS_MAX) {
+        validSessions(account).stream().filter(found -> ending.contains(found.id())).toList();
+    if (!valid.isEmpty()
+        && state.loginSessionCount(account, true) + valid.size() > ENDED_SESSIONS_MAX) {
       return change.reject(
           RejectionCode.LIMIT,
           "at most %d sessions can be ended individually; end all of them with LOGOUT and `all`"
@@ -128,20 +126,22 @@ final class AccountRules {
     return valid.isEmpty() ? change.doneWithoutEffect() : change.done();
   }
 
-  /// Adds the descendants of the sessions in `ids` to `ids`. A session is the child of another if
-  /// it signed in with a ticket requested by that other session. The session `own` and its
-  /// descendants are skipped.
-  private void addDescendants(Set<Long> ids, long account, long own) {
-    List<LoginSession> all = state.loginSessions(account);
-    boolean hasGrown = true;
-    while (hasGrown) {
-      hasGrown =
-          ids.addAll(
-              all.stream()
-                  .filter(session -> ids.contains(session.asker()) && session.id() != own)
-                  .map(LoginSession::id)
-                  .toList());
+  /// Returns the session `id` and its descendants. A session is the child of another if it signed
+  /// in with a ticket requested by that other session. The session `own` and its descendants are
+  /// skipped.
+  private Set<Long> withDescendants(long id, long account, long own) {
+    Map<Long, List<LoginSession>> children =
+        state.loginSessions(account).stream().collect(Collectors.groupingBy(LoginSession::asker));
+    Set<Long> found = new HashSet<>(List.of(id));
+    Queue<Long> parents = new ArrayDeque<>(found);
+    while (!parents.isEmpty()) {
+      for (LoginSession child : children.getOrDefault(parents.remove(), List.of())) {
+        if (child.id() != own && found.add(child.id())) {
+          parents.add(child.id());
+        }
+      }
     }
+    return found;
   }
 
   /// Signs in with a one-time ticket. Each ticket contains the id of the session that it will
@@ -181,7 +181,7 @@ final class AccountRules {
     state.putLoginSession(session.get().with(Optional.empty()));
     if (set.subscription().isPresent()) {
       endPush(change, account, set.subscription().get().endpoint());
-      sessions(account, false).stream()
+      validSessions(account).stream()
           .filter(other -> other.subscription().isPresent())
           .sorted(Comparator.comparingLong(LoginSession::lastSeen).reversed())
           .skip(SUBSCRIPTIONS_MAX - 1)
@@ -192,7 +192,7 @@ final class AccountRules {
   }
 
   Outcome endPush(ChatChange change, long account, String endpoint) {
-    for (LoginSession session : sessions(account, false)) {
+    for (LoginSession session : validSessions(account)) {
       if (session.subscription().filter(own -> own.endpoint().equals(endpoint)).isPresent()) {
         state.putLoginSession(session.with(Optional.empty()));
       }

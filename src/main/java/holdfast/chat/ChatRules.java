@@ -5,6 +5,7 @@ import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import java.util.List;
@@ -325,10 +326,10 @@ final class ChatRules {
 
   private boolean isReadable(long account, long id) {
     return state
-        .message(id)
+        .messageHeader(id)
         .filter(message ->
             !message.deleted() && !state.isHidden(account, message.conversation(), message.seq()))
-        .map(Message::conversation)
+        .map(MessageHeader::conversation)
         .filter(in -> !in.isRoom() || state.member(in.roomId(), account).isPresent())
         .isPresent();
   }
@@ -404,8 +405,8 @@ final class ChatRules {
 
   private Optional<Long> seqOf(long message, ConversationId conversation) {
     return state
-        .message(message)
+        .messageHeader(message)
         .filter(found -> found.conversation().equals(conversation))
-        .map(Message::seq);
+        .map(MessageHeader::seq);
   }
 }

@@ -15,6 +15,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.MessageFlag;
+import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room;
@@ -71,6 +72,13 @@ public interface ChatState {
   /// Adds an account. It must not be linked to a single sign-on identity yet.
   void addAccount(Account account);
 
+  /// Records that a webhook of `creator` has created the account `bot`. Requires command version 3.
+  void setCreator(long bot, long creator);
+
+  /// Returns how many of the rows that `limit` covers `account` has now. Requires command version
+  /// 3.
+  int createdCount(long account, AccountLimit limit);
+
   /// Returns whether any account has a non-empty password hash. Guests and deleted accounts have an
   /// empty hash, and so do not count.
   boolean hasPasswords();
@@ -93,6 +101,13 @@ public interface ChatState {
 
   /// Returns the login sessions of `account`, including ended ones, ordered by id.
   List<LoginSession> loginSessions(long account);
+
+  /// Returns up to `limit` login sessions of `account` that have not ended, least recently used
+  /// first. Ties are ordered by id.
+  List<LoginSession> validLoginSessions(long account, int limit);
+
+  /// Returns the number of the account's login sessions that have ended, or that have not.
+  int loginSessionCount(long account, boolean ended);
 
   /// Adds or replaces a login session.
   void putLoginSession(LoginSession session);
@@ -213,6 +228,10 @@ public interface ChatState {
 
   void setRoomOptions(long room, RoomOptions options);
 
+  /// Records which account has archived the room, or 0 if it is reopened. Requires command version
+  /// 3.
+  void setArchiver(long room, long account);
+
   void setTopic(long room, String topic);
 
   void setPrivate(long room, boolean isPrivate);
@@ -256,8 +275,8 @@ public interface ChatState {
   /// public id.
   Optional<InviteCode> inviteCodeWithId(long high);
 
-  /// Returns the number of invite codes for a room. If `room` is 0, counts the codes that have no
-  /// room.
+  /// Returns the number of unexpired invite codes for a room. If `room` is 0, counts the codes that
+  /// have no room.
   int inviteCodeCount(long room);
 
   /// Returns the invite codes for a room, valid or not, ordered by digest. If `room` is 0, returns
@@ -272,8 +291,8 @@ public interface ChatState {
   /// Removes the invite codes that `account` has created.
   void removeInviteCodesOf(long account);
 
-  /// Removes the invite codes that have expired by `time`.
-  void removeInviteCodesUntil(long time);
+  /// Removes up to `max` invite codes that have expired by `time`, ordered by expiry and digest.
+  void removeInviteCodesUntil(long time, int max);
 
   /// Returns the webhook whose secret has this digest, whether or not it is active. A webhook no
   /// longer exists once its room is closed.
@@ -314,7 +333,13 @@ public interface ChatState {
   /// Returns the rooms that `account` is in, in ascending order.
   List<Long> roomsOf(long account);
 
+  /// Returns the number of rooms that `account` is in.
+  int roomCount(long account);
+
   Optional<Message> message(long id);
+
+  /// Returns a message without reading its text.
+  Optional<MessageHeader> messageHeader(long id);
 
   /// Returns the seq of the conversation's last message, or 0 if it has none.
   long lastSeq(ConversationId conversation);

@@ -20,6 +20,10 @@ final class InviteRules {
   /// have no room.
   static final int CODES_MAX = 1_000;
 
+  /// The maximum number of expired codes that one command deletes. A command adds at most one code,
+  /// so expired codes cannot accumulate.
+  static final int DELETED_CODES_MAX = 32;
+
   private final ChatState state;
   private final RoomRules rooms;
 
@@ -49,11 +53,15 @@ final class InviteRules {
     if (rejection.isPresent()) {
       return rejection.get();
     }
-    state.removeInviteCodesUntil(change.time());
+    // Release 1.1 deletes all expired codes at once, and all servers must keep the same rows.
+    state.removeInviteCodesUntil(
+        change.time(),
+        state.commandVersion() < Command.VERSION_1_2 ? Integer.MAX_VALUE : DELETED_CODES_MAX);
     if (set.uses() == 0) {
       return revoke(change, actor, set);
     }
-    Optional<InviteCode> existing = state.inviteCode(set.code());
+    Optional<InviteCode> existing =
+        state.inviteCode(set.code()).filter(code -> code.until() > change.time());
     if (existing.isPresent()
         && (existing.get().by() != actor || existing.get().room() != set.room())) {
       return change.reject(
@@ -64,6 +72,12 @@ final class InviteRules {
           RejectionCode.LIMIT,
           "there are %d valid invite codes, which is the limit; revoke some first"
               .formatted(CODES_MAX));
+    }
+    if (existing.isEmpty() && actor != CLUSTER) {
+      rejection = AccountLimit.INVITE_CODES.check(state, change, actor);
+      if (rejection.isPresent()) {
+        return rejection.get();
+      }
     }
     long until = change.time() + set.days() * ChatLimits.DAY_MS;
     state.putInviteCode(
@@ -85,6 +99,7 @@ final class InviteRules {
     boolean isId = set.code().low() == 0;
     Optional<InviteCode> revoked =
         (isId ? state.inviteCodeWithId(set.code().high()) : state.inviteCode(set.code()))
+            .filter(code -> code.until() > change.time())
             .filter(code -> actor == CLUSTER || code.room() == set.room());
     if (revoked.isEmpty()) {
       return change.reject(

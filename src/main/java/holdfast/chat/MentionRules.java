@@ -129,7 +129,7 @@ final class MentionRules {
   /// the replies remain.
   Outcome muteThread(ChatChange change, long account, Command.MuteThread mute) {
     if (state
-        .message(mute.root())
+        .messageHeader(mute.root())
         .filter(root -> root.conversation().equals(mute.conversation()))
         .isEmpty()) {
       return MessageRules.noSuchMessage(change);

@@ -6,6 +6,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.MessageChange.Kind;
+import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomRole;
@@ -38,11 +39,11 @@ final class MessageRules {
   }
 
   Outcome edit(ChatChange change, long actor, Command.Edit edit) {
-    Optional<Message> found = existing(edit.message(), edit.conversation());
+    Optional<MessageHeader> found = existing(edit.message(), edit.conversation());
     if (found.isEmpty()) {
       return noSuchMessage(change);
     }
-    Message message = found.get();
+    MessageHeader message = found.get();
     if (message.sender() != actor) {
       return change.reject(RejectionCode.FORBIDDEN, "only its sender can edit a message");
     }
@@ -61,9 +62,9 @@ final class MessageRules {
   }
 
   Outcome delete(ChatChange change, long actor, Command.Delete delete) {
-    List<Message> messages = new ArrayList<>();
+    List<MessageHeader> messages = new ArrayList<>();
     for (long id : new TreeSet<>(delete.messages())) {
-      Optional<Message> message = inConversation(id, delete.conversation());
+      Optional<MessageHeader> message = inConversation(id, delete.conversation());
       if (message.isEmpty()) {
         return noSuchMessage(change);
       }
@@ -75,7 +76,7 @@ final class MessageRules {
   }
 
   private Outcome deleteForEveryone(
-      ChatChange change, long actor, Command.Delete delete, List<Message> messages) {
+      ChatChange change, long actor, Command.Delete delete, List<MessageHeader> messages) {
     ConversationId conversation = delete.conversation();
     boolean moderates =
         conversation.isRoom()
@@ -88,10 +89,10 @@ final class MessageRules {
           RejectionCode.FORBIDDEN,
           "only its sender, or a moderator of the room, can delete a message for everyone");
     }
-    messages.removeIf(Message::deleted);
+    messages.removeIf(MessageHeader::deleted);
     messages.forEach(message -> state.deleteMessage(message.id()));
     if (conversation.isRoom()) {
-      unpin(conversation.roomId(), messages.stream().map(Message::seq).toList());
+      unpin(conversation.roomId(), messages.stream().map(MessageHeader::seq).toList());
     }
     recordDeletion(change, actor, conversation, messages, Kind.DELETED, delete.reason().orElse(""));
     return change.done();
@@ -105,7 +106,7 @@ final class MessageRules {
   }
 
   private Outcome hide(
-      ChatChange change, long actor, ConversationId conversation, List<Message> messages) {
+      ChatChange change, long actor, ConversationId conversation, List<MessageHeader> messages) {
     messages.removeIf(message -> state.isHidden(actor, conversation, message.seq()));
     if (!messages.isEmpty()
         && state.hiddenCount(actor, conversation) + messages.size() > HIDDEN_MAX) {
@@ -121,7 +122,7 @@ final class MessageRules {
       ChatChange change,
       long actor,
       ConversationId conversation,
-      List<Message> messages,
+      List<MessageHeader> messages,
       Kind kind,
       String reason) {
     if (messages.isEmpty()) {
@@ -135,8 +136,8 @@ final class MessageRules {
             change.id(),
             part,
             conversation,
-            messages.stream().map(Message::seq).toList(),
-            messages.stream().map(Message::id).toList(),
+            messages.stream().map(MessageHeader::seq).toList(),
+            messages.stream().map(MessageHeader::id).toList(),
             actor,
             kind == Kind.HIDDEN,
             reason));
@@ -170,7 +171,7 @@ final class MessageRules {
                 change.id(),
                 event.part(),
                 Kind.FILES_REMOVED,
-                message,
+                message.header(),
                 actor,
                 String.join(" ", removed)));
       }
@@ -179,11 +180,11 @@ final class MessageRules {
   }
 
   Outcome react(ChatChange change, long actor, Command.React react) {
-    Optional<Message> found = existing(react.message(), react.conversation());
+    Optional<MessageHeader> found = existing(react.message(), react.conversation());
     if (found.isEmpty()) {
       return noSuchMessage(change);
     }
-    Message message = found.get();
+    MessageHeader message = found.get();
     List<Reaction> reactions = state.reactions(message.id());
     Optional<Reaction> own =
         reactions.stream()
@@ -221,17 +222,17 @@ final class MessageRules {
   /// nothing otherwise. A conversation ends when its room is closed, or when both its accounts are
   /// deleted.
   ///
-  /// Message rows also serve as deduplication entries. Deleting them is safe, because all entries
-  /// from before `since` have expired. Deduplication still needs the id of the newest expired
-  /// entry, but that entry is never one of these messages. The request that ended the conversation
-  /// is newer than all of them, and its row is kept.
+  /// MessageHeader rows also serve as deduplication entries. Deleting them is safe, because all
+  /// entries from before `since` have expired. Deduplication still needs the id of the newest
+  /// expired entry, but that entry is never one of these messages. The request that ended the
+  /// conversation is newer than all of them, and its row is kept.
   void purge(long id, ConversationId conversation, List<Long> messages, long since) {
     if (!endedBefore(conversation, since)) {
       return;
     }
     int part = 0;
     for (long message : new TreeSet<>(messages)) {
-      Optional<Message> found = inConversation(message, conversation);
+      Optional<MessageHeader> found = inConversation(message, conversation);
       if (found.isPresent()) {
         state.purgeMessage(message);
         state.addChange(changeOf(id, part, Kind.DELETED, found.get(), 0, ""));
@@ -256,16 +257,16 @@ final class MessageRules {
         || (kinds.size() >= EMOJI_MAX && !kinds.contains(emoji));
   }
 
-  private Optional<Message> existing(long message, ConversationId conversation) {
+  private Optional<MessageHeader> existing(long message, ConversationId conversation) {
     return inConversation(message, conversation).filter(found -> !found.deleted());
   }
 
-  private Optional<Message> inConversation(long message, ConversationId conversation) {
-    return state.message(message).filter(found -> found.conversation().equals(conversation));
+  private Optional<MessageHeader> inConversation(long message, ConversationId conversation) {
+    return state.messageHeader(message).filter(found -> found.conversation().equals(conversation));
   }
 
   private static MessageChange changeOf(
-      long id, int part, Kind kind, Message message, long actor, String detail) {
+      long id, int part, Kind kind, MessageHeader message, long actor, String detail) {
     return new MessageChange(
         id, part, kind, message.id(), message.conversation(), message.seq(), actor, detail);
   }

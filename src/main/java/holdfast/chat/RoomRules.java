@@ -4,7 +4,7 @@ import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
@@ -69,7 +69,7 @@ final class RoomRules {
       }
       // An account can be added to a group only while it is below half of its room limit. Otherwise
       // other users could add it to so many groups that it could not join any room.
-      if (state.roomsOf(account).size() >= Math.ceilDiv(roomsMax(account), 2)) {
+      if (state.roomCount(account) >= Math.ceilDiv(roomsMax(account), 2)) {
         return change.reject(
             RejectionCode.LIMIT,
             name + " is in too many rooms to be added to a group; invite them to a room instead");
@@ -439,6 +439,10 @@ final class RoomRules {
           RejectionCode.LIMIT,
           "%d accounts are banned from that room, which is the limit".formatted(limits.bansMax()));
     }
+    rejection = AccountLimit.BANS.check(state, change, actor);
+    if (rejection.isPresent()) {
+      return rejection.get();
+    }
     state.addBan(new RoomBan(room, account, actor, change.time()));
     if (state.isInvited(room, account)) {
       state.removeInvitation(room, account);
@@ -556,6 +560,15 @@ final class RoomRules {
       return change.reject(
           RejectionCode.FORBIDDEN, "guests cannot archive rooms; choose a password first");
     }
+    if (wanted.isArchived() && !old.isArchived()) {
+      rejection = AccountLimit.ARCHIVED_ROOMS.check(state, change, actor);
+      if (rejection.isPresent()) {
+        return rejection.get();
+      }
+    }
+    if (wanted.isArchived() != old.isArchived() && state.commandVersion() >= Command.VERSION_1_2) {
+      state.setArchiver(room, wanted.isArchived() ? actor : 0);
+    }
     setOptions(change, actor, room, wanted);
     return change.done();
   }
@@ -615,9 +628,9 @@ final class RoomRules {
     if (rejection.isPresent()) {
       return rejection.get();
     }
-    Optional<Message> message =
+    Optional<MessageHeader> message =
         state
-            .message(pin.message())
+            .messageHeader(pin.message())
             .filter(found -> found.conversation().equals(ConversationId.room(room)))
             .filter(found -> !found.deleted());
     if (message.isEmpty()) {
@@ -674,7 +687,7 @@ final class RoomRules {
   }
 
   private boolean isAtRoomLimit(long account) {
-    return state.roomsOf(account).size() >= roomsMax(account);
+    return state.roomCount(account) >= roomsMax(account);
   }
 
   private int roomsMax(long account) {

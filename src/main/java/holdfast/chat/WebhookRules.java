@@ -53,9 +53,20 @@ final class WebhookRules {
           "the room has %d webhooks, which is the limit; delete one first".formatted(WEBHOOKS_MAX));
     }
     String username = create.name() + Webhook.SUFFIX;
-    if (state.accountNamed(username).isEmpty()) {
+    boolean isNewBot = state.accountNamed(username).isEmpty();
+    rejection =
+        AccountLimit.WEBHOOKS
+            .check(state, change, actor)
+            .or(() -> isNewBot ? AccountLimit.BOTS.check(state, change, actor) : Optional.empty());
+    if (rejection.isPresent()) {
+      return rejection.get();
+    }
+    if (isNewBot) {
       state.addAccount(
           new Account(change.id(), username, Webhook.NO_PASSWORD, 0, change.time(), change.time()));
+      if (state.commandVersion() >= Command.VERSION_1_2) {
+        state.setCreator(change.id(), actor);
+      }
     }
     long account = state.accountNamed(username).orElseThrow().id();
     state.putWebhook(new Webhook(create.secret(), create.room(), account, actor, 0));

@@ -15,6 +15,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.MessageFlag;
+import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Room;
@@ -82,6 +83,8 @@ public final class MemoryChatState implements ChatState {
   private final Map<Long, AdminAction> actions = new TreeMap<>();
   private final Map<Long, RoomOptions> roomOptions = new HashMap<>();
   private final Map<Long, ImportItem> importItems = new HashMap<>();
+  private final Map<Long, Long> creators = new HashMap<>();
+  private final Map<Long, Long> archivers = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
   private DedupFreeze freeze = DedupFreeze.NONE;
   private int commandVersion = 1;
@@ -158,6 +161,8 @@ public final class MemoryChatState implements ChatState {
     copy.actions.putAll(actions);
     copy.roomOptions.putAll(roomOptions);
     copy.importItems.putAll(importItems);
+    copy.creators.putAll(creators);
+    copy.archivers.putAll(archivers);
     copy.timelines = timelines;
     copy.freeze = freeze;
     copy.commandVersion = commandVersion;
@@ -197,6 +202,8 @@ public final class MemoryChatState implements ChatState {
         actions,
         roomOptions,
         importItems,
+        creators,
+        archivers,
         timelines,
         freeze,
         commandVersion);
@@ -309,6 +316,31 @@ public final class MemoryChatState implements ChatState {
     advanceTo(account.id());
     insert(accounts, account.id(), account);
     insert(accountIds, account.username(), account.id());
+  }
+
+  @Override
+  public void setCreator(long bot, long creator) {
+    insert(creators, bot, creator);
+  }
+
+  @Override
+  public void setArchiver(long room, long account) {
+    put(archivers, room, account);
+  }
+
+  @Override
+  public int createdCount(long account, AccountLimit limit) {
+    Stream<Long> createdBy =
+        switch (limit) {
+          case ARCHIVED_ROOMS -> archivers.values().stream();
+          case BANS -> bans.values().stream().map(RoomBan::by);
+          case BOTS -> creators.values().stream();
+          case INVITE_CODES ->
+              codes.values().stream().filter(code -> code.until() > time).map(InviteCode::by);
+          case WEBHOOKS ->
+              webhooks.values().stream().filter(webhook -> !webhook.isRevoked()).map(Webhook::by);
+        };
+    return (int) createdBy.filter(by -> by == account).count();
   }
 
   @Override
@@ -575,6 +607,16 @@ public final class MemoryChatState implements ChatState {
   @Override
   public List<Long> roomsOf(long account) {
     return members.keySet().stream().filter(room -> member(room, account).isPresent()).toList();
+  }
+
+  @Override
+  public int roomCount(long account) {
+    return roomsOf(account).size();
+  }
+
+  @Override
+  public Optional<MessageHeader> messageHeader(long id) {
+    return message(id).map(Message::header);
   }
 
   @Override
@@ -1110,6 +1152,20 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public List<LoginSession> validLoginSessions(long account, int limit) {
+    return loginSessions(account).stream()
+        .filter(session -> !session.ended())
+        .sorted(Comparator.comparingLong(LoginSession::lastSeen))
+        .limit(limit)
+        .toList();
+  }
+
+  @Override
+  public int loginSessionCount(long account, boolean ended) {
+    return (int) loginSessions(account).stream().filter(one -> one.ended() == ended).count();
+  }
+
+  @Override
   public void putLoginSession(LoginSession session) {
     put(sessions, new SessionKey(session.account(), session.id()), session);
   }
@@ -1178,7 +1234,8 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public int inviteCodeCount(long room) {
-    return (int) codes.values().stream().filter(code -> code.room() == room).count();
+    return (int)
+        codes.values().stream().filter(code -> code.room() == room && code.until() > time).count();
   }
 
   @Override
@@ -1207,8 +1264,16 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
-  public void removeInviteCodesUntil(long time) {
-    removeAll(codes, code -> codes.get(code).until() <= time);
+  public void removeInviteCodesUntil(long time, int max) {
+    codes.values().stream()
+        .filter(code -> code.until() <= time)
+        .sorted(
+            Comparator.comparingLong(InviteCode::until)
+                .thenComparingLong(code -> code.code().high())
+                .thenComparingLong(code -> code.code().low()))
+        .limit(max)
+        .toList()
+        .forEach(code -> remove(codes, code.code()));
   }
 
   @Override

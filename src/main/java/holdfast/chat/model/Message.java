@@ -91,6 +91,11 @@ public record Message(
         false);
   }
 
+  /// Returns the fields that the rules check.
+  public MessageHeader header() {
+    return new MessageHeader(id, conversation, seq, sender, deleted);
+  }
+
   /// Returns the searchable text of a message: its own text, followed by the names of its files.
   public static String searchedText(String text, List<Attachment> files) {
     return files.stream().map(Attachment::name).reduce(text, (all, name) -> all + "\n" + name);

@@ -49,6 +49,10 @@ public final class ChatRows {
   /// column, because `readMessage` infers the schema version from the number of columns.
   static final String MESSAGE_COLUMNS = "*";
 
+  /// Selects a message's column `deleted`. That column is stored behind the text, so reading it
+  /// directly would load every page of a long text. A deleted message has no text.
+  static final String IS_DELETED = "iif(octet_length(text) > 0, 0, deleted)";
+
   // The number of columns before schema version 3.
   private static final int ACCOUNT_COLUMNS_BEFORE_3 = 10;
   private static final int MESSAGE_COLUMNS_BEFORE_3 = 16;

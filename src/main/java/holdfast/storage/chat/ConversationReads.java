@@ -229,7 +229,7 @@ public final class ConversationReads {
       Optional<TimelineReads.Tail> tail =
           filter.map(
               one -> timelines.tail(entry.conversation(), entry.lastSeq(), entry.readSeq(), one));
-      ConversationRow row = rowOf(account, entry, hides, tail);
+      ConversationRow row = rowOf(account, entry, hides, tail, timelines);
       characters += row.last().map(last -> last.text().length()).orElse(0);
       found.add(row);
     }
@@ -237,7 +237,11 @@ public final class ConversationReads {
   }
 
   private ConversationRow rowOf(
-      long account, Entry entry, boolean hides, Optional<TimelineReads.Tail> tail) {
+      long account,
+      Entry entry,
+      boolean hides,
+      Optional<TimelineReads.Tail> tail,
+      TimelineReads timelines) {
     ConversationId conversation = entry.conversation();
     Optional<Message> last = Optional.empty();
     if (tail.isPresent()) {
@@ -255,7 +259,7 @@ public final class ConversationReads {
     }
     long mentions =
         conversation.isRoom() && entry.unread() > 0
-            ? messageRows.mentionsAfter(account, conversation, entry.readSeq())
+            ? timelines.mentionsAfter(conversation, entry.readSeq())
             : 0;
     Optional<Long> peerRead =
         conversation.isRoom()

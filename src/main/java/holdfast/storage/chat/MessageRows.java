@@ -195,21 +195,28 @@ final class MessageRows {
     return new Reaction(row.getLong(1), row.getLong(2), row.getString(3), row.getLong(4));
   }
 
+  /// @param examined the number of mentions, including those in deleted and hidden messages
+  record MentionCount(long examined, long shown) {}
+
   /// Counts the room's messages after `seq` that mention the account, up to `MENTIONS_MAX`. Deleted
   /// and hidden messages are excluded.
-  long mentionsAfter(long account, ConversationId room, long seq) {
+  MentionCount mentionsAfter(long account, ConversationId room, long seq) {
     Check.that(
         room.isRoom(), "cannot count mentions in a direct conversation: only rooms have mentions");
     return main.query(
-            "SELECT count(*) FROM (SELECT DISTINCT id, seq FROM mention WHERE account IN (?1, "
+            "SELECT count(*), count(*) FILTER (WHERE (SELECT "
+                + ChatRows.IS_DELETED
+                + " = 0 FROM message WHERE id = found.id)"
+                + " AND NOT EXISTS (SELECT 1 FROM message_change WHERE kind = 2 AND account = ?1"
+                + " AND low = 0 AND high = ?2 AND seq = found.seq))"
+                + " FROM (SELECT DISTINCT id, seq FROM mention WHERE account IN (?1, "
                 + ChatState.ALL_MEMBERS
                 + ") AND room = ?2"
                 + " AND seq > ?3 LIMIT "
                 + MENTIONS_MAX
-                + ") AS found WHERE (SELECT deleted = 0 FROM message WHERE id = found.id)"
-                + " AND NOT EXISTS (SELECT 1 FROM message_change WHERE kind = 2 AND account = ?1"
-                + " AND low = 0 AND high = ?2 AND seq = found.seq)")
+                + ") AS found")
         .with(account, room.roomId(), seq)
-        .number();
+        .first(row -> new MentionCount(row.getLong(1), row.getLong(2)))
+        .orElseThrow();
   }
 }

@@ -1,5 +1,6 @@
 package holdfast.storage.chat;
 
+import holdfast.chat.AccountLimit;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.dedup.DedupEntry;
@@ -17,6 +18,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.MessageFlag;
+import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.RejectionCode;
@@ -196,6 +198,38 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public void setCreator(long bot, long creator) {
+    if (hasCreators()) {
+      updateOneRow(updateAccount(bot, "creator = ?2").set(2, creator));
+    }
+  }
+
+  @Override
+  public int createdCount(long account, AccountLimit limit) {
+    return switch (limit) {
+      case ARCHIVED_ROOMS ->
+          hasCreators()
+              ? count("SELECT count(*) FROM room WHERE archiver = ? AND archiver <> 0", account)
+              : 0;
+      case BANS -> count("SELECT count(*) FROM ban WHERE by = ?", account);
+      case BOTS ->
+          hasCreators()
+              ? count("SELECT count(*) FROM account WHERE creator = ? AND creator <> 0", account)
+              : 0;
+      case INVITE_CODES ->
+          count("SELECT count(*) FROM invite_code WHERE by = ? AND until > ?", account, time());
+      // See `Webhook.isRevoked`.
+      case WEBHOOKS -> count("SELECT count(*) FROM webhook WHERE by = ? AND low <> 0", account);
+    };
+  }
+
+  /// Returns false for the database of an early build of 1.2. Such a database has reached command
+  /// version 3 without the columns `creator` and `archiver`.
+  private boolean hasCreators() {
+    return Schema.isAtLeast(main, Schema.VERSION_WITH_CREATORS);
+  }
+
+  @Override
   public boolean hasPasswords() {
     return main.query("SELECT EXISTS (SELECT 1 FROM account WHERE password_hash <> '')").number()
         != 0;
@@ -244,6 +278,21 @@ public final class SqliteChatState implements ChatState {
   @Override
   public List<LoginSession> loginSessions(long account) {
     return main.query(ChatRows.SESSIONS + " ORDER BY id").with(account).list(ChatRows::readSession);
+  }
+
+  @Override
+  public List<LoginSession> validLoginSessions(long account, int limit) {
+    return main.query(ChatRows.SESSIONS + " AND ended = 0 ORDER BY last_seen, id LIMIT ?")
+        .with(account, limit)
+        .list(ChatRows::readSession);
+  }
+
+  @Override
+  public int loginSessionCount(long account, boolean ended) {
+    return count(
+        "SELECT count(*) FROM login_session WHERE account = ? AND ended = ?",
+        account,
+        ended ? 1 : 0);
   }
 
   @Override
@@ -611,6 +660,13 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public void setArchiver(long room, long account) {
+    if (hasCreators()) {
+      updateOneRow(updateRoom(room, "archiver = ?2").set(2, account));
+    }
+  }
+
+  @Override
   public void setTopic(long room, String topic) {
     updateOneRow(updateRoom(room, "topic = ?2").set(2, topic));
   }
@@ -717,7 +773,7 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public int inviteCodeCount(long room) {
-    return count("SELECT count(*) FROM invite_code WHERE room = ?", room);
+    return count("SELECT count(*) FROM invite_code WHERE room = ? AND until > ?", room, time());
   }
 
   @Override
@@ -756,8 +812,12 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
-  public void removeInviteCodesUntil(long time) {
-    main.query("DELETE FROM invite_code WHERE until <= ?").with(time).update();
+  public void removeInviteCodesUntil(long time, int max) {
+    main.query(
+            "DELETE FROM invite_code WHERE (high, low) IN (SELECT high, low FROM invite_code"
+                + " WHERE until <= ? ORDER BY until, high, low LIMIT ?)")
+        .with(time, max)
+        .update();
   }
 
   @Override
@@ -855,11 +915,12 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public boolean wasKickedSince(long id, long room, long account) {
-    return main.query(
-                "SELECT count(*) FROM room_event"
-                    + " WHERE account = ? AND id > ? AND room = ? AND change = 'KICKED'")
-            .with(account, id, room)
-            .number()
+    return count(
+            "SELECT EXISTS (SELECT 1 FROM room_event"
+                + " WHERE account = ? AND id > ? AND room = ? AND change = 'KICKED')",
+            account,
+            id,
+            room)
         > 0;
   }
 
@@ -868,11 +929,30 @@ public final class SqliteChatState implements ChatState {
     return rows.roomsOf(account);
   }
 
+  @Override
+  public int roomCount(long account) {
+    return count("SELECT count(*) FROM room_member WHERE account = ?", account);
+  }
+
   // ---- messages and imports
 
   @Override
   public Optional<Message> message(long id) {
     return rows.message(id);
+  }
+
+  @Override
+  public Optional<MessageHeader> messageHeader(long id) {
+    return main.query(
+            "SELECT low, high, seq, sender, " + ChatRows.IS_DELETED + " FROM message WHERE id = ?")
+        .with(id)
+        .first(row ->
+            new MessageHeader(
+                id,
+                new ConversationId(row.getLong(1), row.getLong(2)),
+                row.getLong(3),
+                row.getLong(4),
+                row.getBoolean(5)));
   }
 
   @Override

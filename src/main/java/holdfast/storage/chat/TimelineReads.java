@@ -79,6 +79,13 @@ public final class TimelineReads {
     return cost;
   }
 
+  /// Counts the room's messages after `seq` that mention the account, and adds the cost of that.
+  long mentionsAfter(ConversationId room, long seq) {
+    MessageRows.MentionCount count = messageRows.mentionsAfter(account, room, seq);
+    cost += ROW_COST * count.examined();
+    return count.shown();
+  }
+
   /// Returns up to `limit` seqs, going up or down from `from`. If the search reaches its cost
   /// limit, the result may be short or empty and still have `more`.
   Slice slice(ConversationId conversation, long from, boolean forward, int limit) {
@@ -160,7 +167,9 @@ public final class TimelineReads {
             .map(seq -> range.get((int) (seq - first)))
             .toList();
     return main.query(
-            "SELECT seq, sender, deleted FROM message WHERE +low = ? AND +high = ?"
+            "SELECT seq, sender, "
+                + ChatRows.IS_DELETED
+                + " FROM message WHERE +low = ? AND +high = ?"
                 + " AND id IN (SELECT value FROM json_each(?)) ORDER BY id DESC")
         .with(conversation.low(), conversation.high())
         .set(3, ids.toString())

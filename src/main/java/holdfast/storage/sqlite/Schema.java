@@ -38,6 +38,9 @@ public final class Schema {
   /// `broadcast` and `identity`.
   public static final int VERSION_1_2 = 3;
 
+  /// The schema version of [#MAIN] that adds the columns `creator` and `archiver`.
+  public static final int VERSION_WITH_CREATORS = 5;
+
   /// The application id of files written by builds before release 1.0: "HOLD".
   private static final int BEFORE_VERSION_1 = 0x484F4C44;
 

@@ -207,6 +207,24 @@ final class SchemaSteps {
           CREATE INDEX invite_code_by_creator ON invite_code(by);
           """);
 
+  /// Schema version 5, also from release 1.2. See `AccountLimit` for the columns.
+  private static final Migration MAIN_5 =
+      new Migration(
+          Command.VERSION_1_2,
+          List.of(
+              new Column("account", "creator", "INTEGER", "0"),
+              new Column("room", "archiver", "INTEGER", "0")),
+          """
+          CREATE INDEX account_by_creator ON account(creator) WHERE creator <> 0;
+          CREATE INDEX room_by_archiver ON room(archiver) WHERE archiver <> 0;
+          CREATE INDEX ban_by_creator ON ban(by);
+          CREATE INDEX webhook_by_creator ON webhook(by);
+          DROP INDEX invite_code_by_creator;
+          CREATE INDEX invite_code_by_creator ON invite_code(by, until);
+          CREATE INDEX login_session_by_use ON login_session(account, ended, last_seen);
+          CREATE INDEX kick_event ON room_event(account, room, id) WHERE change = 'KICKED';
+          """);
+
   private static final String SEARCH_1 =
       """
       -- id: the last id indexed in message_words. member_key: the owning data directory.
@@ -236,7 +254,7 @@ final class SchemaSteps {
       """;
 
   static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
-  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4);
+  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4, MAIN_5);
   static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2);
   static final List<String> RESCUED = List.of(RESCUED_1);
 

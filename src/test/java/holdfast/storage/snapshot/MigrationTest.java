@@ -82,7 +82,7 @@ final class MigrationTest {
     fixture.reopen();
     assertEquals(2, Schema.versionOf(fixture.store.main));
     fixture.write(MIGRATE);
-    assertEquals(4, Schema.versionOf(fixture.store.main));
+    assertEquals(5, Schema.versionOf(fixture.store.main));
     fixture.reopen();
     Schema.MAIN.checkDefinitions(fixture.store.main);
   }
@@ -216,7 +216,7 @@ final class MigrationTest {
         parts.add(source.next(parts.getLast().to(), true).orElseThrow());
       }
     }
-    assertEquals(List.of(2, 0, 4, 0), parts.stream().limit(4).map(SnapshotPart::schema).toList());
+    assertEquals(List.of(2, 0, 5, 0), parts.stream().limit(4).map(SnapshotPart::schema).toList());
     try (StoreFixture receiver = receive(parts)) {
       assertEquals(digests(fixture.store), digests(receiver.store));
     }
@@ -242,7 +242,7 @@ final class MigrationTest {
         directory,
         DirectorySeeder.NewCluster.random(Instant.ofEpochMilli(TIME)));
     try (StoreFixture restored = new StoreFixture(directory)) {
-      assertEquals(isMigrated ? 4 : 2, Schema.versionOf(restored.store.main));
+      assertEquals(isMigrated ? 5 : 2, Schema.versionOf(restored.store.main));
       assertEquals(isMigrated ? 3 : 1, restored.store.chat().commandVersion());
       assertEquals(anna, restored.reads().accountOf(ANNA).orElseThrow().id());
     }
@@ -276,7 +276,7 @@ final class MigrationTest {
       file.writeInt(flipped);
     }
     fixture.reopen();
-    assertEquals(4, Schema.versionOf(fixture.store.main));
+    assertEquals(5, Schema.versionOf(fixture.store.main));
     assertEquals(before, digests(fixture.store));
   }
 

@@ -34,7 +34,7 @@ final class InviteCodeIndexTest {
       AtomicInteger calls = new AtomicInteger();
       main.interruptIf(() -> calls.incrementAndGet() < 0);
 
-      fixture.store.chat().removeInviteCodesUntil(UNTIL - 1);
+      fixture.store.chat().removeInviteCodesUntil(UNTIL - 1, 1);
       fixture.store.chat().removeInviteCodesOf(CREATOR + 1);
       assertEquals(0, calls.get());
 
