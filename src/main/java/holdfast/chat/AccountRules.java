@@ -130,14 +130,15 @@ final class AccountRules {
   /// in with a ticket requested by that other session. The session `own` and its descendants are
   /// skipped.
   private Set<Long> withDescendants(long id, long account, long own) {
-    Map<Long, List<LoginSession>> children =
-        state.loginSessions(account).stream().collect(Collectors.groupingBy(LoginSession::asker));
+    Map<Long, Long> askers = state.loginSessionAskers(account);
+    Map<Long, List<Long>> children =
+        askers.keySet().stream().collect(Collectors.groupingBy(askers::get));
     Set<Long> found = new HashSet<>(List.of(id));
     Queue<Long> parents = new ArrayDeque<>(found);
     while (!parents.isEmpty()) {
-      for (LoginSession child : children.getOrDefault(parents.remove(), List.of())) {
-        if (child.id() != own && found.add(child.id())) {
-          parents.add(child.id());
+      for (long child : children.getOrDefault(parents.remove(), List.of())) {
+        if (child != own && found.add(child)) {
+          parents.add(child);
         }
       }
     }
@@ -414,8 +415,8 @@ final class AccountRules {
 
   private void revokeTokens(ChatChange change, long account, long generation, boolean deleted) {
     state.setGeneration(account, generation);
-    for (LoginSession session : state.loginSessions(account)) {
-      state.removeLoginSession(account, session.id());
+    for (long session : state.loginSessionAskers(account).keySet()) {
+      state.removeLoginSession(account, session);
     }
     change.emit(
         part -> new ChatEvent.TokensRevoked(change.id(), part, account, generation, deleted));

@@ -26,6 +26,7 @@ import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -99,8 +100,9 @@ public interface ChatState {
   /// Returns whether the login session exists and has ended. Called for every write.
   boolean isLoginSessionEnded(long account, long id);
 
-  /// Returns the login sessions of `account`, including ended ones, ordered by id.
-  List<LoginSession> loginSessions(long account);
+  /// Maps the id of each login session of `account`, including ended ones, to its `asker`. The map
+  /// is ordered by id.
+  Map<Long, Long> loginSessionAskers(long account);
 
   /// Returns up to `limit` login sessions of `account` that have not ended, least recently used
   /// first. Ties are ordered by id.

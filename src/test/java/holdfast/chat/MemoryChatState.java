@@ -1144,6 +1144,13 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public SortedMap<Long, Long> loginSessionAskers(long account) {
+    SortedMap<Long, Long> askers = new TreeMap<>();
+    loginSessions(account).forEach(session -> askers.put(session.id(), session.asker()));
+    return askers;
+  }
+
+  /// Returns the login sessions of `account`, including ended ones, ordered by id.
   public List<LoginSession> loginSessions(long account) {
     return sessions.values().stream()
         .filter(session -> session.account() == account)

@@ -42,8 +42,9 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// A request that can be repeated at will should take at most about 5 ms on the replica thread, and
 /// as much on virtual threads. Any other request, and the work in pools, may take 100 ms. The times
-/// are medians, and include the work that follows the response, such as pushing events. Password
-/// hashes are cheaper than in production.
+/// are medians, and include the work that follows the response, such as pushing events. An idle
+/// replica thread adds about 1 ms per 100 ms of waiting. The times of an IRC command are the sum of
+/// its requests. Password hashes are cheaper than in production.
 public final class RequestCosts {
   private static final int ROUNDS_DEFAULT = 15;
 

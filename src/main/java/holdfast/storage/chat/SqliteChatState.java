@@ -276,8 +276,13 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
-  public List<LoginSession> loginSessions(long account) {
-    return main.query(ChatRows.SESSIONS + " ORDER BY id").with(account).list(ChatRows::readSession);
+  public SortedMap<Long, Long> loginSessionAskers(long account) {
+    SortedMap<Long, Long> askers = new TreeMap<>();
+    main.query("SELECT id, asker FROM login_session WHERE account = ?")
+        .with(account)
+        .list(row -> Map.entry(row.getLong(1), row.getLong(2)))
+        .forEach(session -> askers.put(session.getKey(), session.getValue()));
+    return askers;
   }
 
   @Override
