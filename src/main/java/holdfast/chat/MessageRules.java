@@ -222,10 +222,10 @@ final class MessageRules {
   /// nothing otherwise. A conversation ends when its room is closed, or when both its accounts are
   /// deleted.
   ///
-  /// MessageHeader rows also serve as deduplication entries. Deleting them is safe, because all
-  /// entries from before `since` have expired. Deduplication still needs the id of the newest
-  /// expired entry, but that entry is never one of these messages. The request that ended the
-  /// conversation is newer than all of them, and its row is kept.
+  /// Message rows also serve as deduplication entries. Deleting them is safe, because all entries
+  /// from before `since` have expired. Deduplication still needs the id of the newest expired
+  /// entry, but that entry is never one of these messages. The request that ended the conversation
+  /// is newer than all of them, and its row is kept.
   void purge(long id, ConversationId conversation, List<Long> messages, long since) {
     if (!endedBefore(conversation, since)) {
       return;

@@ -30,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 /// Runs the replica thread. Other threads can use the objects owned by the replica thread only by
 /// queueing tasks here. Each task receives the `ReplicaDriver` and the `SessionRegistry`. Tasks run
@@ -64,12 +63,13 @@ public final class ReplicaExecutor {
   /// Queues a task for a request, and charges it to the calling thread's quota. Rejects the request
   /// if the server is stopping or the queue is full.
   public void run(BiConsumer<ReplicaDriver, SessionRegistry> task) throws RequestRejectedException {
+    Optional<Quota> quota = Quota.current();
     tasks.offer(
-        charged((_, _) -> {
+        () -> {
+          long startNanos = System.nanoTime();
           task.accept(driver, sessions);
-          return true;
-        })
-            ::get,
+          quota.ifPresent(payer -> payer.chargeSince(startNanos));
+        },
         0);
   }
 
@@ -77,17 +77,15 @@ public final class ReplicaExecutor {
   /// and never will.
   public <T> T call(BiFunction<ReplicaDriver, SessionRegistry, T> task)
       throws RequestRejectedException, InterruptedException {
-    return tasks.call(charged(task), RESPONSE_GRACE);
-  }
-
-  private <T> Supplier<T> charged(BiFunction<ReplicaDriver, SessionRegistry, T> task) {
     Optional<Quota> quota = Quota.current();
-    return () -> {
-      long startNanos = System.nanoTime();
-      T result = task.apply(driver, sessions);
-      quota.ifPresent(payer -> payer.chargeSince(startNanos));
-      return result;
-    };
+    return tasks.call(
+        () -> {
+          long startNanos = System.nanoTime();
+          T result = task.apply(driver, sessions);
+          quota.ifPresent(payer -> payer.chargeSince(startNanos));
+          return result;
+        },
+        RESPONSE_GRACE);
   }
 
   /// Queues a task that must not be lost. The task is accepted even if the queue is full, so the

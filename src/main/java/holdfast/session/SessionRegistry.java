@@ -40,7 +40,7 @@ public final class SessionRegistry implements LocalClients {
   private static final int ACCOUNTS_PER_FRAME = 4_096;
 
   /// Maximum number of login sessions in one `Command.Sessions`.
-  private static final int SESSIONS_PER_COMMAND = 1_024;
+  private static final int SESSIONS_PER_COMMAND = 64;
 
   /// Maximum number of last-seen times that wait to be written to the replicated log. Any beyond
   /// this limit are dropped.
