@@ -142,7 +142,7 @@ public final class ReplicaExecutor {
     byte[] body = CommandCodec.body(command);
     long elapsedNanos = System.nanoTime() - startNanos;
     try {
-      Quota.Scope slot = connection.awaitWriteSlot(body.length);
+      Quota.Scope slot = connection.awaitWriteSlot(body.length).orElseThrow(this::stalled);
       long arrivedNanos = System.nanoTime() - elapsedNanos;
       Runnable task =
           () -> {
@@ -170,6 +170,12 @@ public final class ReplicaExecutor {
     } catch (RequestRejectedException e) {
       failEarly(connection, Optional.of(key.requestId()).filter(_ -> isRetryable), reply, e);
     }
+  }
+
+  private RequestRejectedException stalled() {
+    return new RequestRejectedException(
+        driver.views().current().primary().isEmpty() ? ErrorCode.NO_PRIMARY : ErrorCode.BUSY,
+        "this attempt to write was rejected: the cluster has committed nothing for several seconds; retry with the same request_id");
   }
 
   /// Frees the slot of a write that has ended, unless the write may still be applied.
@@ -289,7 +295,6 @@ public final class ReplicaExecutor {
       }
       tasks.close();
       loop.abandon();
-      driver.pendingWrites().failAll(RequestRejectedException.shuttingDown());
       host.restart();
     }
   }

@@ -32,10 +32,18 @@ public final class Quota {
   static final int REQUESTS_MAX = 2_048;
 
   /// The number of slots for unapplied writes that are always available. A write takes one slot,
-  /// and one more for each `WRITE_SLOT_BYTES`.
+  /// one more for each `WRITE_SLOT_BYTES`, and one more for each `WRITE_SLOT_NANOS` that the
+  /// owner's recent commands took on average.
   static final int OWN_WRITE_SLOTS = 8;
 
   static final int WRITE_SLOT_BYTES = 2 << 10;
+  static final long WRITE_SLOT_NANOS = MICROSECONDS.toNanos(500);
+
+  /// The weight (1/n) of the newest command in that average.
+  private static final int AVERAGE_DIVISOR = 8;
+
+  /// An owner is reported as throttled once its writes have waited for slots for this long.
+  private static final long WRITES_THROTTLED_NANOS = SECONDS.toNanos(4);
 
   /// Interval at which a waiting write checks whether the shared pool has a slot.
   private static final long WRITE_RETRY_NANOS = MILLISECONDS.toNanos(20);
@@ -73,6 +81,9 @@ public final class Quota {
 
   /// Counts microseconds.
   private final TokenBucket time;
+
+  /// The moving average of the time taken to apply a command.
+  private volatile long commandNanos;
 
   /// The work done since the last pause.
   private final AtomicLong sliceNanos = new AtomicLong();
@@ -127,7 +138,18 @@ public final class Quota {
   }
 
   void charge(long nanos, long nowNanos) {
-    time.add(Quotas.micros(Math.min(nanos, CHARGE_NANOS_MAX)), nowNanos, DELAY_NANOS_MAX);
+    if (owner.isPresent()) {
+      time.add(Quotas.micros(Math.min(nanos, CHARGE_NANOS_MAX)), nowNanos, DELAY_NANOS_MAX);
+    }
+  }
+
+  /// Charges an applied command. Only one thread may call this.
+  void onApplied(long nanos, long nowNanos) {
+    charge(nanos, nowNanos);
+    long average = commandNanos;
+    commandNanos =
+        average
+            + (Math.min(nanos, 2 * OWN_WRITE_SLOTS * WRITE_SLOT_NANOS) - average) / AVERAGE_DIVISOR;
   }
 
   /// Returns how much of the burst is used up, from 0 to 1.
@@ -136,12 +158,7 @@ public final class Quota {
   }
 
   private long debtNanos() {
-    return owner.isPresent() ? MILLISECONDS.toNanos(time.waitMs(System.nanoTime())) : 0;
-  }
-
-  private boolean awaitDebt(LifeCycle connection, LifeCycle.State limit) {
-    onThrottled();
-    return connection.sleep(limit, debtNanos());
+    return MILLISECONDS.toNanos(time.waitMs(System.nanoTime()));
   }
 
   private void onThrottled() {
@@ -206,6 +223,20 @@ public final class Quota {
     }
   }
 
+  /// Slots for which the owner must also pay off its debt.
+  private abstract class TimedSlots extends Slots {
+    @Override
+    boolean isPauseDue() {
+      return debtNanos() > 0;
+    }
+
+    @Override
+    boolean pause(LifeCycle connection, LifeCycle.State limit) {
+      onThrottled();
+      return connection.sleep(limit, debtNanos());
+    }
+  }
+
   // ---- requests
 
   /// Waits until the owner may send input, and then charges `bytes` of it. Returns false if the
@@ -222,17 +253,7 @@ public final class Quota {
     return () -> requests.take(-1);
   }
 
-  private final class Requests extends Slots {
-    @Override
-    boolean isPauseDue() {
-      return debtNanos() > 0;
-    }
-
-    @Override
-    boolean pause(LifeCycle connection, LifeCycle.State limit) {
-      return awaitDebt(connection, limit);
-    }
-
+  private final class Requests extends TimedSlots {
     @Override
     long retryNanos() {
       if (taken < REQUESTS_MAX || owner.isEmpty()) {
@@ -246,7 +267,7 @@ public final class Quota {
   // ---- writes
 
   /// Waits until a write may enter the log. Close the scope when the write no longer waits to be
-  /// applied. Returns empty if the connection starts to close first.
+  /// applied. Returns empty if the connection starts to close first, or if the cluster has stalled.
   ///
   /// The cost of a command is known only after it is applied, and every later command waits for it.
   /// Limiting the processing time alone would therefore let thousands of expensive commands enter
@@ -254,17 +275,41 @@ public final class Quota {
   ///
   /// @param bytes the length of the command
   public Optional<Scope> beginWrite(LifeCycle connection, int bytes) {
-    return writes.acquire(connection, 1 + bytes / WRITE_SLOT_BYTES);
+    int count = 1 + bytes / WRITE_SLOT_BYTES + (int) (commandNanos / WRITE_SLOT_NANOS);
+    Optional<Scope> slots = writes.acquire(connection, count);
+    if (slots.isPresent() && writes.isStalled(count)) {
+      slots.get().close();
+      return Optional.empty();
+    }
+    return slots;
   }
 
   private final class Writes extends Slots {
+    /// When a write last got one of the owner's own slots without waiting.
+    private long freeNanos;
+
     @Override
     long retryNanos() {
-      boolean hasSlot =
-          taken < OWN_WRITE_SLOTS
-              || owner.isEmpty()
-              || quotas.writePool().hasSlot(System.nanoTime());
-      return hasSlot ? 0 : WRITE_RETRY_NANOS;
+      long now = System.nanoTime();
+      if (taken < OWN_WRITE_SLOTS || owner.isEmpty()) {
+        freeNanos = hasWaiters() ? freeNanos : now;
+        return 0;
+      }
+      if (quotas.writePool().hasSlot(now) || quotas.writePool().isStalled(now)) {
+        return 0;
+      }
+      if (now - freeNanos > WRITES_THROTTLED_NANOS) {
+        onThrottled();
+      }
+      return WRITE_RETRY_NANOS;
+    }
+
+    /// Returns whether the write that took the last `count` slots has passed only because of a
+    /// stall.
+    synchronized boolean isStalled(int count) {
+      return taken - count >= OWN_WRITE_SLOTS
+          && owner.isPresent()
+          && quotas.writePool().isStalled(System.nanoTime());
     }
 
     @Override
@@ -286,17 +331,7 @@ public final class Quota {
     return queries.acquire(connection, 1);
   }
 
-  private final class Queries extends Slots {
-    @Override
-    boolean isPauseDue() {
-      return debtNanos() > 0;
-    }
-
-    @Override
-    boolean pause(LifeCycle connection, LifeCycle.State limit) {
-      return awaitDebt(connection, limit);
-    }
-
+  private final class Queries extends TimedSlots {
     @Override
     long retryNanos() {
       return taken < QUERIES_MAX || owner.isEmpty() ? 0 : UNTIL_WOKEN;

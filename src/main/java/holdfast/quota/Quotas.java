@@ -81,7 +81,7 @@ public final class Quotas {
   /// @param account see `ofAccount`
   public void onApplied(long account, long nanos, long nowNanos) {
     writePool.onApplied(nanos, nowNanos);
-    ofAccount(account).charge(nanos, nowNanos);
+    ofAccount(account).onApplied(nanos, nowNanos);
   }
 
   /// Removes the quotas that are not in use. Call this about once a second. A thread that has just

@@ -6,8 +6,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 /// The slots for unapplied writes that accounts can borrow beyond their own; see
 /// `Quota.beginWrite`. A write that waits to be applied delays all later ones, so the pool is
-/// small. It grows only for writes that wait for something else: distant servers, slow disks, or a
-/// primary. Thread-safe.
+/// small. It grows only for writes that wait for something else: distant servers or slow disks.
+/// Thread-safe.
 public final class WritePool {
   /// The size of the pool if a commit takes no time.
   static final int SLOTS_MIN = 32;
@@ -22,9 +22,9 @@ public final class WritePool {
   /// Maximum time for which such a backlog is assumed after the last command was applied.
   private static final long BACKLOG_NANOS_MAX = MILLISECONDS.toNanos(100);
 
-  /// The pool has no limit while nothing has been applied for this long. The cluster then cannot
-  /// commit, and the writes must reach `PendingWrites` to get their errors in time.
-  static final long STALL_NANOS = SECONDS.toNanos(1);
+  /// The cluster counts as stalled if the pool is in use, and nothing has been applied for this
+  /// long. `PendingWrites` holds a write for the same time.
+  static final long STALL_NANOS = SECONDS.toNanos(3);
 
   private final TokenBucket applying =
       new TokenBucket(MICROSECONDS.toNanos(2), BACKLOG_MICROS, System.nanoTime());
@@ -56,8 +56,12 @@ public final class WritePool {
       progressNanos = nowNanos;
       return true;
     }
-    return nowNanos - progressNanos >= STALL_NANOS
-        || (borrowed < SLOTS_MIN + distanceSlots && applying.waitMs(nowNanos) == 0);
+    return borrowed < SLOTS_MIN + distanceSlots && applying.waitMs(nowNanos) == 0;
+  }
+
+  /// Returns whether waiting for a slot is pointless, because the cluster commits nothing.
+  synchronized boolean isStalled(long nowNanos) {
+    return borrowed >= SLOTS_MIN && nowNanos - progressNanos >= STALL_NANOS;
   }
 
   /// Records that `count` slots were borrowed, or returned if it is negative.

@@ -81,7 +81,6 @@ final class ClientPorts implements AutoCloseable {
     tls =
         certificates.map(
             shown -> new TlsPort(shown, socket -> allowsPlain || TlsPort.isLocal(socket)));
-
     ConnectionBudget budget =
         new ConnectionBudget(
             heapBytes / 8 * EIGHTHS_OF_HEAP,

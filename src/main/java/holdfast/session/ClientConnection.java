@@ -42,8 +42,12 @@ public final class ClientConnection {
   /// `DRAIN`, because the client must first read the backlog in its kernel buffers.
   private static final Duration SLOW_DRAIN = Duration.ofSeconds(10);
 
-  /// Time allowed for the next response after the client has closed its sending side.
-  private static final Duration LAST_RESPONSES_TIMEOUT = Duration.ofSeconds(10);
+  /// Time allowed for the next response after the client has closed its sending side. It is well
+  /// above the time for which a quota delays a read.
+  private static final Duration LAST_RESPONSES_TIMEOUT = Duration.ofSeconds(30);
+
+  /// Time allowed for the next response to a read before the login ends.
+  private static final Duration LAST_READS_TIMEOUT = Duration.ofSeconds(10);
 
   private static final byte[] EMPTY_FRAME = {};
 
@@ -244,10 +248,8 @@ public final class ClientConnection {
   }
 
   /// Waits until the calling thread's quota allows a write; see `Quota.beginWrite`.
-  public Quota.Scope awaitWriteSlot(int bytes) throws RequestRejectedException {
-    return currentQuota()
-        .beginWrite(channel.lifeCycle(), bytes)
-        .orElseThrow(RequestRejectedException::closed);
+  public Optional<Quota.Scope> awaitWriteSlot(int bytes) {
+    return currentQuota().beginWrite(channel.lifeCycle(), bytes);
   }
 
   /// Waits until the calling thread's quota has processing time left.
@@ -295,7 +297,7 @@ public final class ClientConnection {
   /// request that ends the login, because reads that finish after their login has ended are
   /// rejected.
   public void awaitReads() {
-    window.awaitReads(LAST_RESPONSES_TIMEOUT);
+    window.awaitReads(LAST_READS_TIMEOUT);
   }
 
   /// Registers a new write. The caller completes the returned future when it sends the response.

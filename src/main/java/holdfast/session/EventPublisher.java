@@ -41,7 +41,7 @@ final class EventPublisher {
   private static final int PRESENCE_ROOM_MAX = 256;
 
   /// The number of connections per account that always get events as they happen.
-  private static final int OWN_CONNECTIONS = 8;
+  private static final int OWN_CONNECTIONS = 32;
 
   /// The fraction (1/n) of its time that the replica thread may spend on pushing events to accounts
   /// with more connections. Thousands of connections would otherwise make every command that their
@@ -367,14 +367,24 @@ final class EventPublisher {
   }
 
   private void offerTo(long account, Supplier<ServerEvent> event) {
-    OnlineAccount online = byAccount.get(account);
-    if (online != null) {
-      SharedEvent shared = new SharedEvent(event.get());
-      Collection<LocalClient> all = online.connections();
-      forEach(
-          isOverloaded() ? all.stream().limit(OWN_CONNECTIONS).toList() : all,
-          client -> client.connection().offer(shared));
+    Collection<LocalClient> clients = offeredTo(account);
+    if (!clients.isEmpty()) {
+      offer(clients, new SharedEvent(event.get()));
     }
+  }
+
+  /// Returns the account's connections that get best-effort events now.
+  Collection<LocalClient> offeredTo(long account) {
+    OnlineAccount online = byAccount.get(account);
+    Collection<LocalClient> all = online == null ? List.of() : online.connections();
+    return all.size() > OWN_CONNECTIONS && isOverloaded()
+        ? all.stream().limit(OWN_CONNECTIONS).toList()
+        : all;
+  }
+
+  /// Queues a best-effort event.
+  void offer(Collection<LocalClient> clients, SharedEvent event) {
+    forEach(clients, client -> client.connection().offer(event));
   }
 
   private void toParties(ChatEvent event, ConversationId conversation, long actor) {
@@ -432,7 +442,7 @@ final class EventPublisher {
     return shared;
   }
 
-  /// Delivers an event to some connections of one account, and times that if they are many.
+  /// Delivers an event to `clients`, and times that if they are many.
   private void forEach(Collection<LocalClient> clients, Consumer<LocalClient> deliver) {
     if (clients.size() <= OWN_CONNECTIONS) {
       clients.forEach(deliver);

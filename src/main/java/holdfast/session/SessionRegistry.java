@@ -471,16 +471,14 @@ public final class SessionRegistry implements LocalClients {
     for (PresenceNotifier.Notification notification : found) {
       Set<LocalClient> receivers =
           publisher.watchersOf(notification.account(), notification.username());
-      notification
-          .contacts()
-          .forEach(contact -> receivers.addAll(publisher.connectionsOf(contact)));
+      notification.contacts().forEach(contact -> receivers.addAll(publisher.offeredTo(contact)));
       if (notification.event().event() instanceof ServerEvent.Profile) {
-        receivers.addAll(publisher.connectionsOf(notification.account()));
+        receivers.addAll(publisher.offeredTo(notification.account()));
         receivers.addAll(publisher.inRoomsOf(notification.account()));
         receivers.removeIf(
             one -> state.isBlocked(one.connection().accountOrZero(), notification.account()));
       }
-      receivers.forEach(client -> client.connection().offer(notification.event()));
+      publisher.offer(receivers, notification.event());
     }
     notifier.onDelivered();
   }

@@ -39,7 +39,6 @@ final class LineChannel implements ClientChannel {
   private final ConnectionBudget.Reservation reservation;
   private final MeteredInput input;
   private final FrameWriter writer;
-
   private final String remote;
   private final String origin;
 
@@ -66,7 +65,6 @@ final class LineChannel implements ClientChannel {
             settings.queueBytesMax(),
             task -> WRITERS.newThread(task).start(),
             reservation);
-
     this.remote = Origin.address(socket.socket());
     this.origin = Origin.of(socket.socket());
   }

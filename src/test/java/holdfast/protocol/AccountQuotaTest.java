@@ -3,6 +3,7 @@ package holdfast.protocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -216,11 +218,11 @@ final class AccountQuotaTest {
   @Test
   void manyConnectionsOfOneAccountGetEveryEventOnceAndInOrder(@TempDir Path directory)
       throws Exception {
-    int messages = 300;
+    int messages = 400;
     List<RawClient> listeners = new ArrayList<>();
     try (TestServers alone = TestServers.start(directory, 1)) {
       TestUser crowd = alone.newUser("crowd");
-      for (int i = 0; i < 400; i++) {
+      for (int i = 0; i < 250; i++) {
         listeners.add(alone.client(1));
         listeners.getLast().ok("LOGIN", "{'token':'%s'}".formatted(crowd.token()));
       }
@@ -237,6 +239,30 @@ final class AccountQuotaTest {
     } finally {
       for (RawClient listener : listeners) {
         listener.close();
+      }
+    }
+  }
+
+  @Test
+  void fullWindowOfWritesIsReadAndGetsItsErrorsWithoutAPrimary(@TempDir Path directory)
+      throws Exception {
+    try (TestServers three = TestServers.start(directory, 3)) {
+      TestUser user = three.newUser("patient");
+      int left = three.backup();
+      try (RawClient client = three.as(user, left)) {
+        String message = "{'to':'@%s','text':'hello'}".formatted(user.name());
+        client.ok("SEND", message);
+        IntStream.rangeClosed(1, 3)
+            .filter(number -> number != left)
+            .forEach(number -> three.server(number).close());
+        List<String> ids = new ArrayList<>();
+        for (int i = 0; i < 1_023; i++) {
+          ids.add(client.send("SEND", message));
+        }
+        client.ok("PING", "{}");
+        for (String id : ids) {
+          assertTrue(client.reply(id).path("payload").path("retry").asBoolean());
+        }
       }
     }
   }

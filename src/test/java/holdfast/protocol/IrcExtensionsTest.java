@@ -307,4 +307,24 @@ class IrcExtensionsTest {
       assertTrue(client.until("PRIVMSG").getLast().endsWith("(@" + asker + ")"));
     }
   }
+
+  @Test
+  void editInARoomThatReusesANameIsNotAttributedToASenderInTheOldRoom() throws Exception {
+    String alice = servers.newUser("alice").name();
+    TestServers.TestUser mallory = servers.newUser("mallory");
+    String room = "#" + alice;
+    try (IrcSocket client = IrcSocket.signIn(irc, alice, "echo-message");
+        RawClient other = servers.as(mallory, 1)) {
+      client.send("JOIN " + room, "PRIVMSG " + room + " :old", "PART " + room);
+      client.all();
+      other.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
+      other.ok("SEND", "{'to':'%s','text':'new'}".formatted(room));
+      client.send("JOIN " + room);
+      client.all();
+      other.ok("EDIT", "{'conversation':'%s','seq':1,'text':'forged'}".formatted(room));
+      assertEquals(
+          source(mallory.name()) + "NOTICE " + room + " :(edited) forged",
+          client.until("(edited)").getLast());
+    }
+  }
 }

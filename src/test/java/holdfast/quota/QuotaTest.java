@@ -132,13 +132,27 @@ final class QuotaTest {
   }
 
   @Test
-  void poolHasNoLimitWhileNothingIsApplied() {
+  void writesBeyondTheSlotsAreRejectedOnceNothingIsApplied() {
     WritePool pool = quotas.writePool();
-    long now = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
-    assertTrue(pool.hasSlot(now));
-    pool.onBorrowed(Quota.REQUESTS_MAX);
-    assertFalse(pool.hasSlot(now), "the time without writes does not count");
-    assertTrue(pool.hasSlot(now + WritePool.STALL_NANOS));
+    quota.beginWrite(connection, Quota.REQUESTS_MAX * Quota.WRITE_SLOT_BYTES).orElseThrow();
+    long now = System.nanoTime();
+    pool.onApplied(0, now);
+    assertFalse(pool.isStalled(now));
+    pool.onApplied(0, now - WritePool.STALL_NANOS);
+    assertTrue(quota.beginWrite(connection, 0).isEmpty());
+    assertTrue(quotas.ofAccount(3).beginWrite(connection, 0).isPresent());
+  }
+
+  @Test
+  void writesOfAnAccountWithSlowCommandsTakeMoreSlots() {
+    for (int i = 0; i < 100; i++) {
+      quotas.onApplied(1, 10 * Quota.WRITE_SLOT_NANOS, System.nanoTime());
+    }
+    neverStall();
+    for (int i = 0; i < 4; i++) {
+      quota.beginWrite(connection, 0).orElseThrow();
+    }
+    assertFalse(quotas.writePool().hasSlot(System.nanoTime()));
   }
 
   @Test

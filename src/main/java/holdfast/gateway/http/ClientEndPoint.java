@@ -65,7 +65,6 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
   private final boolean mayBePlain;
   private final Optional<String> rejection;
   private final ConnectionBudget.Reservation reservation;
-
   private final Runnable turn = this::runTurn;
   private final AtomicBoolean mayRead = new AtomicBoolean();
 
@@ -322,7 +321,6 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     jetty.reads(true).cancel(origin, turn);
     jetty.reads(false).cancel(origin, turn);
     reservation.close();
-
     super.onClose(cause);
   }
 }

@@ -250,6 +250,7 @@ final class EventStream {
   private byte[] edited(ServerEvent.MessageEdited event) {
     String conversation = event.conversation();
     lookUp(
+        event.cursor(),
         conversation,
         event.seq(),
         event.text().length(),
@@ -274,6 +275,7 @@ final class EventStream {
     String target = EventLines.of(client).target(event.conversation(), event.by());
     if (!client.has(Capability.MESSAGE_REDACTION)) {
       lookUp(
+          event.cursor(),
           event.conversation(),
           event.seqs().getLast(),
           reasonLength(event),
@@ -286,7 +288,8 @@ final class EventStream {
                 ? new ServerLine(source, "REDACT", target, id)
                 : new ServerLine(source, "REDACT", target, id, event.reason().get());
     return event.seqs().stream()
-        .flatMap(seq -> withId(event.conversation(), seq, reasonLength(event), redact).stream())
+        .flatMap(seq ->
+            withId(event.cursor(), event.conversation(), seq, reasonLength(event), redact).stream())
         .toList();
   }
 
@@ -318,6 +321,7 @@ final class EventStream {
     ServerLine line = tagmsg(event.conversation(), event.username());
     String kind = event.removed() ? "+draft/unreact" : "+draft/react";
     return withId(
+        event.cursor(),
         event.conversation(),
         event.seq(),
         event.emoji().length(),
@@ -335,12 +339,20 @@ final class EventStream {
   /// `seq`. If the msgid is in the cache of recent messages, returns the line. Otherwise returns an
   /// empty list, looks up the message in the background, and sends the line then.
   private List<ServerLine> withId(
-      String conversation, long seq, int textLength, Function<String, ServerLine> line) {
+      String cursor,
+      String conversation,
+      long seq,
+      int textLength,
+      Function<String, ServerLine> line) {
     Optional<MessageId.Shown> known =
         client.shared().recent().find(conversation, client.nick(), seq);
     if (known.isEmpty()) {
       lookUp(
-          conversation, seq, textLength, message -> List.of(line.apply(message.id().toString())));
+          cursor,
+          conversation,
+          seq,
+          textLength,
+          message -> List.of(line.apply(message.id().toString())));
     }
     return known.map(shown -> List.of(line.apply(shown.id().toString()))).orElse(List.of());
   }
@@ -348,8 +360,10 @@ final class EventStream {
   /// Looks up a message in the background, passes it to the function `lines`, and sends the result
   /// to the client. The function is called even if the message is marked as deleted.
   ///
+  /// @param cursor the cursor of the event that refers to the message
   /// @param textLength the number of characters that `lines` holds
   private void lookUp(
+      String cursor,
       String conversation,
       long seq,
       int textLength,
@@ -360,14 +374,15 @@ final class EventStream {
             client
                 .shared()
                 .recent()
-                .find(conversation, client.nick(), seq)
-                .or(() -> read(reply, conversation, seq))
+                .find(cursor, client.nick(), seq)
+                .or(() -> read(reply, cursor, conversation, seq))
                 .ifPresent(message -> lines.apply(message).forEach(reply::line)));
   }
 
-  /// Reads a message and caches it. Otherwise one event would cause a read for each of its
-  /// receivers.
-  private Optional<MessageId.Shown> read(Reply reply, String conversation, long seq) {
+  /// Reads a message, and caches it for the other receivers of the event at `cursor`. The room's
+  /// name would not be a safe key, because it may have belonged to another room.
+  private Optional<MessageId.Shown> read(
+      Reply reply, String cursor, String conversation, long seq) {
     try {
       Optional<MessageId.Shown> found =
           new History(reply, conversation)
@@ -378,10 +393,7 @@ final class EventStream {
                       MessageId.of(conversation, client.nick(), seq, message.time()),
                       message.sender()));
       found.ifPresent(message ->
-          client
-              .shared()
-              .recent()
-              .add(conversation, client.nick(), message.id(), message.sender()));
+          client.shared().recent().add(cursor, client.nick(), message.id(), message.sender()));
       return found;
     } catch (RejectedException _) {
       return Optional.empty(); // The client has left the room meanwhile.

@@ -383,11 +383,9 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
 
   private void onSocketClosed() {
     writer.close();
-
     reading.lock();
     try {
       dropMessage();
-
     } finally {
       reading.unlock();
     }

@@ -248,7 +248,6 @@ public final class PendingWrites {
       return false;
     }
     long now = nanoTime.getAsLong();
-
     if (!write.mayBeLogged()) {
       queueTimes.observe(Unit.nanosToSeconds(now - write.arrivedNanos()));
     }
@@ -605,7 +604,6 @@ public final class PendingWrites {
       finish(session, write)
           .failed(write.mayBeLogged() ? unknownOutcome() : RequestRejectedException.closed());
     }
-
     sessionsById.remove(session.id());
   }
 

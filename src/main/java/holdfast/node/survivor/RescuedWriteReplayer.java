@@ -152,7 +152,6 @@ public final class RescuedWriteReplayer {
 
     @Override
     public void failed(RequestRejectedException rejection) {
-
       // UNKNOWN_TYPE means that a member is too old to read the command. A client has already been
       // told that this write succeeded, so keep retrying until that member is upgraded.
       if (rejection.code().retry() || rejection.code() == ErrorCode.UNKNOWN_TYPE) {

@@ -138,7 +138,6 @@ public final class AccountWrites {
             Account account = attempt.check(owner);
             String hash =
                 passwords.hashReplacement(set.password(), account, key.requestId(), origin);
-
             return new Command.SetPassword(UNSTAMPED, key, hash, account.passwordDigest());
           });
     }

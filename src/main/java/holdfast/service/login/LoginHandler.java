@@ -415,7 +415,10 @@ public final class LoginHandler {
     return reads
         .account(claims.get().account())
         .filter(account -> account.generation() == claims.get().generation())
-        .filter(account -> ageMs <= account.tokenLifetimeMs(tokenLifetimeMs));
+        .filter(account -> ageMs <= account.tokenLifetimeMs(tokenLifetimeMs))
+        // Check this before the login is charged to the account, whose quota a revoked token must
+        // not use.
+        .filter(account -> !reads.isSessionEnded(account.id(), claims.get().session()));
   }
 
   /// Returns the error for a wrong name, password, token or ticket. It does not reveal which was

@@ -556,7 +556,7 @@ public final class ConnectionBudget {
     }
 
     /// Unregisters frames that were written, in queue order. The caller must first subtract their
-    /// size with `add`.
+    /// size with `addEvents`.
     @SuppressWarnings("ReferenceEquality") // Only identical arrays share memory.
     public synchronized void onWritten(List<byte[]> frames) {
       if (!trackedFrames.isEmpty()) {
@@ -570,7 +570,7 @@ public final class ConnectionBudget {
     }
 
     /// Unregisters all frames after they were discarded. The caller must first subtract their size
-    /// with `add`.
+    /// with `addEvents`.
     public synchronized void onDiscarded() {
       recount();
       untrackAll();

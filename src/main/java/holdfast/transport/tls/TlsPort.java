@@ -53,7 +53,6 @@ public final class TlsPort {
   private final ServerCertificates certificates;
   private final Predicate<Socket> allowsPlain;
   private final HandshakeSlots slots = new HandshakeSlots();
-
   private final LargeRecordLocks largeRecords = new LargeRecordLocks();
 
   /// Limits the handshakes that use a CPU at the same time. Thousands of clients may connect at
@@ -174,7 +173,6 @@ public final class TlsPort {
         largestRecord = length;
       }
       if (handshake.isEmpty()) {
-
         return in.read(bytes, offset, length);
       }
       cpuPermits.release();
