@@ -692,7 +692,9 @@ public sealed interface OkPayload {
     }
   }
 
-  record Members(List<MemberInfo> members, boolean more) implements OkPayload {}
+  /// A page of a room's members. On the first page, `invited` tells moderators who is invited.
+  record Members(List<MemberInfo> members, boolean more, Optional<List<String>> invited)
+      implements OkPayload {}
 
   /// A member of a room. `role` is owner, moderator or member.
   record MemberInfo(

@@ -47,11 +47,13 @@ import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Check;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
@@ -438,9 +440,15 @@ public final class Reads {
     return indexed((main, rows) -> new ThreadReads(main, rows).root(message));
   }
 
-  /// See `ThreadReads.followers`.
-  public List<Long> threadFollowers(Message parent) {
-    return indexed((main, rows) -> new ThreadReads(main, rows).followers(parent));
+  /// See `ThreadReads.context`.
+  public ThreadReads.Context threadContext(Message parent, int repliesMax, int membersMax) {
+    return indexed(
+        (main, rows) -> new ThreadReads(main, rows).context(parent, repliesMax, membersMax));
+  }
+
+  /// See `ThreadReads.listeners`.
+  public Set<Long> threadListeners(Message root, Collection<Long> accounts) {
+    return indexed((main, rows) -> new ThreadReads(main, rows).listeners(root, accounts));
   }
 
   /// See `ThreadReads.isUnread`.
@@ -598,6 +606,11 @@ public final class Reads {
   /// Returns the names of the rooms that `account` is invited to.
   public List<String> invitations(long account) {
     return read(main -> new ListReads(main).invitations(account));
+  }
+
+  /// See `ListReads.invitees`.
+  public List<String> invitees(long room) {
+    return read(main -> new ListReads(main).invitees(room));
   }
 
   public boolean isInvited(long room, long account) {

@@ -100,6 +100,34 @@ final class ThreadsTest {
   }
 
   @Test
+  void aMentionFollowsItsThreadForEightRepliesAndInTheRootForEver() throws IOException {
+    say(ann, "question for @" + bob.name());
+    assertNotifies(reply(ann, 1, "or @" + cat.name()), bob, cat);
+    for (int i = 0; i < 8; i++) {
+      assertNotifies(reply(ann, 1, "more"), bob, cat);
+    }
+    assertNotifies(reply(ann, 1, "the mention is nine replies ago"), bob);
+    bob.ok("MUTE_THREAD", at(1, ""));
+    assertNotifies(reply(ann, 1, "muted"));
+  }
+
+  @Test
+  void repliesNotifyThoseWhoWantAllMessagesOnlyInASmallRoom() throws IOException {
+    cat.ok("SET_PREFERENCE", "{'name':'notify.%s','value':'all'}".formatted(room));
+    say(ann, "dinner at seven?");
+    say(ann, "another thread");
+    assertNotifies(reply(bob, 1, "at six"), ann, cat);
+    cat.ok("MUTE_THREAD", at(2, ""));
+    assertNotifies(reply(bob, 2, "muted"), ann);
+    for (int members = 3; members < 32; members++) {
+      member("extra", ServerRole.PRIMARY, "JOIN_ROOM").client.close();
+    }
+    assertNotifies(reply(bob, 1, "32 members"), ann, cat);
+    member("extra", ServerRole.PRIMARY, "JOIN_ROOM").client.close();
+    assertNotifies(reply(bob, 1, "33 members"), ann);
+  }
+
+  @Test
   void aThreadHasRepliesToRepliesAndOutlivesItsRoot() throws IOException {
     say(ann, "question");
     say(cat, "something else");

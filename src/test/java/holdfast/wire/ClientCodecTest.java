@@ -232,7 +232,9 @@ class ClientCodecTest {
                     "#r", "t", true, 2, false, true, OkPayload.RoomOptionsInfo.NONE)),
             false),
         new OkPayload.Members(
-            List.of(new OkPayload.MemberInfo("bob", "owner", false, false)), false),
+            List.of(new OkPayload.MemberInfo("bob", "owner", false, false)),
+            false,
+            Optional.empty()),
         new OkPayload.Sessions(
             List.of(
                 new OkPayload.SessionInfo(123_456_789, "console/0.1", 4, 5, true),
@@ -500,7 +502,9 @@ class ClientCodecTest {
                     "anna", 4, 5, false, false, false, true, true, false, false, none())),
             false),
         new OkPayload.Members(
-            List.of(new OkPayload.MemberInfo("anna", "member", true, true)), false),
+            List.of(new OkPayload.MemberInfo("anna", "member", true, true)),
+            false,
+            Optional.empty()),
         new OkPayload.History(
             List.of(
                 new OkPayload.HistoryMessage(

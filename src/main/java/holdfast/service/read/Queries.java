@@ -601,7 +601,15 @@ public final class Queries {
               presence.isOnline(row.account()),
               row.guest()));
     }
-    return new OkPayload.Members(members, page.more());
+    boolean listsInvited =
+        request.after().isEmpty()
+            && reads
+                .member(room, login.account())
+                .filter(self -> self.role().compareTo(RoomRole.MODERATOR) >= 0)
+                .isPresent();
+    List<String> invited = listsInvited ? reads.invitees(room) : List.of();
+    return new OkPayload.Members(
+        members, page.more(), invited.isEmpty() ? Optional.empty() : Optional.of(invited));
   }
 
   private OkPayload bans(ClientRequest.Bans request, Login login) throws RequestRejectedException {

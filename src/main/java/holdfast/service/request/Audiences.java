@@ -8,15 +8,30 @@ import holdfast.chat.model.Message;
 import holdfast.node.status.ClusterViews;
 import holdfast.session.NameCache;
 import holdfast.storage.Reads;
+import holdfast.storage.chat.ThreadReads;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// Computes the audience of a new room message, which is the set of accounts to notify. The
 /// audience is stored in the command rather than computed by the state machine, so a new release
 /// can change these rules without making replicas diverge. Commands carry no audience until all
 /// servers can read command version 2. Thread-safe; may block on the read pool.
 public final class Audiences {
+
+  /// The largest room, in members, in which replies notify the members who want all messages.
+  private static final int SMALL_ROOM_MEMBERS_MAX = 32;
+
+  /// A mention makes its user follow a thread for this many replies. A mention in the root never
+  /// expires.
+  private static final int MENTION_WINDOW_REPLIES = 8;
+
+  /// The maximum number of accounts that follow a thread because they were mentioned in it.
+  private static final int MENTIONED_FOLLOWERS_MAX = 32;
 
   private final NameCache names;
   private final Reads reads;
@@ -38,7 +53,7 @@ public final class Audiences {
     }
     Audience mentioned = mentionedIn(text);
     List<Long> accounts = new ArrayList<>(mentioned.accounts());
-    parent.map(reads::threadFollowers).ifPresent(accounts::addAll);
+    parent.map(this::followers).ifPresent(accounts::addAll);
     return Optional.of(new Audience(accounts, mentioned.all()));
   }
 
@@ -48,6 +63,29 @@ public final class Audiences {
     return (all || Mentions.mayBeIn(text)) && views.mayLog(Command.VERSION_1_1)
         ? Optional.of(new Audience(mentionedIn(text).accounts(), all))
         : Optional.empty();
+  }
+
+  /// Returns the followers of the thread of `parent`: its participants, the users who were
+  /// mentioned in it, and in a small room the members who want all messages. Omits those who have
+  /// muted the thread.
+  private List<Long> followers(Message parent) {
+    ThreadReads.Context thread =
+        reads.threadContext(parent, MENTION_WINDOW_REPLIES, SMALL_ROOM_MEMBERS_MAX);
+    Set<Long> involved = new HashSet<>(thread.participants());
+    Set<Long> mentioned = new LinkedHashSet<>();
+    if (views.mayLog(Command.VERSION_1_2)) {
+      involved.addAll(thread.subscribers());
+      Stream.concat(Stream.of(thread.root()), thread.replies().stream())
+          .filter(message -> !message.deleted() && Mentions.mayBeIn(message.text()))
+          .forEach(message -> mentioned.addAll(mentionedIn(message.text()).accounts()));
+    }
+    Set<Long> listeners =
+        reads.threadListeners(
+            thread.root(), Stream.concat(involved.stream(), mentioned.stream()).toList());
+    return Stream.concat(
+            involved.stream().filter(listeners::contains),
+            mentioned.stream().filter(listeners::contains).limit(MENTIONED_FOLLOWERS_MAX))
+        .toList();
   }
 
   private Audience mentionedIn(String text) {

@@ -34,6 +34,9 @@ public final class ListReads {
   /// The maximum number of invitations in one response.
   private static final int INVITATIONS_MAX = 50;
 
+  /// The maximum number of invited accounts in one response. A room can have no more.
+  private static final int INVITEES_MAX = 1_000;
+
   /// A profile as other users see it.
   public record ProfileRow(
       String username, Optional<String> name, Optional<String> faceId, Optional<String> face) {}
@@ -82,6 +85,15 @@ public final class ListReads {
                 + " WHERE i.account = ? AND r.closed = 0 ORDER BY i.room DESC LIMIT "
                 + INVITATIONS_MAX)
         .with(account)
+        .list(row -> row.getString(1));
+  }
+
+  /// Returns the names of the accounts that are invited to a room, sorted.
+  public List<String> invitees(long room) {
+    return main.query(
+            "SELECT username FROM account WHERE id IN (SELECT account FROM invitation"
+                + " WHERE room = ? LIMIT ?) ORDER BY username")
+        .with(room, INVITEES_MAX)
         .list(row -> row.getString(1));
   }
 

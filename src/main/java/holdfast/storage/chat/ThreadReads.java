@@ -9,10 +9,13 @@ import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Reads message threads through the [ReplyIndex], in one read transaction. The duration of a read
@@ -28,6 +31,9 @@ public final class ThreadReads {
   /// Only this many of a thread's newest replies are examined to find its most recent repliers.
   static final int REPLIER_WINDOW = 200;
 
+  /// An account id that has hidden no messages, because no account has it.
+  private static final long NO_ACCOUNT = 0;
+
   private final Sqlite main;
   private final IndexRows index;
   private final ReplyIndex replies;
@@ -40,6 +46,14 @@ public final class ThreadReads {
   /// @param repliers their senders, most recent first
   /// @param lastSeq the seq of the newest reply
   public record Summary(long replies, List<Long> repliers, long lastSeq) {}
+
+  /// The state of a room's thread that decides who is notified of the next reply.
+  ///
+  /// @param participants the senders of the parent and of the root, and the most recent repliers
+  /// @param replies the newest replies, newest first
+  /// @param subscribers the members who want all messages of the room, and have not muted it
+  public record Context(
+      Message root, List<Long> participants, List<Message> replies, List<Long> subscribers) {}
 
   /// A page of a thread.
   ///
@@ -119,15 +133,51 @@ public final class ThreadReads {
     return reply;
   }
 
-  /// Returns the accounts to notify of a reply to `parent`: the senders of `parent` and of the
-  /// root, and the most recent repliers. Omits those that have muted the thread.
-  public List<Long> followers(Message parent) {
+  /// Returns the state of the thread that a reply to `parent` continues.
+  ///
+  /// @param repliesMax how many of the newest replies to return
+  /// @param membersMax the largest room whose subscribers are returned
+  public Context context(Message parent, int repliesMax, int membersMax) {
     Message root = root(parent).orElse(parent);
-    return Stream.concat(Stream.of(parent, root), latestReplies(root).stream())
-        .map(Message::sender)
-        .distinct()
+    List<Long> participants =
+        Stream.concat(Stream.of(parent, root), latestReplies(root).stream())
+            .map(Message::sender)
+            .distinct()
+            .toList();
+    List<Message> newest =
+        replies
+            .before(root.conversation(), root.seq(), NO_ACCOUNT, Long.MAX_VALUE, repliesMax)
+            .stream()
+            .flatMap(seq -> reply(root, seq).stream())
+            .toList();
+    return new Context(
+        root, participants, newest, subscribers(root.conversation().roomId(), membersMax));
+  }
+
+  private List<Long> subscribers(long room, int membersMax) {
+    return main.query(
+            """
+            SELECT member.account FROM room
+              CROSS JOIN room_member member ON member.room = room.id
+              CROSS JOIN preference ON preference.account = member.account
+                AND preference.name = 'notify.' || room.name AND preference.value = 'all'
+              WHERE room.id = ? AND room.members <= ? AND NOT EXISTS (SELECT 1 FROM preference
+                WHERE account = member.account AND name = 'mute.' || room.name)
+            """)
+        .with(room, membersMax)
+        .list(row -> row.getLong(1));
+  }
+
+  /// Returns those of `accounts` that are members of the room and have not muted the thread.
+  public Set<Long> listeners(Message root, Collection<Long> accounts) {
+    return accounts.stream()
+        .filter(account ->
+            main.query("SELECT count(*) FROM room_member WHERE room = ? AND account = ?")
+                    .with(root.conversation().roomId(), account)
+                    .number()
+                > 0)
         .filter(account -> !isMuted(account, root))
-        .toList();
+        .collect(Collectors.toSet());
   }
 
   /// Returns whether a message that is addressed to `account` is still unread, in which case the
