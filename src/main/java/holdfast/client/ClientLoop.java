@@ -79,6 +79,9 @@ final class ClientLoop {
   /// When the client last asked the server for its applied index (see `applied`).
   private long appliedRequestedAt;
 
+  /// When to ask the current server whether it has a primary again. Empty while it has one.
+  private OptionalLong primaryPollAt = OptionalLong.empty();
+
   ClientLoop(ClientSettings settings, ChatClient.Listener listener) {
     this.timeouts = settings.timeouts();
     this.dispatcher = new Dispatcher(listener);
@@ -252,8 +255,15 @@ final class ClientLoop {
 
   /// Makes `link` the current connection and schedules all pending requests for it.
   private void adopt(ServerConnection link, long now) {
+    if (current.isPresent() && outage.isEmpty()) {
+      // Only a search because of `NO_PRIMARY` begins without an outage.
+      dispatcher.deliver(new Notice.Lost(current.get().server(), "the server has no primary"));
+      outage = Optional.of(new Outage(current.get().server(), finder.startedAt()));
+    }
     current.ifPresent(ServerConnection::close);
     current = Optional.of(link);
+    primaryPollAt = OptionalLong.empty();
+    onPrimary(link.knowsPrimary(), now);
     connectedServer = Optional.of(link.server());
     applied = link.applied();
     appliedRequestedAt = now;
@@ -275,6 +285,8 @@ final class ClientLoop {
         long id = link.onResponse(frame);
         if (id == ServerConnection.PING_ID) {
           onPong(link, payload, now);
+        } else if (id == ServerConnection.HELLO_ID) {
+          onPolled(link, payload, now);
         }
         requests
             .find(PendingRequest.numberOf(id))
@@ -437,6 +449,7 @@ final class ClientLoop {
   private void onEvent(ServerEvent event, long now) {
     if (event instanceof ServerEvent.Cluster cluster) {
       knownServers.learn(cluster.servers(), now);
+      onPrimary(cluster.primary().isPresent(), now);
     }
     if (finder.loggingIn()) {
       held.add(event);
@@ -456,6 +469,46 @@ final class ClientLoop {
   private void dropHeld() {
     held.forEach(_ -> dispatcher.drop());
     held.clear();
+  }
+
+  // ---- a server without a primary
+
+  /// Records whether the current server has a primary. Without one it receives no new messages, and
+  /// a client that only reads would get no error.
+  private void onPrimary(boolean isKnown, long now) {
+    if (isKnown) {
+      primaryPollAt = OptionalLong.empty();
+      if (finder.searchingBecause(ServerFinder.Reason.NO_PRIMARY)) {
+        finder.end();
+      }
+    } else if (primaryPollAt.isEmpty()) {
+      primaryPollAt = OptionalLong.of(now + timeouts.primaryPoll().toNanos());
+    }
+  }
+
+  /// Asks the current server for its primary when that is due. CLUSTER events are not enough,
+  /// because they report only changes, and only after LOGIN.
+  private void pollPrimary(ServerConnection link, long now) {
+    if (primaryPollAt.isPresent() && now - primaryPollAt.getAsLong() >= 0) {
+      primaryPollAt = OptionalLong.of(now + timeouts.primaryPoll().toNanos());
+      if (!finder.sendHello(link, now)) {
+        onConnectionLost(link, "the connection is closed, or its send queue is full", now);
+      }
+    }
+  }
+
+  private void onPolled(ServerConnection link, byte[] payload, long now) {
+    try {
+      boolean isKnown = ClientCodec.payload(OkPayload.Hello.class, payload).primary().isPresent();
+      onPrimary(isKnown, now);
+      if (!isKnown
+          && !finder.searching()
+          && !finder.searchingBecause(ServerFinder.Reason.NO_PRIMARY)) {
+        finder.begin(ServerFinder.Reason.NO_PRIMARY, now);
+      }
+    } catch (FrameException e) {
+      onConnectionLost(link, "invalid response from the server: " + e.getMessage(), now);
+    }
   }
 
   // ---- loss of a server
@@ -552,6 +605,9 @@ final class ClientLoop {
     if (!finder.searching() && current.isPresent()) {
       checkConnection(current.get(), now);
     }
+    if (!finder.searching() && current.isPresent()) {
+      pollPrimary(current.get(), now);
+    }
     boolean stays = keepsSending(now);
     finder.onTime(now);
     afterSearching(now);
@@ -629,6 +685,9 @@ final class ClientLoop {
     next = finder.untilDue(now, next);
     if (!finder.searching() && current.isPresent()) {
       next = Math.min(next, current.get().untilVerdict(timeouts, now));
+      if (primaryPollAt.isPresent()) {
+        next = Math.clamp(primaryPollAt.getAsLong() - now, 0, next);
+      }
     }
     return next;
   }

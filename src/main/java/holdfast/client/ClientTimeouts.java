@@ -44,6 +44,9 @@ public record ClientTimeouts(
   /// server closes the connection if it receives nothing for that long.
   private static final int PINGS_LOST_MAX = 4;
 
+  /// The length of [#primaryPoll], as a multiple of `backoffMax`.
+  private static final int PRIMARY_POLL_BACKOFFS = 3;
+
   /// Timeouts for servers with default settings.
   public static final ClientTimeouts STANDARD =
       new ClientTimeouts(
@@ -75,6 +78,12 @@ public record ClientTimeouts(
   /// intervals.
   long silenceMaxMs() {
     return Math.max(ClientRequest.SILENCE_MS_MIN, idlePing.multipliedBy(PINGS_LOST_MAX).toMillis());
+  }
+
+  /// Returns how long a server may lack a primary before the client looks for another, and how
+  /// often each server is then asked. That is longer than an ordinary election.
+  Duration primaryPoll() {
+    return backoffMax.multipliedBy(PRIMARY_POLL_BACKOFFS);
   }
 
   /// Returns the back-off after `failures` consecutive failures (at least 1), without jitter.

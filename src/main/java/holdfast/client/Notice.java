@@ -17,7 +17,8 @@ public sealed interface Notice {
   /// This server is now in use.
   record Connected(ServerAddress server) implements Notice {}
 
-  /// The connection ended or stopped responding. The search for another server has started.
+  /// The connection ended, or its server stopped responding or working. The client is moving to
+  /// another server.
   record Lost(ServerAddress server, String why) implements Notice {}
 
   /// A failover is complete: every request that was in flight when the server was lost has now

@@ -42,7 +42,10 @@ final class ServerFinder {
     MOVE,
     /// The server is shutting down but still responds. The client waits until no request is in
     /// flight before it signs in to another server.
-    LEAVE
+    LEAVE,
+    /// The server has no primary, so it may be cut off from a working majority. The client keeps
+    /// using it, and moves only to a server that has a primary.
+    NO_PRIMARY
   }
 
   /// The factor by which `searchNotice` is extended during the client's first search.
@@ -113,6 +116,11 @@ final class ServerFinder {
     knownServers.spread(now);
   }
 
+  /// Returns the `System.nanoTime` at which the last search began.
+  long startedAt() {
+    return startedAt;
+  }
+
   void setReason(Reason why) {
     reason = Optional.of(why);
   }
@@ -135,8 +143,10 @@ final class ServerFinder {
     reason = Optional.empty();
   }
 
+  /// Returns true if the client has given up its server, or has none. A search because of
+  /// `NO_PRIMARY` does not count, because the current server stays in use.
   boolean searching() {
-    return reason.isPresent();
+    return reason.isPresent() && !searchingBecause(Reason.NO_PRIMARY);
   }
 
   boolean searchingBecause(Reason why) {
@@ -182,23 +192,26 @@ final class ServerFinder {
   }
 
   void onOpened(ServerConnection link, long now) {
-    if (!searching()) {
+    if (reason.isEmpty()) {
       link.close();
       link.target().attemptEnded();
       return;
     }
     helloSent.add(link);
     link.read(loop);
-    boolean sent =
-        link.send(
-            ServerConnection.HELLO_ID,
-            header ->
-                new ClientRequest.Hello(
-                    header, Optional.of(clientName), Optional.of(timeouts.silenceMaxMs())),
-            now);
-    if (!sent) {
+    if (!sendHello(link, now)) {
       drop(link, now);
     }
+  }
+
+  /// Sends HELLO. Returns false if the connection is closed or its queue is full.
+  boolean sendHello(ServerConnection link, long now) {
+    return link.send(
+        ServerConnection.HELLO_ID,
+        header ->
+            new ClientRequest.Hello(
+                header, Optional.of(clientName), Optional.of(timeouts.silenceMaxMs())),
+        now);
   }
 
   void onNotOpened(KnownServer target, Optional<String> untrusted, long now) {
@@ -282,6 +295,11 @@ final class ServerFinder {
             .orElseGet(() -> new ServerAddress(hello.serverId(), address.host(), address.port()));
     link.onHello(itself, hello);
     knownServers.learn(hello.servers(), now);
+    if (searchingBecause(Reason.NO_PRIMARY) && !link.knowsPrimary()) {
+      drop(link, now);
+      link.target().notBefore(now + timeouts.primaryPoll().toNanos());
+      return;
+    }
     helloSent.remove(link);
     if (candidates.isEmpty()) {
       candidateSince = now;
@@ -376,7 +394,7 @@ final class ServerFinder {
 
   /// Handles expired timers: connection attempts, silence, logins and notices.
   void onTime(long now) {
-    if (!searching()) {
+    if (reason.isEmpty()) {
       return;
     }
     for (ServerConnection link : links()) {
@@ -397,7 +415,7 @@ final class ServerFinder {
           .start(() -> loop.accept(dial(target)));
     }
     choose(now);
-    if (now - startedAt >= noticeAfter) {
+    if (searching() && now - startedAt >= noticeAfter) {
       while (now - startedAt >= noticeAfter) {
         noticeAfter *= 2;
       }
@@ -412,10 +430,10 @@ final class ServerFinder {
 
   /// Returns the nanoseconds until the next timer expires, from 0 to `limit`.
   long untilDue(long now, long limit) {
-    if (!searching()) {
+    if (reason.isEmpty()) {
       return limit;
     }
-    long next = Math.min(limit, Math.max(0, startedAt + noticeAfter - now));
+    long next = searching() ? Math.clamp(startedAt + noticeAfter - now, 0, limit) : limit;
     next = knownServers.untilDue(now, next);
     if (!candidates.isEmpty()) {
       boolean leaving = searchingBecause(Reason.LEAVE);

@@ -65,7 +65,7 @@ public final class ConsoleTexts {
     String where =
         from.equals(to)
             ? "server " + from + " is back after " + took
-            : "server " + from + " is gone; on server " + to + " after " + took;
+            : "server " + from + " is unavailable; on server " + to + " after " + took;
     return where
         + (over.unknown() == 0
             ? "; nothing lost"

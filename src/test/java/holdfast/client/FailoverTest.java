@@ -383,6 +383,34 @@ class FailoverTest extends ClientFixture {
   }
 
   @Test
+  void readerLeavesServerThatHasLostItsPrimary() {
+    alice(LONG_TIMEOUTS);
+    losePrimary(first);
+    assertEquals("2", recorded.next(Notice.FailedOver.class).to().serverId());
+  }
+
+  @Test
+  void readerStaysAndKeepsReadingIfNoServerHasAPrimary() {
+    ChatClient client = alice(LONG_TIMEOUTS);
+    second.knowsNoPrimary();
+    losePrimary(first);
+    // The second HELLO shows that the client has declined this server once.
+    second.next(ClientRequest.Hello.class);
+    second.next(ClientRequest.Hello.class);
+    get(client.history("#team", 10));
+    first.next(ClientRequest.History.class);
+    assertEquals(0, recorded.count(Notice.Lost.class));
+  }
+
+  private void losePrimary(FakeServer server) {
+    server.knowsNoPrimary();
+    ServerEvent event =
+        new ServerEvent.Cluster(
+            Optional.empty(), 3, List.of(first.member(), second.member()), false);
+    server.peers().forEach(peer -> peer.push(event));
+  }
+
+  @Test
   void readAfterFailoverRequiresIndexOfLastWrite() {
     ChatClient client = alice(LONG_TIMEOUTS);
     String index = get(client.send("#team", "mine")).index();

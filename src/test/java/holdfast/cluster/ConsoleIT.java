@@ -319,8 +319,8 @@ final class ConsoleIT {
       for (int i = 1; i <= 5; i++) {
         sender.line("after " + i);
       }
-      sender.await("server " + killed + " is gone; on server");
-      String gone = "server " + killed + " is gone; ";
+      sender.await("server " + killed + " is unavailable; on server");
+      String gone = "server " + killed + " is unavailable; ";
       for (TerminalSession one : List.of(sender, recipient)) {
         List<String> screen = one.await("after 5", s -> shows(s, "ivy: after 5"));
         for (String text : List.of("before", "half a line, and its end", "after 1", "after 4")) {

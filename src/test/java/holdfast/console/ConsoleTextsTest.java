@@ -30,7 +30,7 @@ class ConsoleTextsTest {
   @Test
   void failoverIsReportedInOneLine() {
     assertEquals(
-        "server 2 is gone; on server 4 after 0.2 s; nothing lost", failedOver(FOUR, 212, 0));
+        "server 2 is unavailable; on server 4 after 0.2 s; nothing lost", failedOver(FOUR, 212, 0));
     assertEquals("server 2 is back after 0.1 s; nothing lost", failedOver(TWO, 3, 0));
     assertMentions(failedOver(FOUR, 61_000, 1), "server 2", "server 4", "61.0 s", "1 request may");
   }

@@ -7,6 +7,7 @@ import holdfast.replication.log.ServerId;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,6 +64,21 @@ class IrcFailoverTest {
         client.assertClosed();
         stopping.join();
       }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aReaderIsToldWhileTheServerHasNoPrimary(@TempDir Path tempDir) throws Exception {
+    List<Integer> ports = FreePorts.take(3);
+    try (TestServers servers = TestServers.start(tempDir, 3, "irc.port=" + ports.getFirst());
+        IrcSocket reader =
+            IrcSocket.signIn(port(servers, 1), servers.newUser("alice").name(), "")) {
+      servers.server(2).close();
+      servers.server(3).close();
+      assertTrue(reader.until("NOTICE").getLast().contains("majority"));
+      servers.restart(2);
+      assertTrue(reader.until("NOTICE").getLast().contains("again"));
     }
   }
 

@@ -23,6 +23,7 @@ final class EventStream {
 
   private final IrcClient client;
   private final DeviceCursor deviceCursor;
+  private final PrimaryWatch primaryWatch;
 
   /// Whether events are delivered. False while the client is still receiving its list of rooms.
   private volatile boolean isOpen;
@@ -37,6 +38,7 @@ final class EventStream {
   EventStream(IrcClient client) {
     this.client = client;
     this.deviceCursor = new DeviceCursor(client);
+    this.primaryWatch = new PrimaryWatch(client);
   }
 
   DeviceCursor deviceCursor() {
@@ -50,6 +52,8 @@ final class EventStream {
   void open(String until) {
     missedUntil = until;
     isOpen = true;
+    // CLUSTER events report only changes, and the server may already lack a primary.
+    primaryWatch.checkSoon();
   }
 
   /// Returns the encoded lines of an event. Called on the replica thread, or while the client
@@ -79,11 +83,11 @@ final class EventStream {
                   new ServerLine(
                       client.shared().source(username), "SETNAME", name.orElse(username)))
               : NOTHING;
-      case ServerEvent.FilesRemoved _,
-          ServerEvent.Seen _,
-          ServerEvent.Preference _,
-          ServerEvent.Cluster _ ->
-          NOTHING;
+      case ServerEvent.Cluster _ -> {
+        primaryWatch.checkSoon();
+        yield NOTHING;
+      }
+      case ServerEvent.FilesRemoved _, ServerEvent.Seen _, ServerEvent.Preference _ -> NOTHING;
     };
   }
 
