@@ -485,6 +485,7 @@ final class Chat {
     names.stream().filter(_ -> known.size() < NAMES_MAX).forEach(known::add);
   }
 
+  /// Records a page of conversations, and requests the next, which may have unread ones too.
   private synchronized void learn(OkPayload.Conversations all) {
     for (OkPayload.Conversation one : all.conversations()) {
       Conversation known = conversation(one.conversation());
@@ -492,6 +493,9 @@ final class Chat {
       known.mentions = Math.max(known.mentions, one.mentions());
       known.read(one.readSeq());
       learnTitle(one.conversation(), one.options().title().orElse(""));
+    }
+    if (all.more() && !all.conversations().isEmpty()) {
+      loadConversations(Optional.of(all.conversations().getLast().conversation()));
     }
     refresh();
   }
@@ -924,8 +928,12 @@ final class Chat {
   }
 
   private void loadConversations() {
+    loadConversations(Optional.empty());
+  }
+
+  private void loadConversations(Optional<String> after) {
     askQuietly(
-        new ClientRequest.Conversations(PLAIN, Optional.empty(), Commands.ROWS),
+        new ClientRequest.Conversations(PLAIN, after, Commands.ROWS),
         OkPayload.Conversations.class,
         this::learn);
   }

@@ -84,8 +84,9 @@ record Completion(
   }
 
   private static List<Candidate> emoji(String word) {
+    String start = Emoji.all().containsKey(word.substring(1)) ? word + ":" : word;
     return Emoji.all().entrySet().stream()
-        .filter(entry -> (":" + entry.getKey() + ":").startsWith(word))
+        .filter(entry -> (":" + entry.getKey() + ":").startsWith(start))
         .limit(CANDIDATES_MAX)
         .map(entry -> {
           String value = ":" + entry.getKey() + ":";
@@ -107,8 +108,12 @@ record Completion(
     };
   }
 
-  /// Returns the rooms in which the name, or any word of the title, starts with `sought`.
+  /// Returns the rooms in which the name, or any word of the title, starts with `sought`. A name
+  /// that is typed in full is the only candidate.
   private List<Candidate> rooms(String sought) {
+    if (rooms.contains("#" + sought)) {
+      return List.of(candidate("#" + sought, null));
+    }
     return rooms.stream()
         .filter(room ->
             room.startsWith("#" + sought)
@@ -123,8 +128,11 @@ record Completion(
   }
 
   /// Returns the accounts whose name starts with `sought`. If there are none, matches the words of
-  /// real names instead.
+  /// real names instead. A name that is typed in full is the only candidate.
   private List<Candidate> accounts(String prefix, String sought) {
+    if (people.contains(sought) || (!prefix.isEmpty() && NameSyntax.mentionsAll(sought))) {
+      return List.of(candidate(prefix + sought, null));
+    }
     List<Candidate> byName = choices(people.stream().map(prefix::concat), prefix + sought);
     if (!byName.isEmpty()) {
       return byName;

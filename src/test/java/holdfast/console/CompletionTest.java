@@ -16,7 +16,7 @@ class CompletionTest {
     ParsedLine parsed =
         new Completion.WordParser().parse(line, line.length(), Parser.ParseContext.COMPLETE);
     return new Completion(
-            List.of("bob", "bert"),
+            List.of("bob", "bert", "dan", "daniela", "heretic"),
             Map.of("bert", "hubert müller"),
             List.of("#team", "#tea"),
             Map.of("#tea", "Чайная комната"))
@@ -29,6 +29,15 @@ class CompletionTest {
   void commandsAreCompletedOnlyAtStartOfLine() {
     assertEquals(List.of("/search", "/send", "/server", "/sessions"), sorted(offered("/se")));
     assertEquals(List.of(), offered("either/or /j"));
+  }
+
+  @Test
+  void aNameTypedInFullIsNotCompletedToAnother() {
+    assertEquals(List.of("@dan"), offered("ask @dan"));
+    assertEquals(List.of("dan"), offered("/query Dan"));
+    assertEquals(List.of("@here"), offered("lunch @here"));
+    assertEquals(List.of("#tea"), offered("see #tea"));
+    assertEquals(List.of(":smile:"), offered("well :smile"));
   }
 
   @Test

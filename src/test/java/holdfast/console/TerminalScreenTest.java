@@ -8,6 +8,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
+import holdfast.api.TestPayloads;
 import holdfast.client.ClientFixture;
 import holdfast.client.ClientSettings;
 import holdfast.client.FakeCluster;
@@ -162,6 +163,29 @@ class TerminalScreenTest {
     shown.await("unread: #team 1 (1 for you)");
     assertEquals(2, shown.screenText().split("hello", -1).length, shown::screenText);
     assertTrue(shown.toString(StandardCharsets.UTF_8).contains("]9;carol in #team: are you"));
+  }
+
+  @Test
+  void unreadConversationsBeyondTheFirstPageAreCounted() {
+    server.script((peer, request) -> {
+      if (!(request instanceof ClientRequest.Conversations page)) {
+        return false;
+      }
+      boolean isFirst = page.after().isEmpty();
+      OkPayload.Conversation row =
+          TestPayloads.conversation(isFirst ? "#new" : "@zoe", 7, 0, 7, 0, Optional.empty());
+      peer.ok(request, new OkPayload.Conversations(List.of(row), isFirst, Optional.empty()));
+      return true;
+    });
+    // Joining a room reloads the list.
+    String cursor = EventCursor.text(FakeCluster.ID, 1, 0);
+    server
+        .peers()
+        .getLast()
+        .push(
+            TestPayloads.roomEvent(
+                "#new", "joined", "alice", "alice", Optional.empty(), Optional.empty(), cursor));
+    shown.await("@zoe 7");
   }
 
   @Test
