@@ -73,6 +73,18 @@ test('a client that only reads detects a new primary without an event', async ()
   await clock.until(() => bob.state.connection.noPrimarySince === null, 'its end', 5_000);
 });
 
+test('a reader leaves a server that is cut off, but only for one that has a primary', async () => {
+  const { clock, cluster, alice, bob } = await twoPeople();
+  cluster.hasPrimary = false;
+  cluster.server(1).cutOff();
+  await clock.advance(30_000);
+  assert.deepEqual([alice.state.connection.status, alice.state.connection.server.id], ['connected', '1']);
+  cluster.hasPrimary = true;
+  bob.send('are you there?');
+  await clock.until(() => texts(alice).length === 1, 'the message', 5_000);
+  assert.equal(alice.state.connection.noPrimarySince, null);
+});
+
 test('a briefly slow server does not cause a failover', async () => {
   const { clock, cluster, alice } = await twoPeople();
   cluster.server(1).hang();

@@ -20,6 +20,7 @@ function openTab({ name = '', respond = () => 200 } = {}) {
     clearTimeout: clock.clearTimeout,
     Date: { now: () => clock.wall },
     AbortSignal,
+    WebSocket: class {},
     PerformanceObserver: class {
       constructor(notify) {
         tab.progress = () => notify({ getEntries: () => [{ name: MAIN }] });
@@ -28,7 +29,7 @@ function openTab({ name = '', respond = () => 200 } = {}) {
       disconnect() {}
     },
     addEventListener: (_, listener) => (onError = listener),
-    location: { pathname: '/', reload: () => tab.reloads++ },
+    location: { origin: 'http://s1', pathname: '/', reload: () => tab.reloads++ },
     fetch: async url => (tab.requests.push(url), new Response('', { status: respond(url) })),
     document: {
       getElementById: () => app,

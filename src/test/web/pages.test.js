@@ -176,3 +176,45 @@ test('a sender is shown as online, even under the name of a former guest', async
   bob.send('I am another bob');
   await clock.until(() => alice.state.presence.bob, 'the arrival');
 });
+
+test('a reload sends each request once', async () => {
+  const { clock, cluster, alice } = await twoPeople();
+  cluster.requests.length = 0;
+  alice.reload().open(ROOM);
+  await clock.advance(2_000);
+  const types = cluster.requests.map(request => request.type);
+  assert.deepEqual(types, ['HELLO', 'LOGIN', 'HISTORY', 'ROOMS', 'MEMBERS', 'PINS', 'PREFERENCES', 'CONVERSATIONS', 'MENTIONS']);
+});
+
+test('a conversation that was left follows its changes, and opens without a server', async () => {
+  const { clock, browsers, alice, bob, within } = await twoPeople();
+  for (const text of ['one', 'two']) bob.send(text);
+  await clock.advance(500);
+  await within(alice.open('@bob'));
+  await within(bob.edit(1, 'edited'));
+  await within(bob.remove(2));
+  bob.send('three');
+  await clock.advance(500);
+  browsers.alice.goOffline();
+  alice.open(ROOM);
+  assert.deepEqual([alice.state.open.status, texts(alice)], ['ready', ['edited', null, 'three']]);
+  assert.doesNotMatch([...browsers.alice.stored.values(), ...alice.tab.stored.values()].join(), /edited|three/);
+});
+
+test('kept messages are dropped when access is lost, or events were missed', async () => {
+  const { clock, cluster, browsers, alice, bob, within } = await twoPeople();
+  bob.send('secret');
+  await clock.advance(500);
+  alice.close();
+  bob.close();
+  browsers.alice.goOffline();
+  cluster.chat.write('alice', 'DELETE', { conversation: ROOM, seq: 1 });
+  cluster.chat.write('alice', 'KICK', { room: ROOM, username: 'bob' });
+  cluster.push();
+  await clock.advance(600_000);
+  assert.deepEqual(bob.state.kept, []);
+  browsers.alice.goOnline();
+  await clock.advance(5_000);
+  await within(alice.open(ROOM));
+  assert.deepEqual(texts(alice), [null]);
+});

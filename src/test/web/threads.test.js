@@ -159,5 +159,10 @@ test('a conversation marked as unread keeps its read position, and opens at the 
   assert.equal(cluster.chat.conversations.get(ROOM).read.alice, 3);
   await within(alice.open(ROOM));
   assert.equal(alice.state.open.firstUnread, 2);
+  alice.markShown([1, 2]);
+  assert.equal(unread(), 1);
+  alice.markShown([2, 3], { isAtEnd: true });
+  await clock.advance(1_000);
   assert.equal(unread(), 0);
+  assert.deepEqual(alice.state.preferences, {});
 });

@@ -84,6 +84,9 @@ async function run(seed) {
   write(null, 'REGISTER', { username: 'eve', password: 'correct horse' });
   write('alice', 'CREATE_ROOM', { room: '#work' });
   for (const [account, room] of [['eve', ROOM], ['eve', '#work'], ['bob', '#work']]) write(account, 'JOIN_ROOM', { room });
+  // The list is long, and other rooms keep pushing the modelled conversations off its first page.
+  const others = Array.from({ length: seed % 2 === 0 ? 3 : 260 }, (_, i) => `#other-${i}`);
+  for (const room of others) write('alice', 'CREATE_ROOM', { room });
   cluster.chat.conversationsMax = seed % 2 === 0 ? 2 : Infinity;
   cluster.readDelay = () => random(30);
   const devices = [alice, new Browser(clock, cluster, 'phone').open('http://s3')];
@@ -97,7 +100,9 @@ async function run(seed) {
   const drawn = (device, messages) => messages.filter(one => !isIgnored(device.state.preferences, one.sender)).map(one => one.seq);
   const see = (name, seqs) => seqs.forEach(seq => (model.messages[name][seq - 1].isUnseen = false));
   const readTimeline = async (device, name, count = Infinity) => {
-    await within(device.open(name, null, { forThread: true }));
+    await within(device.open(name));
+    while (device.state.open.hasOlder) await within(device.loadOlder());
+    while (device.state.open.hasNewer) await within(device.loadNewer());
     const all = drawn(device, device.state.open.messages);
     const expected = model.drawn(name).filter(one => one.isInTimeline).map(one => one.seq);
     assert.deepEqual(all, expected);
@@ -107,15 +112,14 @@ async function run(seed) {
     model.readThrough(name, shown.at(-1) ?? 0);
   };
   const readThread = async (device, name, root) => {
-    await within(device.open(name, null, { forThread: true }));
+    await within(device.open(name));
     await within(device.openThread(root));
     const shown = drawn(device, device.state.open.thread.messages);
     device.markShown(shown, { inThread: true });
     see(name, shown);
     return shown;
   };
-  // Without an unread mark, reading a thread also moves the read position past its messages that are in the timeline.
-  const isMarked = name => cluster.chat.accounts.get('alice').preferences[`unread.${name}`] !== undefined;
+  // Reading a thread also moves the read position past its messages that are in the timeline.
   const passThread = (name, shown) => {
     const next = model.expected(name).all.map(seq => model.messages[name][seq - 1])
       .find(one => one.isInTimeline && !one.isPassed && !shown.includes(one.seq));
@@ -163,9 +167,9 @@ async function run(seed) {
       reply.isPassed = model.messages[name].every(one => one.isPassed);
     },
     read: (name, device) => readTimeline(device, name),
-    readSome: (name, device) => !isMarked(name) && readTimeline(device, name, 1 + random(model.messages[name].length + 1)),
+    readSome: (name, device) => readTimeline(device, name, 1 + random(model.messages[name].length + 1)),
     readThread: async (name, device, message) => {
-      if (message && !isMarked(name)) passThread(name, await readThread(device, name, (message.root ?? message).seq));
+      if (message) passThread(name, await readThread(device, name, (message.root ?? message).seq));
     },
     mute: (name, device) => within(device.setPreference(`mute.${name}`, toggle(model.muted, name) ? 'on' : null)),
     notifyOfAll: (name, device) =>
@@ -175,13 +179,14 @@ async function run(seed) {
       if (root) write('alice', 'MUTE_THREAD', { conversation: name, seq: root.seq, remove: !toggle(model.mutedThreads, root) });
     },
     ignore: (_, device) => within(device.setPreference('ignore', toggle(model.ignored, 'eve') ? 'eve' : null)),
+    bury: () => others.slice(0, 60).forEach(room => write('alice', 'SEND', { to: room, text: 'newer' })),
     reload: (_, device) => {
       const at = devices.indexOf(device);
       devices[at] = device.reload();
       listen(at);
     },
   };
-  const kinds = [...Object.keys(steps), 'post', 'post', 'reply', 'reply', 'reply'];
+  const kinds = [...Object.keys(steps), 'post', 'post', 'reply', 'reply', 'reply', 'ownReply', 'readSome'];
   const log = [];
   for (let step = 0; step < STEPS; step++) {
     const [kind, name, device] = [pick(kinds), pick(NAMES), pick(devices)];
@@ -233,6 +238,56 @@ test('a truncated unread list is read from the first unread message', async () =
   bob.remove(130);
   await clock.advance(1_000);
   assert.equal(unreadOf(alice.state, ROOM).count, 100);
+});
+
+test('an unread direct message is counted behind 1,000 newer rooms, also while they are busy', async () => {
+  const { clock, cluster, alice } = await twoPeople();
+  const { chat } = cluster;
+  chat.write('bob', 'SEND', { to: '@alice', text: 'can you sign today?' });
+  const rooms = Array.from({ length: 1_000 }, (_, i) => `#room-${i}`);
+  const post = room => chat.write('bob', 'SEND', { to: room, text: 'build passed' });
+  for (const room of rooms) {
+    chat.write('bob', 'CREATE_ROOM', { room });
+    chat.write('alice', 'JOIN_ROOM', { room });
+    post(room);
+  }
+  cluster.latency = 50;
+  const page = alice.reload();
+  for (let i = 0; i < 100; i++) {
+    post(rooms[(i * 37) % rooms.length]);
+    cluster.push();
+    await clock.advance(30);
+  }
+  assert.equal(alertCount(page.state), 1);
+  await clock.advance(3_000);
+  assert.equal(page.state.conversations.filter(one => unreadOf(page.state, one.name).count > 0).length, 1_001);
+});
+
+test('a reply that waited for a connection leaves the messages of that time unread', async () => {
+  const { clock, browsers, alice, bob } = await twoPeople();
+  bob.send('question');
+  await clock.advance(500);
+  alice.markShown([1], { isAtEnd: true });
+  browsers.alice.goOffline();
+  alice.send('answer', { replyTo: 1, inThread: true });
+  bob.send('news');
+  await clock.advance(5_000);
+  browsers.alice.goOnline();
+  await clock.advance(5_000);
+  const page = alice.reload();
+  await clock.advance(1_000);
+  assert.deepEqual(unreadOf(page.state, ROOM).timeline, [2]);
+});
+
+test('after a reload a room opens at its first unread message', async () => {
+  for (const count of [70, 200]) {
+    const { clock, cluster, alice, within } = await twoPeople();
+    for (let i = 0; i < count; i++) cluster.chat.write('bob', 'SEND', { to: ROOM, text: `m${i}` });
+    const page = alice.reload();
+    await within(page.open(ROOM));
+    await clock.advance(1_000);
+    assert.equal(page.state.open.firstUnread, 1);
+  }
 });
 
 test('a mention that was on the screen before it was listed is never unread', async () => {

@@ -290,6 +290,10 @@ export class Chat {
     return { preferences: { ...this.accounts.get(account).preferences } };
   }
 
+  PINS() {
+    return { messages: [] };
+  }
+
   PROFILES() {
     return { profiles: [] };
   }

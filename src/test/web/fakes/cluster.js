@@ -3,7 +3,7 @@ import { Chat } from './chat.js';
 const COMMIT_MS = 3;
 const HOLD_MS = 3_000;
 const HOLD_STEP_MS = 20;
-const READS = new Set(['CONVERSATIONS', 'HISTORY', 'REPLIES', 'MENTIONS', 'PREFERENCES', 'ROOMS', 'MEMBERS', 'USERS', 'UNREACHED', 'PROFILES']);
+const READS = new Set(['CONVERSATIONS', 'HISTORY', 'REPLIES', 'MENTIONS', 'PREFERENCES', 'ROOMS', 'MEMBERS', 'USERS', 'UNREACHED', 'PINS', 'PROFILES']);
 const BEST_EFFORT = new Set(['SEEN', 'PREFERENCE']);
 const BUSY = { code: 'BUSY', message: 'an earlier write must come first', retry: true };
 const NO_PRIMARY = { code: 'NO_PRIMARY', message: 'no primary could be reached', retry: true };
@@ -53,7 +53,7 @@ export class Cluster {
       this.clock.setTimeout(() => {
         const server = this.#at(address);
         if (!browser.isOnline || server.state === 'down' || server.state === 'stopping') reject(new Error('rejected'));
-        else if (server.state === 'up') resolve({ status: this.hasPrimary ? 200 : 503 });
+        else if (server.state === 'up') resolve({ status: server.hasPrimary ? 200 : 503 });
       }, 2 * this.latency);
     });
   }
@@ -84,6 +84,16 @@ class Server {
     this.#held = [];
     this.links.forEach(link => link.drop());
     this.links.clear();
+  }
+
+  get hasPrimary() {
+    return this.cluster.hasPrimary && !this.isCutOff;
+  }
+
+  // Cuts the links to the other servers. Clients can still connect, but get no more events.
+  cutOff() {
+    this.isCutOff = true;
+    this.links.forEach(link => link.emit({ type: 'CLUSTER', payload: { primary: null, servers: this.cluster.list } }));
   }
 
   hang() {
@@ -137,7 +147,7 @@ class Link {
 
   push() {
     this.server.run(() => {
-      if (!this.account) return;
+      if (!this.account || this.server.isCutOff) return;
       const { chat } = this.cluster;
       if (!chat.accounts.get(this.account).tokens.has(this.#token)) {
         this.account = null;
@@ -171,7 +181,7 @@ class Link {
 
   #hello() {
     const { cluster, server } = this;
-    const primary = cluster.hasPrimary ? '1' : undefined;
+    const primary = server.hasPrimary ? '1' : undefined;
     return { server_id: server.id, primary, servers: cluster.list, solo: false, index: String(cluster.chat.index) };
   }
 

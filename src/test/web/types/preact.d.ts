@@ -4,6 +4,7 @@ export function html(element: any): any;
 export function h<T>(type: T, props: PropertiesOf<T>): any;
 export function render(element: any, parent: Element): void;
 export class Component<P = any> {
+    forceUpdate(done?: () => void): void;
   constructor(props?: P);
   props: P;
 }

@@ -7,7 +7,7 @@ globalThis.matchMedia = () => ({ matches: true });
 const { conversationAddress, parseAddress } = await import('../../../main/resources/holdfast/web/ui/address.js');
 const { errorMessage } = await import('../../../main/resources/holdfast/web/core/errors.js');
 const { folded } = await import('../../../main/resources/holdfast/web/ui/folding.js');
-const { formatted, isLong, isOnlyEmoji, marked, plain } = await import('../../../main/resources/holdfast/web/ui/text.js');
+const { excerpt, formatted, isLong, isOnlyEmoji, marked, plain } = await import('../../../main/resources/holdfast/web/ui/text.js');
 const { searchEmoji, withEmoji } = await import('../../../main/resources/holdfast/web/ui/emoji-data.js');
 await (await import('../../../main/resources/holdfast/web/ui/markdown.js')).loadParser();
 
@@ -32,6 +32,14 @@ test('names and searched words are compared without case and accents', () => {
   assert.deepEqual(found('In der Straße, an der STRASSE', 'strasse'), ['Straße', 'STRASSE']);
   assert.deepEqual(found('Łódź, Lo\u0301dz\u0301', '“lodz”*'), ['Łódź', 'Lo\u0301dz\u0301']);
   assert.equal(flat(marked('Don’t <b>', "don't")).map(part => part.values?.[0] ?? part).join(''), 'Don’t <b>');
+});
+
+test('an excerpt is a short, formatted part around the match', () => {
+  const shown = part => (part.markup ? part.markup.replace('$', shown(part.values[0])) : Array.isArray(part) ? part.map(shown).join('') : part);
+  assert.equal(shown(excerpt('the *new plan*\nis in `plan.md`', 'plan')), 'the <strong>new <mark>plan</mark></strong> is in <code><mark>plan</mark>.md</code>');
+  const long = shown(excerpt(`_${'before '.repeat(200)}needle${' after'.repeat(200)}_`, 'needle'));
+  assert.match(long, /^… <em>(before ){1,5}<mark>needle<\/mark>( after){10,30}<\/em> …$/);
+  assert.match(shown(excerpt('👩‍👩‍👧'.repeat(99), 'nothing')), /^(👩‍👩‍👧)+ …$/u);
 });
 
 test('a link ends before the punctuation of its sentence', () => {

@@ -140,6 +140,9 @@ const pageLoader = (() => {
   return {
     watch,
 
+    /** The chat's first WebSocket. It is opened here, so that its handshake overlaps the loading of the scripts. */
+    socket: location.pathname === '/' ? new WebSocket(`${location.origin.replace(/^http/, 'ws')}/ws`) : null,
+
     /** Runs the page's main function, unless a file is missing. */
     start(main) {
       if (hasFailed) return;

@@ -180,14 +180,17 @@ final class WebPageButtonsIT {
     assertThat(reaction("🚀")).hasCount(0);
 
     onMessage("hello alice", "Reply");
-    click("Cancel reply");
-    onMessage("hello alice", "Reply");
-    say("hello yourself");
+    alice.textbox("Reply").fill("hello yourself");
+    alice.button("Send").last().click();
     message(bob, "hello alice").getByRole(AriaRole.LINK, inside("^1 reply")).waitFor();
-    alice.textbox("Reply").waitFor();
+    Locator answer = alice.page().locator(".thread [data-seq]").last();
+    assertThat(answer).containsText("hello yourself");
+    answer.focus();
+    click("Reply");
+    click("Cancel reply");
     click("Close");
 
-    onMessage("hello alice", "Reply in thread");
+    onMessage("hello alice", "Reply");
     alice.page().getByLabel("Also send to the room").check();
     alice.textbox("Reply").fill("hello again");
     click("Send");

@@ -128,7 +128,7 @@ final class WebPageTeamIT {
     send(alice, "Message", "who has the key?");
     bob.log().getByText("who has the key?").hover();
     link(alice, "Back to the list").tap();
-    bob.button("Reply in thread").click();
+    bob.button("Reply").click();
     assertThat(bob.textbox("Reply")).isFocused();
     send(bob, "Reply", "I have it");
     link(alice, "Mentions and replies, 1 unread").waitFor();

@@ -5,7 +5,7 @@ import { Drafts } from './drafts.js';
 import { browserEnvironment } from './environment.js';
 import { Files } from './files.js';
 import { Mentions } from './mentions.js';
-import { fromServer, isInTimeline } from './messages.js';
+import { fromServer, isInTimeline, own } from './messages.js';
 import { Outbox } from './outbox.js';
 import { Profiles } from './profiles.js';
 import { Requests } from './requests.js';
@@ -13,14 +13,14 @@ import { Room } from './room.js';
 import { Servers } from './servers.js';
 import { Session } from './session.js';
 import { INITIAL } from './model.js';
-import { conversationOf, readUpTo, withPreference } from './state.js';
+import { conversationOf, loadedOf, readUpTo, withPreference } from './state.js';
 import { Storage } from './storage.js';
 import { Store } from './store.js';
 import { Sync } from './sync.js';
 import { Thread } from './thread.js';
 import { Timeline } from './timeline.js';
 import { Timers } from './timers.js';
-import { markedUnread, positionAfter, positionOf, unreadMentions, unreadOf } from './unread.js';
+import { firstUnreadSeq, markedUnread, positionAfter, unreadMentions } from './unread.js';
 import { Writes } from './writes.js';
 
 const READ_TIMEOUT_MS = 15_000;
@@ -70,6 +70,15 @@ class Client {
   #typedAt = -Infinity;
   #noticeId = 0;
 
+  // Whether the account's state has been requested since it signed in.
+  #isLoaded = false;
+
+  // The request ids of this tab's replies whose MESSAGE event has not arrived yet.
+  #replies = new Set();
+
+  // The number of unconfirmed changes of each preference.
+  #preferenceWrites = new Map();
+
   // True while a single sign-on replaces the current login. Login rejections are ignored during that time, because the
   // connection still uses the old token.
   #isReplacingLogin = false;
@@ -100,7 +109,12 @@ class Client {
     this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records => this.#writes.resume(records));
     this.#files = new Files(env, this.#store, this.#requests);
     this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read, this.#files);
-    this.#timeline = new Timeline(this.#store, read, name => this.#writes.unsentOf(name));
+    this.#timeline = new Timeline(
+      this.#store,
+      read,
+      name => this.#sync.whenListed(name),
+      name => this.#writes.unsentOf(name),
+    );
     this.#thread = new Thread(this.#store, read, write);
     this.#mentions = new Mentions(this.#store, this.#timers, read, write);
     this.#alerts = new Alerts(env, this.#store);
@@ -280,10 +294,13 @@ class Client {
   #changeAccount(changes) {
     const { connection, servers } = this.state;
     this.#timers.clear();
+    this.#sync.clear();
     this.#profiles.clear();
     this.#mentions.clear();
     this.#alerts.clear();
     this.#readMarks.clear();
+    this.#replies.clear();
+    this.#isLoaded = false;
     this.#files.clearLinks();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
   }
@@ -393,15 +410,14 @@ class Client {
     if (login.reset) {
       this.#session.wrote(null);
       this.#readMarks.clear();
-      this.#store.change({ conversations: [] });
+      this.#store.change({ conversations: [], isListComplete: false });
     }
-    this.#mentions.refresh();
-    Promise.all([
-      this.#sync.load(login),
-      this.#timeline.reload(login.reset),
-      this.#thread.reload(login.reset),
-      this.#room.refresh(),
-    ]).catch(() => {});
+    // Before the first load nothing can be outdated: the requests for an open conversation are still in flight.
+    const reloads = this.#isLoaded
+      ? [this.#timeline.reload(login.reset), this.#thread.reload(login.reset), this.#room.refresh()]
+      : [];
+    this.#isLoaded = true;
+    Promise.all([...reloads, this.#sync.load(login), this.#mentions.load()]).catch(() => {});
   }
 
   #onEvent(type, event) {
@@ -413,6 +429,13 @@ class Client {
       return this.#showConnection(this.state.connection.status, this.state.connection.server, event.solo === true);
     }
     if (type === 'PROFILE') return this.#profiles.refresh([event.username]);
+    // An unconfirmed change is newer than the value in the event.
+    if (type === 'PREFERENCE' && this.#preferenceWrites.has(event.name)) return;
+    // Other messages may have arrived while a reply was on its way, or was waiting for a connection.
+    if (type === 'MESSAGE' && this.#replies.delete(event.request_id)) this.#keepUnread(event.conversation);
+    // The user has read on another device. Servers on release 1.1 do not report which mentions were seen there.
+    const isOwnRead = type === 'READ' && event.username === this.state.me;
+    if (isOwnRead && event.seq !== this.#readMarks.get(event.conversation)) this.#mentions.refreshIfUnread();
     this.#sync.onEvent(type, event);
     this.#mentions.onEvent(type, event);
     this.#alerts.onEvent(type, event);
@@ -426,26 +449,18 @@ class Client {
 
   // ---- reading
 
-  loadMoreConversations() {
-    return this.#sync.loadMoreConversations();
-  }
-
   // Opens a conversation. Errors from loading the room's details are ignored, because the HISTORY request reports the
   // same problem.
-  //
-  // Opening normally undoes "Mark as unread". With `forThread` it does not, because the thread panel may hide the
-  // messages that were marked.
-  async open(name, seq = null, { forThread = false } = {}) {
+  async open(name, seq = null) {
     const isShown = this.#timeline.open(name, seq);
     this.#room.load().catch(() => {});
-    if (!forThread) this.clearUnreadMark(name);
     await isShown;
   }
 
   // Resolves to the seq of the thread's root if message `seq` is a reply that appears only in its thread. Resolves to
   // null if the message appears in the timeline.
   async threadOf(name, seq) {
-    if (!name.startsWith('#')) return null;
+    if (!name.startsWith('#') || loadedOf(this.state, name)?.messages.some(one => one.seq === seq)) return null;
     const { messages } = await this.request('HISTORY', { conversation: name, before: seq + 1, limit: 1 });
     const message = messages.map(fromServer).find(one => one.seq === seq);
     return message && !isInTimeline(name, message) ? message.root : null;
@@ -502,14 +517,24 @@ class Client {
     this.#mentions.onShown(open.name, seqs);
     if (position === null) return;
     this.markRead(position);
-    if (!inThread && !open.keepsMark) this.clearUnreadMark(open.name);
+    if (!open.keepsMark) this.#advanceUnreadMark(open.name, position);
+  }
+
+  // Moves a conversation's unread mark past `position`, and removes it once the servers' read position says the same.
+  #advanceUnreadMark(name, position) {
+    const mark = markedUnread(this.state.preferences, name);
+    if (mark === null) return;
+    // An unsent reply will move the servers' position, so the mark is still needed.
+    if (position >= conversationOf(this.state, name)?.readSeq && !own(this.state.unsent, name))
+      this.clearUnreadMark(name);
+    else if (position >= mark) this.setPreference(`unread.${name}`, String(position + 1)).catch(() => {});
   }
 
   // Marks everything in the mentions list as read.
   markAllSeen() {
     for (const { conversation, message } of unreadMentions(this.state).filter(item => item.isUntracked)) {
       this.markRead(message.seq, conversation);
-      this.clearUnreadMark(conversation);
+      this.#advanceUnreadMark(conversation, message.seq);
     }
     return this.#mentions.markAllSeen();
   }
@@ -553,8 +578,8 @@ class Client {
     return this.#files.local(id);
   }
 
-  loadMembers() {
-    return this.#room.loadMembers();
+  loadMembers(isMore = false) {
+    return this.#room.loadMembers(isMore);
   }
 
   loadPins() {
@@ -580,27 +605,26 @@ class Client {
     text,
     { replyTo = null, isBroadcast = false, attachments = [], inThread = false, to = this.state.open.name } = {},
   ) {
-    const staysInThread = !isInTimeline(to, { replyTo, isBroadcast });
-    if (inThread || staysInThread) this.#keepUnread(to);
+    // A user who answers a message while catching up stays at that message.
+    const isAnswer = inThread || replyTo !== null;
+    const keepsPlace =
+      isAnswer && (!isInTimeline(to, { replyTo, isBroadcast }) || firstUnreadSeq(this.state, to) !== null);
+    if (isAnswer) this.#keepUnread(to);
     else this.clearUnreadMark(to);
-    this.#writes.send(to, text, { replyTo, isBroadcast, attachments });
+    const requestId = this.#writes.send(to, text, { replyTo, isBroadcast, attachments });
+    if (isAnswer) this.#replies.add(requestId);
     this.#typedAt = -Infinity;
     if (to !== this.state.open?.name) return;
     if (inThread) await this.#thread.showNewest();
-    else if (!staysInThread) await this.#timeline.showNewest();
+    else if (!keepsPlace) await this.#timeline.showNewest();
   }
 
-  // Keeps the timeline's unread messages unread when the user replies in a thread. Every SEND moves the sender's read
-  // position to the end of the conversation, which would mark those messages as read. This method therefore applies
-  // "Mark as unread" to the first of them.
+  // Keeps the timeline's unread messages unread when the user replies. Every SEND moves the sender's read position to
+  // the end of the conversation, so this method sets the unread mark on the first of them.
   #keepUnread(name) {
-    const { preferences } = this.state;
-    const unread = unreadOf(this.state, name);
-    if (unread.timeline.length === 0 && !unread.isTruncated) return;
-    const from = unread.isTruncated
-      ? positionOf(conversationOf(this.state, name), preferences) + 1
-      : unread.timeline[0];
-    if (from !== markedUnread(preferences, name)) this.setPreference(`unread.${name}`, String(from)).catch(() => {});
+    const from = firstUnreadSeq(this.state, name);
+    if (from !== null && from < (markedUnread(this.state.preferences, name) ?? Infinity))
+      this.setPreference(`unread.${name}`, String(from)).catch(() => {});
   }
 
   async retry(key) {
@@ -662,10 +686,17 @@ class Client {
   // the response to a concurrent read may have restored the old value.
   async setPreference(name, value) {
     const show = () => this.#store.set(withPreference(this.state, name, value));
+    const count = step => {
+      const writes = (this.#preferenceWrites.get(name) ?? 0) + step;
+      if (writes === 0) this.#preferenceWrites.delete(name);
+      else this.#preferenceWrites.set(name, writes);
+    };
+    const before = this.state;
     show();
-    await this.#writes.write('SET_PREFERENCE', { name, value: value ?? undefined });
-    show();
-    this.#sync.onPreferenceChanged(name);
+    count(1);
+    await this.#writes.write('SET_PREFERENCE', { name, value: value ?? undefined }).finally(() => count(-1));
+    if (!this.#preferenceWrites.has(name)) show();
+    this.#sync.onPreferencesChanged(before, withPreference(before, name, value).preferences);
   }
 
   // Sets `name`, `face` (the avatar) or both. An empty string removes the value.

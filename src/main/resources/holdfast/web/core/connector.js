@@ -1,4 +1,4 @@
-import { Connection } from './socket.js';
+import { Connection, isUsable } from './socket.js';
 
 // The HELLO timeout is HELLO_TIMEOUT_MS plus the time for HELLO_ROUND_TRIPS round trips, because round trips can be
 // slow on mobile networks.
@@ -13,8 +13,8 @@ const LOGIN_TIMEOUT_MS = 6_000;
 // keeps responding for up to 2 s.
 const DRAIN_TIMEOUT_MS = 1_500;
 
-// How often to poll a server that had no primary when the client connected. Polling is necessary because CLUSTER events
-// only report changes, and only to signed-in clients.
+// How often to poll a server that has no primary. Polling is necessary because CLUSTER events only report changes, and
+// only to signed-in clients. If the first poll finds no primary either, the client looks for a server that has one.
 const PRIMARY_POLL_INTERVAL_MS = 2_000;
 
 // The idle timeout requested in HELLO: the server closes a connection that is silent for this long. It is generous
@@ -30,6 +30,7 @@ const LOST = 'lost'; // There is no connection.
 const SILENT = 'silent'; // The current server is unresponsive. If it responds again, the search is cancelled.
 const SHUTTING_DOWN = 'shutting down'; // The server is shutting down, but still serves this client.
 const MOVE = 'move'; // The server cannot handle requests.
+const NO_PRIMARY = 'no primary'; // The server may be cut off from a working majority. It stays in use meanwhile.
 
 // After this many consecutive failed WebSocket handshakes, the client asks the server why it rejects them. One failure
 // is not enough, because the server may simply have crashed after it was probed.
@@ -45,6 +46,9 @@ export class Connector {
 
   // Number of consecutive connections that closed before they opened.
   #rejections = 0;
+
+  // The connection that is being polled for a primary, or null.
+  #polled = null;
 
   // When the previous connection last received a frame.
   #lastFrameAt = 0;
@@ -67,7 +71,7 @@ export class Connector {
   }
 
   start() {
-    this.#startSearch(LOST);
+    this.#startSearch(LOST, this.#env.firstSocket);
   }
 
   // Drops the connection and connects again, for example after the account has changed.
@@ -87,7 +91,9 @@ export class Connector {
     this.connection?.check();
   }
 
-  #startSearch(reason) {
+  // `early` is an unused socket to the page's own server. The search takes it if it finds that server first.
+  #startSearch(reason, early = null) {
+    if (this.#search?.reason === NO_PRIMARY) this.#cancelSearch();
     const connection = this.connection;
     if (connection && reason !== LOST) this.#servers.failed(connection.address, connection.server?.server_id);
     if (this.#search) {
@@ -97,8 +103,8 @@ export class Connector {
       return;
     }
     this.#search = { abort: new AbortController(), reason };
-    if (reason !== SHUTTING_DOWN) this.#listener.onSearching();
-    this.#run(this.#search);
+    if (reason !== SHUTTING_DOWN && reason !== NO_PRIMARY) this.#listener.onSearching();
+    this.#run(this.#search, early);
   }
 
   #cancelSearch() {
@@ -106,12 +112,15 @@ export class Connector {
     this.#search = null;
   }
 
-  async #run(search) {
+  async #run(search, early) {
     const { signal } = search.abort;
     while (!signal.aborted) {
-      const address = await this.#servers.find(signal, search.reason !== MOVE);
+      const address = await this.#servers.find(signal, search.reason !== MOVE && search.reason !== NO_PRIMARY);
+      const isEarlyUsable = early && address === this.#env.origin && isUsable(early);
+      if (!isEarlyUsable) early?.close();
       if (!address) return;
-      const connection = new Connection(this.#env, address, this.#servers.roundTrip);
+      const connection = new Connection(this.#env, address, this.#servers.roundTrip, isEarlyUsable ? early : undefined);
+      early = null;
       const stop = () => connection.close();
       signal.addEventListener('abort', stop);
       const result = await this.#handshake(connection, search);
@@ -135,8 +144,12 @@ export class Connector {
 
   // Performs HELLO and LOGIN. Resolves with {login} if the connection is usable, or with null otherwise.
   async #handshake(connection, search) {
-    const hello = await this.#hello(connection);
-    if (!hello?.payload) return null;
+    const greeting = this.#hello(connection);
+    // LOGIN follows without waiting for the response, unless something must happen in between.
+    const mayLogIn = search.reason === LOST && this.#session.token && !this.#session.hasTokensToRevoke;
+    const login = mayLogIn ? this.#logIn(connection) : null;
+    const hello = await greeting;
+    if (!hello?.payload || (search.reason === NO_PRIMARY && hello.payload.primary == null)) return null;
     const { server_id: serverId, servers, solo, primary, guests, sso } = hello.payload;
     this.#servers.learn(servers, connection.address, serverId);
     connection.server = this.#servers.byId(serverId) ?? { server_id: serverId };
@@ -144,6 +157,7 @@ export class Connector {
     connection.hasPrimary = primary != null;
     connection.allowsGuests = guests === true;
     connection.sso = sso ?? null;
+    if (login) return login;
     if (search.reason === SHUTTING_DOWN) await this.#drain();
     await this.#session.revokeTokens(connection);
     return this.#session.token ? this.#logIn(connection) : { login: null };
@@ -154,15 +168,28 @@ export class Connector {
     return connection.call('HELLO', { client: this.#env.client, silence_max_ms: SILENCE_MAX_MS }, {}, timeoutMs);
   }
 
+  // A server without a primary receives no new messages, and a user who only reads would get no error.
   async #awaitPrimary(connection) {
-    while (!connection.hasPrimary) {
+    if (this.#polled === connection) return;
+    this.#polled = connection;
+    const isWaiting = () => this.connection === connection && !connection.hasPrimary;
+    while (isWaiting()) {
       await new Promise(resolve => this.#env.setTimeout(resolve, PRIMARY_POLL_INTERVAL_MS));
-      if (this.connection !== connection) return;
-      const hello = await this.#hello(connection);
-      if (hello?.payload?.primary == null || this.connection !== connection) continue;
-      connection.hasPrimary = true;
-      this.#listener.onEvent('CLUSTER', hello.payload);
+      const hello = isWaiting() ? await this.#hello(connection) : null;
+      if (!hello?.payload || !isWaiting()) continue;
+      if (hello.payload.primary != null) this.#onEvent(connection, 'CLUSTER', hello.payload);
+      else if (!this.#search) this.#startSearch(NO_PRIMARY);
     }
+    if (this.#polled === connection) this.#polled = null;
+  }
+
+  #onEvent(connection, type, payload) {
+    if (type === 'CLUSTER') {
+      connection.hasPrimary = payload.primary != null;
+      if (!connection.hasPrimary) this.#awaitPrimary(connection);
+      else if (this.#search?.reason === NO_PRIMARY) this.#cancelSearch();
+    }
+    this.#listener.onEvent(type, payload);
   }
 
   async #logIn(connection) {
@@ -199,7 +226,7 @@ export class Connector {
     this.#servers.succeeded(connection.address);
     this.#listener.onConnected(connection, login);
     connection.listen({
-      onEvent: (type, payload) => this.#listener.onEvent(type, payload),
+      onEvent: (type, payload) => this.#onEvent(connection, type, payload),
       onError: error => this.#onError(error),
       onSilent: () => this.#startSearch(SILENT),
       onRecovered: () => this.#onRecovered(),

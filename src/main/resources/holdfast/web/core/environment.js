@@ -10,6 +10,8 @@ export function browserEnvironment() {
     origin: location.origin,
     fetch: (address, options) => fetch(address, options),
     WebSocket,
+    // A socket to `origin` that is already connecting, if any.
+    firstSocket: pageLoader.socket,
     storage: () => localStorage,
     tabStorage: () => sessionStorage,
     blobs: blobStore(),

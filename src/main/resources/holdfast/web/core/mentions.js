@@ -3,7 +3,7 @@
 import { fromServer, isFor } from './messages.js';
 
 const PAGE = 50;
-const LISTED_MAX = 1_000;
+const UNREAD_MAX = 1_000; // More than the servers keep.
 const SEQS_MAX = 64; // Per MARK_SEEN request.
 const REFRESH_DELAY_MS = 200;
 const SCREENS_MAX = 20;
@@ -42,7 +42,7 @@ export class Mentions {
   }
 
   refresh() {
-    this.#timers.once('mentions', REFRESH_DELAY_MS, () => this.#load());
+    this.#timers.once('mentions', REFRESH_DELAY_MS, () => this.load());
   }
 
   // Reloads the list if it has unread items, because the user may have seen them on another device without this client
@@ -52,14 +52,13 @@ export class Mentions {
   }
 
   loadMore() {
-    this.#wanted = Math.min(LISTED_MAX, this.#wanted + PAGE);
-    return this.#load();
+    this.#wanted += PAGE;
+    return this.load();
   }
 
   onEvent(type, event) {
     const { me } = this.#store.state;
     if (type === 'MESSAGE' && isFor(fromServer(event), me)) this.refresh();
-    if (type === 'READ' && event.username === me) this.refreshIfUnread();
     if (type === 'SEEN') this.refresh();
     if (type === 'ROOM' && event.username === me) {
       // Forget which of this room's messages were displayed, because another room may now reuse its name.
@@ -108,7 +107,7 @@ export class Mentions {
     return this.#items.filter(item => item.conversation === conversation && seqs.includes(item.message.seq));
   }
 
-  async #load() {
+  async load() {
     const round = ++this.#round;
     // Remember the mentions that are being marked as seen. The response to this load may still list them as unseen,
     // even if it arrives after their MARK_SEEN is confirmed.
@@ -119,7 +118,7 @@ export class Mentions {
       // Also load the unread mentions beyond the newest page. The user may see those messages while scrolling through a
       // room, and they can be marked as seen only if they are in the list.
       const isComplete = newest.found.filter(item => item.unread).length >= newest.unread;
-      const older = isComplete ? [] : (await this.#list(LISTED_MAX, true)).found;
+      const older = isComplete ? [] : (await this.#list(UNREAD_MAX, true)).found;
       if (round === this.#round) this.#showLoaded([...newest.found, ...older], newest.more, seenBefore);
     } catch ({ code, message }) {
       if (round === this.#round) this.#show({ isLoaded: true, error: { code, message } });
@@ -135,7 +134,7 @@ export class Mentions {
       page = await this.#read('MENTIONS', { unread: onlyUnread, before: page.next, limit: PAGE });
       found.push(...page.messages);
     }
-    return { found, more: page.more && found.length < LISTED_MAX, unread: page.unread };
+    return { found, more: page.more, unread: page.unread };
   }
 
   #showLoaded(found, more, seenBefore) {

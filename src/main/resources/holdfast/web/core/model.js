@@ -37,7 +37,8 @@ export const INITIAL = {
   servers: [],
   /** @type {Conversation[]} */
   conversations: [],
-  moreConversations: false,
+  // Whether all pages of `conversations` have been loaded.
+  isListComplete: false,
   /** @type {string[]} */
   invitedTo: [],
   // The titles of rooms that are not in `conversations`, by room name. The value is '' if a room has no title.
@@ -54,6 +55,8 @@ export const INITIAL = {
   unreached: {},
   /** @type {Open} */
   open: null,
+  /** @type {Open[]} The conversations that were open last, most recent first. Events keep them up to date. */
+  kept: [],
   /** @type {{ items: Mention[], more: boolean, isLoaded: boolean, error: object }} */
   mentions: { items: [], more: false, isLoaded: false, error: null },
   /** @type {Record<string, boolean>} */
@@ -85,6 +88,8 @@ export function opened(name, visit) {
     hasOlder: false,
     hasNewer: false,
     isLoading: true,
+    // True while the messages are being reloaded, because events were missed.
+    isStale: false,
     firstUnread: null,
     unreadSince: null,
     // True if the user chose "Mark as unread" since opening this conversation. Reading then does not clear the mark.
@@ -92,6 +97,9 @@ export function opened(name, visit) {
     /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number }} */
     room: null,
     members: null,
+    hasMoreMembers: false,
+    /** @type {string[]} The invited users. Only moderators get them, together with `members`. */
+    invited: [],
     /** @type {string[]} */
     typing: [],
     /** @type {Message[]} */

@@ -2,7 +2,8 @@
 import { fromServer } from './messages.js';
 
 const MEMBERS_PAGE = 200;
-const MEMBERS_MAX = 2_000;
+// Members are loaded in steps of this many.
+const MEMBERS_STEP = 2_000;
 
 const FIRST_CHARACTERS = '0123456789abcdefghijklmnopqrstuvwxyz';
 const NAME_CHARACTERS = '-.0123456789_abcdefghijklmnopqrstuvwxyz';
@@ -20,6 +21,10 @@ export class Room {
   }
 
   async load() {
+    await Promise.all([this.#loadDetails(), this.loadPins()]);
+  }
+
+  async #loadDetails() {
     const { me, open } = this.#store.state;
     if (!open?.name.startsWith('#')) return;
     const [
@@ -42,19 +47,25 @@ export class Room {
   // Reloads the room details that are currently shown.
   async refresh() {
     const { open } = this.#store.state;
-    await Promise.all([this.load(), open?.members && this.loadMembers(), open?.pins && this.loadPins()]);
+    await Promise.all([this.load(), open?.members && this.loadMembers()]);
   }
 
-  async loadMembers() {
-    const name = this.#store.state.open?.name;
-    if (!name?.startsWith('#')) return;
+  // Loads as many members as were loaded before, and with `isMore` another step.
+  async loadMembers(isMore = false) {
+    const { open } = this.#store.state;
+    if (!open?.name.startsWith('#')) return;
+    const { name } = open;
+    const wanted = Math.max(MEMBERS_STEP, open.members?.length ?? 0) + (isMore ? MEMBERS_STEP : 0);
     const members = [];
-    for (let more = true; more && members.length < MEMBERS_MAX;) {
+    const invited = [];
+    let more = true;
+    while (more && members.length < wanted) {
       const page = await this.#request('MEMBERS', { room: name, after: members.at(-1)?.username, limit: MEMBERS_PAGE });
       members.push(...page.members);
+      invited.push(...(page.invited ?? []));
       more = page.more;
     }
-    this.#show(name, { members });
+    this.#show(name, { members, invited, hasMoreMembers: more });
   }
 
   async loadPins() {

@@ -66,6 +66,10 @@ export class Session {
     this.isGuest = false;
   }
 
+  get hasTokensToRevoke() {
+    return this.#storage.get('ending')?.length > 0;
+  }
+
   // Revokes the tokens of ended sessions. This method logs in and out with each token, so `connection` must not be
   // logged in yet. Each token stays in storage until a server confirms its revocation, because the user may have signed
   // out while offline.

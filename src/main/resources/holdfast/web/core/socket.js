@@ -17,6 +17,8 @@ const LATE_MS = 800;
 const CONNECTING = 0;
 const OPEN = 1;
 
+export const isUsable = socket => socket.readyState <= OPEN;
+
 // A WebSocket to one server. It detects a dead server with timeouts, because `readyState` stays OPEN for minutes after
 // the peer has vanished.
 export class Connection {
@@ -37,7 +39,7 @@ export class Connection {
   #timerDue;
 
   // `roundTrip` is an initial estimate of the round-trip time, in ms.
-  constructor(env, address, roundTrip) {
+  constructor(env, address, roundTrip, socket = new env.WebSocket(address.replace(/^http/, 'ws') + '/ws')) {
     this.#env = env;
     this.#roundTrips = [roundTrip, roundTrip];
     this.address = address;
@@ -46,8 +48,8 @@ export class Connection {
     this.lastFrameAt = env.now();
     this.index = null;
     this.#lastFrameTick = this.#pingedAt = env.monotonic();
-    this.#socket = new env.WebSocket(address.replace(/^http/, 'ws') + '/ws');
-    this.wasOpen = false;
+    this.#socket = socket;
+    this.wasOpen = socket.readyState === OPEN;
     this.#socket.onopen = () => {
       this.wasOpen = true;
       this.#unsent.forEach(line => this.#socket.send(line));

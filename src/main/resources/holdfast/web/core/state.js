@@ -51,23 +51,37 @@ export function withReply(state, name, message) {
   return { ...state, open: { ...state.open, thread: next } };
 }
 
+/** @type {WeakMap<Conversation[], Map<string, Conversation>>} An index, because every row of the list looks up names. */
+const byName = new WeakMap();
+
 /** @param {State} state */
-export const conversationOf = (state, name) => state.conversations.find(each => each.name === name);
+export function conversationOf({ conversations }, name) {
+  if (!byName.has(conversations)) byName.set(conversations, new Map(conversations.map(each => [each.name, each])));
+  return byName.get(conversations).get(name);
+}
 
 // ---- conversations
 
-// Appends a page of conversations, or replaces all of them if `replacesAll`. Local read positions that no server has
-// confirmed yet are kept.
-/** @param {State} state */
-export function conversationsLoaded(state, items, more, replacesAll, draftOf) {
+// Inserts a page of conversations after those of the earlier pages, whose names are in `earlier`. Local read positions
+// that no server has confirmed yet are kept.
+/** @param {State} state @param {Set<string>} earlier @returns {State} */
+export function conversationsLoaded(state, items, earlier, draftOf) {
   const loaded = items.map(item => {
     const known = conversationOf(state, item.conversation);
     const fresh = fromConversation(item, draftOf(item.conversation));
     return known && known.readSeq > fresh.readSeq ? markedRead(fresh, known.readSeq) : fresh;
   });
   const names = new Set(loaded.map(each => each.name));
-  const before = replacesAll ? [] : state.conversations.filter(each => !names.has(each.name));
-  return { ...state, conversations: [...before, ...loaded], moreConversations: more };
+  const others = state.conversations.filter(each => !names.has(each.name));
+  const place = others.findLastIndex(each => earlier.has(each.name)) + 1;
+  return { ...state, conversations: others.toSpliced(place, 0, ...loaded) };
+}
+
+// Removes conversations that the user has no more access to, together with their kept messages.
+/** @param {State} state @param {(name: string) => boolean} isGone @returns {State} */
+export function withoutConversations(state, isGone) {
+  const without = list => (list.some(each => isGone(each.name)) ? list.filter(each => !isGone(each.name)) : list);
+  return { ...state, conversations: without(state.conversations), kept: without(state.kept) };
 }
 
 /** @param {Conversation} conversation */
@@ -95,9 +109,17 @@ export function withPreference(state, name, value) {
   return { ...state, preferences: value == null ? others : { ...others, [name]: value } };
 }
 
-/** @param {State} state @returns {State} */
-function withoutConversation(state, name) {
-  return { ...state, conversations: state.conversations.filter(each => each.name !== name) };
+// Returns the loaded messages and details of a conversation that is open or kept.
+/** @param {State} state */
+export const loadedOf = ({ open, kept }, name) => (open?.name === name ? open : kept.find(each => each.name === name));
+
+/** @param {State} state @param {(open: Open) => Open} change @returns {State} */
+function changeLoaded(state, name, change) {
+  const loaded = loadedOf(state, name);
+  if (!loaded) return state;
+  return loaded === state.open
+    ? { ...state, open: change(loaded) }
+    : { ...state, kept: state.kept.map(each => (each === loaded ? change(each) : each)) };
 }
 
 // ---- events
@@ -152,8 +174,10 @@ function onMessage(state, event, isWatched) {
   const { conversation: name, seq, sender, time } = event;
   const isOwn = sender === state.me;
   if (isNameReused(conversationOf(state, name), event)) {
-    const fresh = inMessages(withoutConversation(state, name), name, messages =>
-      messages.filter(each => each.seq === null),
+    const fresh = inMessages(
+      withoutConversations(state, each => each === name),
+      name,
+      messages => messages.filter(each => each.seq === null),
     );
     return onMessage(fresh, event, isWatched);
   }
@@ -175,13 +199,17 @@ function onMessage(state, event, isWatched) {
   } else if (known && isOwn) {
     next = readUpTo(state, name, seq);
   }
-  if (next.open?.name !== name) return next;
+  if (!loadedOf(next, name)) return next;
   const startsUnread = isVisible && !isWatched && !isOwn && unreadOf(state, name).timeline.length === 0;
-  next = withReply({ ...next, open: received(next.open, message, startsUnread) }, name, message);
+  next = withReply(
+    changeLoaded(next, name, open => received(open, message, startsUnread)),
+    name,
+    message,
+  );
   return event.root ? inAllMessages(next, name, messages => withReplyCounted(messages, event)) : next;
 }
 
-// Adds an incoming message to the open conversation. With `startsUnread`, the "New since …" divider moves to this
+// Adds an incoming message to an open or kept conversation. With `startsUnread`, the "New since …" divider moves to this
 // message.
 /** @param {Open} open @param {Message} arrived @returns {Open} */
 function received(open, arrived, startsUnread) {
@@ -211,23 +239,19 @@ function received(open, arrived, startsUnread) {
 
 /** @param {State} state @param {(messages: Message[]) => Message[]} edit @returns {State} */
 export function inMessages(state, name, edit) {
-  if (state.open?.name !== name) return state;
-  return { ...state, open: { ...state.open, messages: edit(state.open.messages) } };
+  return changeLoaded(state, name, open => ({ ...open, messages: edit(open.messages) }));
 }
 
-// Changes every copy of the open conversation's messages: in the timeline, the open thread, the quotes and the pins.
+// Changes every copy of a conversation's messages: in the timeline, the open thread, the quotes and the pins.
 /** @param {State} state @param {(messages: Message[]) => Message[]} edit @returns {State} */
 export function inAllMessages(state, name, edit) {
-  if (state.open?.name !== name) return state;
-  const { messages, thread, quoted, pins } = state.open;
-  const open = {
-    ...state.open,
-    messages: edit(messages),
-    thread: thread && { ...thread, messages: edit(thread.messages) },
-    quoted: edit(quoted),
-    pins: pins && edit(pins).filter(pin => !pin.deleted),
-  };
-  return { ...state, open };
+  return changeLoaded(state, name, open => ({
+    ...open,
+    messages: edit(open.messages),
+    thread: open.thread && { ...open.thread, messages: edit(open.thread.messages) },
+    quoted: edit(open.quoted),
+    pins: open.pins && edit(open.pins).filter(pin => !pin.deleted),
+  }));
 }
 
 /** @param {State} state */
@@ -260,17 +284,17 @@ function onRoom(before, event) {
     : (what === 'title' || what === 'posting') && { [what]: event[what] };
   const state = changes ? changeConversation(before, name, each => ({ ...each, ...changes })) : before;
   if (username === state.me && (what === 'left' || what === 'kicked')) {
-    const next = withoutConversation(state, name);
+    const next = withoutConversations(state, each => each === name);
     if (state.open?.name !== name) return next;
     const message = what === 'left' ? 'You have left this room.' : `${event.by} removed you from this room.`;
     return { ...next, open: { ...state.open, status: 'rejected', error: { code: 'NOT_A_MEMBER', message } } };
   }
-  if (state.open?.name !== name || !state.open.room) return state;
-  const room = { ...state.open.room };
+  if (!loadedOf(state, name)?.room) return state;
+  const room = { ...loadedOf(state, name).room };
   if (what === 'topic') room.topic = event.topic;
   if (isPrivacy) room.private = what === 'private';
   if (what === 'role' && username === state.me) room.role = event.role;
-  return { ...state, open: { ...state.open, room } };
+  return changeLoaded(state, name, open => ({ ...open, room }));
 }
 
 /** @param {State} state @returns {State} */

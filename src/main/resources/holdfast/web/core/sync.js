@@ -1,10 +1,21 @@
 import { own } from './messages.js';
 import { INITIAL } from './model.js';
-import { announced, conversationOf, conversationsLoaded, isNameReused, onEvent } from './state.js';
-import { affectsUnread, unreadOf } from './unread.js';
+import {
+  announced,
+  conversationOf,
+  conversationsLoaded,
+  isNameReused,
+  onEvent,
+  withoutConversations,
+  withPreference,
+} from './state.js';
+import { needsUnreadReload, unreadOf } from './unread.js';
 
-const CONVERSATIONS_PAGE = 50;
-const CONVERSATIONS_MAX = 200;
+// Conversations per request. After signing in, the first page is short, and the others wait for LATER_PAGES_DELAY_MS, so
+// that they do not delay the first messages.
+const FIRST_PAGE = 50;
+const PAGE = 200;
+const LATER_PAGES_DELAY_MS = 150;
 const REFRESH_DELAY_MS = 100;
 const PRESENCE_DELAY_MS = 1_000;
 const PRESENCE_REQUESTS_MAX = 20;
@@ -19,7 +30,12 @@ export class Sync {
   #requests;
   #timers;
   #draftOf;
-  #refreshes = 0;
+
+  // The running load of the conversation list, or null. `isOutdated` means that another must follow.
+  #listing = null;
+
+  // Callbacks that wait for the next page of the conversation list.
+  #pageWaiters = [];
 
   // One list per read in flight, holding the events received since that read was sent. The events are applied again
   // after the response, because the response may have been computed before they happened.
@@ -47,62 +63,89 @@ export class Sync {
     }
   }
 
+  // Abandons the running load of the conversation list.
+  clear() {
+    this.#listing = null;
+  }
+
   async load({ announcements = [] }) {
     this.#store.set(announced(this.#store.state, announcements));
-    await Promise.all([this.#readPreferences(), this.#refreshConversations()]);
+    this.clear();
+    await this.#loadConversations(this.#readPreferences());
     await this.#loadPresence();
   }
 
   async loadPreferences() {
-    const before = this.#store.state.preferences;
-    const { preferences } = await this.#readPreferences();
-    const names = Object.keys({ ...before, ...preferences });
-    names.filter(name => before[name] !== preferences[name]).forEach(name => this.onPreferenceChanged(name));
+    const before = this.#store.state;
+    this.onPreferencesChanged(before, (await this.#readPreferences()).preferences);
   }
 
-  onPreferenceChanged(name) {
-    if (affectsUnread(name)) this.#refreshSoon();
+  // Reloads the unread messages if the `preferences` make that necessary. `before` is the state without them.
+  onPreferencesChanged(before, preferences) {
+    if (needsUnreadReload(before, preferences)) this.#refreshSoon();
   }
 
   #readPreferences() {
     return this.read('PREFERENCES', {}, (state, { preferences }) => ({ ...state, preferences }));
   }
 
-  async loadMoreConversations() {
-    const { conversations, moreConversations } = this.#store.state;
-    const after = conversations.at(-1)?.name;
-    if (after && moreConversations) await this.#readConversations({ after, limit: CONVERSATIONS_PAGE });
+  // Resolves once the unread messages of a conversation are known, or the list is known to lack it.
+  async whenListed(name) {
+    const isKnown = state => state.isListComplete || conversationOf(state, name);
+    while (!isKnown(this.#store.state)) await new Promise(resolve => this.#pageWaiters.push(resolve));
   }
 
-  // Reloads the conversation list, in several requests if necessary. Conversations that a response does not include
-  // keep their old state until a later response updates them.
-  async #refreshConversations() {
-    const refresh = ++this.#refreshes;
-    const known = this.#store.state.conversations.length;
-    let range = { after: undefined, limit: Math.min(CONVERSATIONS_MAX, Math.max(CONVERSATIONS_PAGE, known)) };
-    // Stop if a newer refresh has started, because the results of the older refresh may be based on outdated
-    // preferences.
-    const isOutdated = () => refresh !== this.#refreshes && this.#store.state.conversations.length > 0;
-    while (range.limit > 0 && !isOutdated()) {
-      const { conversations, more } = await this.#readConversations(range, isOutdated);
-      range = { after: conversations.at(-1)?.conversation, limit: more ? range.limit - conversations.length : 0 };
+  // Loads every page of the conversation list, because any conversation may be unread. One load runs at a time, so
+  // that frequent changes cannot keep the last pages from loading.
+  async #loadConversations(preferences = null) {
+    if (this.#listing) return void (this.#listing.isOutdated = true);
+    const listing = (this.#listing = { isOutdated: false });
+    try {
+      await this.#readPages(listing, preferences);
+    } finally {
+      if (this.#listing === listing) {
+        this.#listing = null;
+        this.#store.change({ isListComplete: true });
+        this.#onPage();
+        if (listing.isOutdated) this.#refreshSoon();
+      }
     }
   }
 
-  #refreshSoon() {
-    this.#timers.once('conversations', REFRESH_DELAY_MS, () => this.#refreshConversations());
+  async #readPages(listing, preferences) {
+    const before = this.#store.state;
+    const listed = new Set();
+    let range = { after: undefined, limit: before.isListComplete ? PAGE : FIRST_PAGE };
+    while (range) {
+      const [{ conversations, more }] = await Promise.all([this.#readPage(range, listed), preferences]);
+      conversations.forEach(each => listed.add(each.conversation));
+      this.#onPage();
+      const after = more && conversations.at(-1)?.conversation;
+      if (after && range.limit === FIRST_PAGE)
+        await new Promise(resolve => this.#env.setTimeout(resolve, LATER_PAGES_DELAY_MS));
+      if (this.#listing !== listing) return;
+      range = after && { after, limit: PAGE };
+    }
+    // A conversation that got a message in the meantime has moved to a page that was already loaded.
+    const { state } = this.#store;
+    const isGone = name =>
+      !listed.has(name) && conversationOf(state, name)?.lastSeq === conversationOf(before, name)?.lastSeq;
+    this.#store.set(withoutConversations(state, isGone));
   }
 
-  #readConversations(range, isOutdated = () => false) {
-    return this.read('CONVERSATIONS', { ...range, timeline: true }, (state, { conversations, more, invited }) => {
-      if (isOutdated()) return state;
-      const isFirst = range.after === undefined;
-      const replacesAll = isFirst && (!more || conversations.length === range.limit);
-      return {
-        ...conversationsLoaded(state, conversations, more, replacesAll, this.#draftOf),
-        invitedTo: isFirst ? (invited ?? INITIAL.invitedTo) : state.invitedTo,
-      };
-    });
+  #readPage(range, listed) {
+    return this.read('CONVERSATIONS', { ...range, timeline: true }, (state, { conversations, invited }) => ({
+      ...conversationsLoaded(state, conversations, listed, this.#draftOf),
+      invitedTo: range.after === undefined ? (invited ?? INITIAL.invitedTo) : state.invitedTo,
+    }));
+  }
+
+  #onPage() {
+    this.#pageWaiters.splice(0).forEach(resolve => resolve());
+  }
+
+  #refreshSoon() {
+    this.#timers.once('conversations', REFRESH_DELAY_MS, () => this.#loadConversations());
   }
 
   // Reloads presence after a reconnect. PRESENCE events report only changes and are not replayed.
@@ -164,10 +207,12 @@ export class Sync {
 
   // Returns whether the conversation list must be reloaded after this event.
   #isListStale(type, event, me) {
-    const known = conversationOf(this.#store.state, event.conversation);
+    const { state } = this.#store;
+    const known = conversationOf(state, event.conversation);
     if (type === 'MESSAGE') return !known || isNameReused(known, event);
-    if (type === 'MESSAGE_DELETED') return unreadOf(this.#store.state, event.conversation).isTruncated;
-    if (type === 'PREFERENCE') return affectsUnread(event.name);
+    if (type === 'MESSAGE_DELETED') return unreadOf(state, event.conversation).isTruncated;
+    if (type === 'PREFERENCE')
+      return needsUnreadReload(state, withPreference(state, event.name, event.value).preferences);
     return type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change);
   }
 

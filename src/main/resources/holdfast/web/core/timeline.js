@@ -1,12 +1,14 @@
-/** @import { Open } from './model.js' */
+/** @import { Open, State } from './model.js' */
 /** @import { Store } from './store.js' */
-import { trim, fromServer, isInTimeline, merge, sentMessages } from './messages.js';
-import { opened } from './model.js';
+import { trim, fromServer, isInTimeline, merge, sentMessages, withUnsent } from './messages.js';
+import { opened, UNREAD_LISTED_MAX } from './model.js';
 import { conversationOf, inAllMessages } from './state.js';
-import { isIgnored, markedUnread, unreadOf } from './unread.js';
+import { firstUnreadSeq, isIgnored, unreadOf } from './unread.js';
 
 const PAGE = 50;
 const AROUND = 30;
+// The number of conversations that stay in memory after the user has left them.
+const KEPT_MAX = 8;
 
 // Loads the history of the open conversation, page by page. Each opening of a conversation gets a new `visit` number,
 // and responses that belong to an earlier one are ignored.
@@ -14,39 +16,61 @@ export class Timeline {
   #store;
   #read;
   #unsentOf;
+  #whenListed;
   #visits = 0;
 
-  // `read` is Sync.read. `unsentOf(name)` returns the user's unsent messages in a conversation.
+  // `read` and `whenListed` are those of Sync. `unsentOf(name)` returns the user's unsent messages in a conversation.
   /** @param {Store} store */
-  constructor(store, read, unsentOf) {
+  constructor(store, read, whenListed, unsentOf) {
+    this.#whenListed = whenListed;
     this.#store = store;
     this.#read = read;
     this.#unsentOf = unsentOf;
   }
 
-  // Opens a conversation at message `seq` if given, otherwise at the first unread message or at the end.
+  // Opens a conversation at message `seq` if given, otherwise at the first unread message or at the end. Needs no server
+  // if that place is in memory.
   async open(name, seq) {
-    const open = this.#open;
+    const { state } = this.#store;
+    const { open } = state;
     if (open?.name === name && open.status === 'ready' && (!seq || open.messages.some(message => message.seq === seq)))
       return;
     const visit = ++this.#visits;
-    this.#store.change({ open: { ...opened(name, visit), messages: this.#unsentOf(name) } });
-    await this.#load(seq ?? null, markedUnread(this.#store.state.preferences, name));
+    const known = state.kept.find(each => each.name === name);
+    // Without a connection, any messages are better than none.
+    const isUsable = known && (hasPlace(state, known, seq) || state.connection.status !== 'connected');
+    const next = isUsable ? { ...known, visit, firstUnread: null } : opened(name, visit);
+    this.#replace({ ...next, messages: withUnsent(next.messages, this.#unsentOf(name)) });
+    if (isUsable) this.#markUnread(visit);
+    else await this.#load(seq ?? null);
   }
 
   close() {
-    this.#store.change({ open: null });
+    this.#replace(null);
   }
 
-  // Reloads the history, for example after a long disconnection. `isReset` means that the loaded messages are invalid.
+  // Replaces the open conversation, and keeps the previous one in memory.
+  /** @param {Open} next */
+  #replace(next) {
+    const { open, kept } = this.#store.state;
+    const left = open?.status === 'ready' && !open.isStale ? [toKept(open)] : [];
+    this.#store.change({
+      open: next,
+      kept: [...left, ...kept].filter(each => each.name !== next?.name).slice(0, KEPT_MAX),
+    });
+  }
+
+  // Reloads the history after events were missed, for example in a long disconnection. `isReset` means that the loaded
+  // messages are invalid.
   async reload(isReset) {
+    this.#store.change({ kept: [] });
     const open = this.#open;
     if (!open) return;
     const sent = sentMessages(open.messages);
     const place = open.isReadingBack && !isReset ? (sent[Math.floor(sent.length / 2)]?.seq ?? null) : null;
     // Drop the cached quoted messages, because they may have been edited or deleted in the meantime. The UI reloads
     // those that it still shows.
-    this.#change(open.visit, { quoted: [] });
+    this.#change(open.visit, { quoted: [], isStale: true });
     if (isReset)
       this.#change(open.visit, { messages: this.#unsentOf(open.name), firstUnread: null, unreadSince: null });
     await this.#load(place);
@@ -119,40 +143,63 @@ export class Timeline {
     if (open?.visit === visit) this.#store.change({ open: { ...open, ...changes } });
   }
 
-  // Loads the first page: around message `seq`, or near the end if `seq` is null. `marked` is the seq at which the user
-  // chose "Mark as unread", if any.
-  async #load(seq, marked = null) {
-    const { name, visit } = this.#open;
-    const { readSeq = 0 } = conversationOf(this.#store.state, name) ?? {};
-    const isMarked = marked !== null && marked <= readSeq;
-    const unread = unreadOf(this.#store.state, name);
-    // If there are many unread messages, start at the first one instead of at the end.
-    const middle = seq ?? (unread.isTruncated ? (isMarked ? marked : readSeq + 1) : null);
-    if (isMarked) this.#change(visit, { firstUnread: marked, unreadSince: null });
+  // Loads the first page: around message `seq`, or else from the first unread message or near the end.
+  async #load(seq) {
+    const open = this.#open;
+    const { name, visit } = open;
     this.#change(visit, { isLoading: true });
     try {
-      if (middle === null) await this.#history(this.#open, { limit: PAGE + unread.timeline.length }, toEnd);
-      else await this.#loadAround(middle);
-      this.#change(visit, { status: 'ready', error: null, isLoading: false });
+      if (seq !== null) await Promise.all([this.#loadAround(open, seq), this.#whenListed(name)]);
+      else if (conversationOf(this.#store.state, name)) await this.#loadUnread(open);
+      else await this.#loadUnlisted(open);
+      this.#change(visit, { status: 'ready', error: null, isLoading: false, isStale: false });
       this.#markUnread(visit);
     } catch ({ code, message }) {
       this.#change(visit, { status: 'rejected', error: { code, message }, isLoading: false });
     }
   }
 
-  async #loadAround(seq) {
-    const open = this.#open;
-    await this.#history(open, { before: seq, limit: AROUND }, (now, loaded, more) => ({
-      messages: merge(unsentMessages(now), loaded),
-      hasOlder: more,
-      hasNewer: true,
-      isReadingBack: true,
-    }));
-    await this.#history(open, { after: seq - 1, limit: PAGE }, (now, loaded, more) => ({
-      messages: merge(now.messages, loaded),
-      hasNewer: more,
-      isReadingBack: more,
-    }));
+  // If there are many unread messages, starts at the first one instead of at the end.
+  #loadUnread(open) {
+    const { state } = this.#store;
+    const unread = unreadOf(state, open.name);
+    return unread.isTruncated
+      ? this.#loadAround(open, firstUnreadSeq(state, open.name))
+      : this.#history(open, { limit: PAGE + unread.timeline.length }, toEnd);
+  }
+
+  // Loads a conversation whose unread messages are not known yet, as after a reload of the page. Instead of waiting for
+  // the list, it asks for enough messages to include them in most cases.
+  async #loadUnlisted(open) {
+    const { name, visit } = open;
+    await Promise.all([this.#history(open, { limit: PAGE + UNREAD_LISTED_MAX }, toEnd), this.#whenListed(name)]);
+    const { state } = this.#store;
+    if (state.open?.visit !== visit) return;
+    if (!hasPlace(state, state.open, null)) return this.#loadUnread(open);
+    const first = firstUnreadSeq(state, name) ?? Infinity;
+    const surplus = sentMessages(state.open.messages).filter(message => message.seq < first).length - PAGE;
+    if (surplus > 0) this.#change(visit, { messages: state.open.messages.slice(surplus), hasOlder: true });
+  }
+
+  // Requests the messages before and after `seq` together. The first response replaces the loaded messages.
+  async #loadAround(open, seq) {
+    let isReplaced = false;
+    const withPage = (now, loaded) => {
+      const base = isReplaced ? now : { messages: unsentMessages(now), hasNewer: true, isReadingBack: true };
+      isReplaced = true;
+      return { ...base, messages: merge(base.messages, loaded) };
+    };
+    await Promise.all([
+      this.#history(open, { before: seq, limit: AROUND }, (now, loaded, more) => ({
+        ...withPage(now, loaded),
+        hasOlder: more,
+      })),
+      this.#history(open, { after: seq - 1, limit: PAGE }, (now, loaded, more) => ({
+        ...withPage(now, loaded),
+        hasNewer: more,
+        isReadingBack: more,
+      })),
+    ]);
   }
 
   async #page(open, range, apply) {
@@ -191,14 +238,30 @@ export class Timeline {
     const open = this.#open;
     if (open?.visit !== visit || open.firstUnread) return;
     const { state } = this.#store;
-    const unread = unreadOf(state, open.name);
-    if (unread.timeline.length === 0 && !unread.isTruncated) return;
-    const { readSeq } = conversationOf(state, open.name);
+    const from = firstUnreadSeq(state, open.name) ?? Infinity;
+    const isMarked = from <= conversationOf(state, open.name)?.readSeq;
     const first = open.messages.find(
-      ({ seq, sender }) => seq > readSeq && sender !== state.me && !isIgnored(state.preferences, sender),
+      ({ seq, sender }) => seq >= from && (isMarked || sender !== state.me) && !isIgnored(state.preferences, sender),
     );
     if (first) this.#change(visit, { firstUnread: first.seq, unreadSince: first.time });
   }
+}
+
+// Returns whether the loaded messages include the place at which a conversation opens.
+/** @param {State} state @param {Open} loaded */
+function hasPlace(state, { name, messages, hasOlder, hasNewer }, seq) {
+  if (seq) return messages.some(message => message.seq === seq);
+  const first = firstUnreadSeq(state, name);
+  if (first === null) return !hasNewer;
+  const sent = sentMessages(messages);
+  return (!hasOlder || sent[0]?.seq <= first) && (!hasNewer || sent.at(-1)?.seq >= first);
+}
+
+// Returns what stays in memory of a conversation that the user leaves.
+/** @param {Open} open @returns {Open} */
+function toKept({ name, visit, messages, hasOlder, hasNewer, room, pins, quoted }) {
+  const loaded = { messages, hasOlder, hasNewer, room, pins, quoted };
+  return { ...opened(name, visit), ...loaded, status: 'ready', isLoading: false, isReadingBack: hasNewer };
 }
 
 const unsentMessages = open => open.messages.filter(message => message.seq === null);

@@ -30,10 +30,20 @@ export const wantsAll = (preferences, name) => !name.startsWith('#') || preferen
 // Returns the `seq` from which the user has marked a conversation as unread, or null.
 export const markedUnread = (preferences, name) => Number(preferences[`unread.${name}`]) || null;
 
-// Returns whether a preference affects which unread messages the servers list.
-export const affectsUnread = preference => preference === 'ignore' || preference.startsWith('unread.');
+// Returns whether a change of the preferences makes messages unread that the servers have not listed. That is not so if
+// an unread mark advances, or only holds the position.
+/** @param {State} state The state before the change. */
+export function needsUnreadReload({ conversations, preferences: before, isListComplete }, after) {
+  const movesBack = one => positionOf(one, after) < positionOf(one, before);
+  const isNewMark = name => name.startsWith('unread.') && after[name] !== before[name];
+  return (
+    before.ignore !== after.ignore ||
+    (isListComplete ? conversations.some(movesBack) : Object.keys(after).some(isNewMark))
+  );
+}
 
-// Returns the read position. If the user chose "Mark as unread", it is moved back to before the marked message.
+// Returns the read position. If the conversation has an unread mark, the position is before the marked message. The
+// servers' position never moves back, so "Mark as unread" and replies set that mark, and reading advances it.
 /** @param {Conversation} conversation */
 export const positionOf = ({ name, readSeq }, preferences) =>
   Math.min(readSeq, (markedUnread(preferences, name) ?? Infinity) - 1);
@@ -46,6 +56,18 @@ export const alertCount = state => [...byConversation(state).values()].reduce((s
 
 /** @param {State} state */
 export const unreadMentions = state => [...byConversation(state).values()].flatMap(one => one.mentions);
+
+// Returns the seq from which a conversation's timeline is unread, or null if it is read.
+/** @param {State} state */
+export function firstUnreadSeq(state, name) {
+  const { timeline, isTruncated } = unreadOf(state, name);
+  return isTruncated
+    ? positionOf(
+        state.conversations.find(one => one.name === name),
+        state.preferences,
+      ) + 1
+    : (timeline[0] ?? null);
+}
 
 // Returns the seqs of a thread's unread replies, ascending.
 /** @param {State} state */
@@ -120,7 +142,6 @@ export function positionAfter(state, shown, { inThread = false, isAtEnd = false 
     return before((conversation.isEstimated ? rendered : unread.timeline).find(seq => seq > last));
   if (shown.length === 0) return null;
   const above = rendered.findLast(seq => seq < shown[0]) ?? (open.hasOlder ? shown[0] - 1 : 0);
-  const firstUnread = unread.isTruncated ? positionOf(conversation, preferences) + 1 : unread.timeline[0];
-  if (firstUnread <= above) return null;
+  if ((firstUnreadSeq(state, open.name) ?? Infinity) <= above) return null;
   return unread.isTruncated ? last : before(unread.timeline.find(seq => seq > last));
 }

@@ -33,6 +33,7 @@ export class Writes {
       .map(record => fromOutbox(record, this.#store.state.me));
   }
 
+  // Returns the message's request_id.
   send(name, text, { replyTo, isBroadcast, attachments }) {
     if (this.#outbox.records.length >= UNSENT_MAX) {
       throw new RequestError({
@@ -49,7 +50,9 @@ export class Writes {
       broadcast: isBroadcast || undefined,
       files,
     };
-    this.#submit(this.#record('SEND', payload, afterSeq)).catch(() => {});
+    const record = this.#record('SEND', payload, afterSeq);
+    this.#submit(record).catch(() => {});
+    return record.requestId;
   }
 
   // Resolves once a server has confirmed the change.

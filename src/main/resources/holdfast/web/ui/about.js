@@ -13,6 +13,7 @@ import { relativeTime } from './time.js';
 import { Webhooks } from './webhooks.js';
 
 const TOPIC_MAX = 512; // Characters.
+const SMALL_ROOM_MEMBERS_MAX = 32; // Up to this size, "All messages" includes replies (PROTOCOL.md).
 
 export const About = ({
   open,
@@ -39,7 +40,7 @@ function AboutRoom({ open }) {
     ${room?.role === 'owner' && html`<${Title} key=${name} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
     <${Members} open=${open} />
     ${canModerate(room) && html`
-      <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} />
+      <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} invited=${open.invited} />
       <${Bans} name=${name} memberCount=${room.memberCount} />`}
     ${room?.role === 'owner' && html`<${Webhooks} room=${name} />`}
     <section><${ConfirmButton} label="Leave ${title(name)}" question=${room?.private ? 'You need a new invitation to rejoin.' :
@@ -90,9 +91,12 @@ export function Switch({ label, hint, checked, change }) {
 function Mute({ name }) {
   const muted = useChat(state => isMuted(state.preferences, name));
   const all = useChat(state => wantsAll(state.preferences, name));
+  const hint = useChat(state => state.open?.room?.memberCount > SMALL_ROOM_MEMBERS_MAX)
+    ? 'Notifications for every message here, except replies in threads, because this room is large.'
+    : 'Notifications for every message and reply here, not only for mentions.';
   return html`<section><${Switch} label="Mute" hint="No notifications, on all your devices." checked=${muted}
     change=${on => attempt(client.setPreference(`mute.${name}`, on ? 'on' : undefined))} />
-    ${isRoom(name) && !muted && html`<${Switch} label="All messages" hint="Notifications for every message here, not only for mentions."
+    ${isRoom(name) && !muted && html`<${Switch} label="All messages" hint=${hint}
       checked=${all} change=${on => attempt(client.setPreference(`notify.${name}`, on ? 'all' : undefined))} />`}</section>`;
 }
 

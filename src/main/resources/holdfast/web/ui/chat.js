@@ -2,7 +2,7 @@
 
 import { deviceStorage } from '../core/storage.js';
 import { alertCount } from '../core/unread.js';
-import { html, useEffect } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect } from '/lib/preact.js';
 import { client, title, useChat } from './client.js';
 import { conversationAddress, go, threadAddress, WIDE } from './address.js';
 import { Announcement } from './announcement.js';
@@ -35,12 +35,12 @@ function followLink(event) {
 }
 
 /** Opens a conversation. A link that has only the `seq` of a reply is redirected to its thread. */
-async function openConversation({ name, seq, panel }) {
+async function openConversation({ name, seq }) {
   const { hash } = location;
   const root = seq && (await client.threadOf(name, seq).catch(() => null));
   if (location.hash !== hash) return;
   if (root) go(threadAddress(name, root, seq), { replace: true });
-  else client.open(name, seq, { forThread: panel === 'thread' });
+  else client.open(name, seq);
 }
 
 export function Chat({ address }) {
@@ -54,6 +54,10 @@ export function Chat({ address }) {
   useEffect(() => {
     if (page === 'join') askInvitation(code);
     if (page === 'claim') go('#/', { replace: true });
+  }, [page, code]);
+
+  // A layout effect, so that the requests do not wait for the next frame.
+  useLayoutEffect(() => {
     if (['list', 'mentions', 'admin'].includes(page)) client.close();
     if (page !== 'conversation') return;
     deviceStorage.set(LAST_OPEN, name);
@@ -61,7 +65,7 @@ export function Chat({ address }) {
     const isShown =
       open?.name === name && open.status !== 'rejected' && (!seq || open.messages.some(message => message.seq === seq));
     if (!isShown) openConversation(address);
-  }, [page, name, seq, code]);
+  }, [page, name, seq]);
 
   // In a wide window, open the most recent conversation instead of leaving the main area empty.
   useEffect(() => {

@@ -57,10 +57,12 @@ export const ownRoomTitle = name => (conversationOf(client.state, name) ? title(
 
 /** Returns `title(name)`, and loads the title of a room that is not among the conversations. */
 export function useTitle(name) {
-  const isListed = useChat(state => !name || !isRoom(name) || conversationOf(state, name) !== undefined);
+  const isMissing = useChat(
+    state => Boolean(name) && isRoom(name) && state.isListComplete && !conversationOf(state, name),
+  );
   useLayoutEffect(() => {
-    if (!isListed) client.loadTitle(name);
-  }, [name, isListed]);
+    if (isMissing) client.loadTitle(name);
+  }, [name, isMissing]);
   return useChat(() => name && title(name));
 }
 

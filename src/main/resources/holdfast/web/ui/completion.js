@@ -3,13 +3,15 @@
 import { html } from '/lib/preact.js';
 import { client, isRoom, realName } from './client.js';
 import { skinTone } from './emoji.js';
-import { emojiNamed, inTone } from './emoji-data.js';
+import { emojiNamed, inTone, isEmojiListComplete, loadEmoji } from './emoji-data.js';
+import { exists } from './exact.js';
 import { Name } from './parts.js';
 import { folded } from './folding.js';
 import { hasInTitle } from './titles.js';
 
 const CHOICES_MAX = 6;
 const PROFILES_MAX = 200; // Maximum number of room members that can be found by real name.
+const ALL = ['all', 'channel', 'here', 'everyone']; // These mention a whole room.
 const BEGUN = /(?:^|[\s(])([@#:])([\p{L}\p{M}\p{N}_.+-]*)$/u;
 
 /** Returns the candidates for a mention: recent senders, loaded room members, and direct message partners. */
@@ -42,20 +44,58 @@ async function loadMembers() {
 /** Returns the users whose username starts with the word, followed by those with a matching word in their real name. */
 function matching(word) {
   const all = people();
-  if (all.includes(word)) return all.filter(name => name.startsWith(word) && name !== word).slice(0, CHOICES_MAX);
   const byRealName = all.filter(name => ` ${folded(realName(name))}`.includes(` ${word}`));
-  return [...new Set([...all.filter(name => name.startsWith(word)), ...byRealName])].slice(0, CHOICES_MAX);
+  return [...new Set([...all.filter(name => name.startsWith(word)), ...byRealName])];
 }
 
-/**
- * Returns the user's rooms whose name starts with the word, followed by title matches. An exact match is not suggested.
- */
+/** Returns the user's rooms whose name starts with the word, followed by title matches. */
 function matchingRooms(word) {
   const rooms = client.state.conversations.filter(one => isRoom(one.name));
   const byName = rooms.filter(one => one.name.startsWith('#' + word));
-  const exact = byName.find(one => one.name === '#' + word);
-  const byTitle = exact ? [] : rooms.filter(one => hasInTitle(one.title, word));
-  return [...new Set([...byName, ...byTitle])].filter(one => one !== exact).slice(0, CHOICES_MAX);
+  return [...new Set([...byName, ...rooms.filter(one => hasInTitle(one.title, word))])];
+}
+
+const personItem = name => ({ label: html`<${Name} of=${name} otherwise=${'@' + name} />`, text: `@${name} ` });
+
+const roomItem = ({ name, title = '' }) => ({
+  label: title
+    ? html`<span class="names"><bdi class="real-name">${title}</bdi> <span class="username">${name}</span></span>`
+    : name,
+  text: `${name} `,
+});
+
+const emojiItem = (entry, word) => ({
+  label: `${inTone(entry, skinTone())} :${entry.names.find(name => name.includes(word))}:`,
+  text: inTone(entry, skinTone()),
+});
+
+/**
+ * Returns the suggestions for an `@name` or a `#name`, and a promise if a lookup may still change them. A name that is
+ * typed in full comes first, even if punctuation follows it. If nothing else matches, there are no suggestions.
+ */
+function named(sign, word) {
+  const isPerson = sign === '@';
+  const matches = isPerson ? matching(word).map(personItem) : matchingRooms(word).map(roomItem);
+  const typed =
+    matches.find(item => item.text === `${sign}${word} `) ??
+    (isPerson ? personItem(word) : roomItem({ name: sign + word }));
+  const others = matches.filter(item => item !== typed);
+  if (others.length === 0) return { items: [] };
+  const spellings = [word, word.replace(/[._-]+$/, '')];
+  const isKnown = matches.includes(typed) || (isPerson && spellings.some(name => ALL.includes(name)));
+  const found = isKnown ? [true] : spellings.map(name => exists(sign + name));
+  if (found.includes(true)) return { items: [typed, ...others] };
+  return { items: others, pending: found.some(Boolean) ? Promise.all(found).then(all => all.includes(true)) : null };
+}
+
+/** Like `named`, for a `:shortcode`. The complete list may have an exact match that the built-in one lacks. */
+function emoji(word) {
+  const entries = emojiNamed(word);
+  const isFinal = isEmojiListComplete() || entries[0]?.names.includes(word);
+  return {
+    items: entries.slice(0, CHOICES_MAX).map(entry => emojiItem(entry, word)),
+    pending: isFinal ? null : loadEmoji(),
+  };
 }
 
 /** Returns the completions for the word before the cursor, or null if there are none. */
@@ -64,37 +104,21 @@ export function complete(before) {
   if (!sign || (sign === ':' && word.length < 2)) return null;
   if (sign === '@') loadMembers();
   const small = folded(word);
-  const items =
-    sign === ':'
-      ? emojiNamed(small)
-          .slice(0, CHOICES_MAX)
-          .map(entry => ({
-            label: `${inTone(entry, skinTone())} :${entry.names.find(name => name.includes(small))}:`,
-            text: inTone(entry, skinTone()),
-          }))
-      : sign === '@'
-        ? matching(small).map(name => ({
-            label: html`<${Name} of=${name} otherwise=${'@' + name} />`,
-            text: `@${name} `,
-          }))
-        : matchingRooms(small).map(({ name, title }) => ({
-            label: title
-              ? html`<span class="names"><bdi class="real-name">${title}</bdi> <span class="username">${name}</span></span>`
-              : name,
-            text: `${name} `,
-          }));
-  return items.length > 0 ? choicesAt(items, 0, word.length + 1) : null;
+  const { items, pending = null } = sign === ':' ? emoji(small) : named(sign, small);
+  return items.length > 0 ? choicesAt(items.slice(0, CHOICES_MAX), 0, word.length + 1, pending) : null;
 }
 
-const choicesAt = (items, at, replaced) => ({
+const choicesAt = (items, at, replaced, pending = null) => ({
   items,
   at,
   replaced,
+  /** A lookup that resolves to true if the suggestions have changed, or null. */
+  pending,
   /** Handles a key press. Returns true if the suggestion list consumed it. */
-  onKey(event, set, insert) {
+  onKey(event, set, accept) {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     if (step) set(choicesAt(items, (at + step + items.length) % items.length, replaced));
-    else if (event.key === 'Enter' || event.key === 'Tab') insert(items[at].text, replaced);
+    else if (event.key === 'Enter' || event.key === 'Tab') accept();
     else if (event.key === 'Escape') set(null);
     else return false;
     event.preventDefault();

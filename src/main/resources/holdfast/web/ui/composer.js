@@ -4,7 +4,6 @@
 import { conversationOf } from '../core/state.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
-import { go, threadAddress } from './address.js';
 import { Completion, complete } from './completion.js';
 import { EmojiPicker } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
@@ -78,16 +77,23 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
   const attached = useAttached(place, box);
   const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
-  const goesToThread = Boolean(replyTo) && !root && isRoom(name);
+  const beforeCursor = () => box.current.value.slice(0, box.current.selectionStart);
   useLayoutEffect(() => autoResize(box.current), [text]);
   // Refresh the suggestions when the room's members or their real names have loaded. Loading starts when the user types
   // `@`, and there may be no further keystroke after it finishes.
   const members = useChat(state => state.open?.members);
   const profiles = useChat(state => state.profiles);
   useEffect(() => {
-    const before = box.current.value.slice(0, box.current.selectionStart);
-    if (box.current.matches(':focus') && /@\S*$/.test(before) && !choices?.at) setChoices(complete(before));
+    if (box.current.matches(':focus') && /@\S*$/.test(beforeCursor()) && !choices?.at)
+      setChoices(complete(beforeCursor()));
   }, [members, profiles]);
+  useEffect(() => {
+    let isCurrent = true;
+    choices?.pending?.then(
+      hasChanged => hasChanged && isCurrent && box.current && setChoices(complete(beforeCursor())),
+    );
+    return () => (isCurrent = false);
+  }, [choices]);
 
   const write = value => {
     setText(value);
@@ -110,6 +116,14 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
     setChoices(null);
     return value;
   };
+  /** Inserts the selected suggestion, once it is certain that the typed word is not a full name itself. */
+  const accept = async () => {
+    const before = beforeCursor();
+    const hasChanged = choices.pending && (await choices.pending);
+    if (!box.current || beforeCursor() !== before) return;
+    const final = hasChanged ? complete(before) : choices;
+    if (final) insert(final.items[final.at].text, final.replaced);
+  };
   const send = event => {
     event?.preventDefault();
     box.current.focus();
@@ -129,11 +143,9 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
     setChoices(null);
     setBroadcast(false);
     endReply();
-    // Open the thread, because in a room the reply does not appear in the timeline.
-    if (goesToThread) go(threadAddress(name, replyTo.root ?? replyTo.seq));
   };
   const onKeyDown = event => {
-    if (choices && choices.onKey(event, setChoices, insert)) return;
+    if (choices && choices.onKey(event, setChoices, accept)) return;
     if (isSendKey(event)) send(event);
     else if (event.key === 'ArrowUp' && text === '') {
       event.preventDefault();
@@ -157,14 +169,14 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
       ${choices && html`<${Completion} choices=${choices} insert=${insert} />`}
       <div class="composer-box">
         ${replyTo && html`
-          <p class="replying"><${Icon} name="reply" size=${14} /><span>${goesToThread ? 'Reply in the thread to' : 'Reply to'} <bdi class="sender">${senderName(replyTo.sender)}</bdi> <span
+          <p class="replying"><${Icon} name="reply" size=${14} /><span>Reply to <bdi class="sender">${senderName(replyTo.sender)}</bdi> <span
             dir="auto">${replyTo.text === null ? 'Deleted message' : plain(replyTo.text)}</span></span>
             <${IconButton} icon="close" label="Cancel reply" size=${14} onClick=${endReply} /></p>`}
         <${Tray} attached=${attached} />
         <div class="composer-row">
           <${AttachButton} add=${attached.add} />
           <textarea ref=${box} id=${id} aria-label=${root ? 'Reply' : 'Message'} rows="1" dir="auto"
-            placeholder=${root ? 'Reply…' : goesToThread ? 'Reply in the thread…' : `Write to ${title(name)}`} value=${text}
+            placeholder=${root ? 'Reply…' : `Write to ${title(name)}`} value=${text}
             aria-autocomplete="list" aria-controls=${choices ? 'choices' : null}
             aria-activedescendant=${choices ? `choice-${choices.at}` : null}
             onInput=${onInput} onKeyDown=${onKeyDown} onBlur=${() => setChoices(null)} />

@@ -27,10 +27,6 @@ export function Conversation({ name, address }) {
   useEffect(() => {
     if (isReady && !hasThread && hasMouse()) focusMessageBox();
   }, [isReady, hasThread]);
-  // Load the pins even if their panel is closed, because the timeline labels pinned messages.
-  useEffect(() => {
-    if (isReady) client.loadPins().catch(() => {});
-  }, [isReady, open?.visit]);
 
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">

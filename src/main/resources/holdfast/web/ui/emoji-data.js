@@ -25,6 +25,7 @@ let all = [...groups[0].emoji, ...BUILT_IN.others.map(fromPair)];
 let loading = null;
 
 export const emojiGroups = () => groups;
+export const isEmojiListComplete = () => groups.length > 1;
 
 /** Fetches the complete list once. Resolves to whether it is available; after a failure the next call tries again. */
 export function loadEmoji() {

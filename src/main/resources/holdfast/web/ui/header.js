@@ -5,6 +5,7 @@ import { own } from '../core/messages.js';
 import { html } from '/lib/preact.js';
 import { isRoom, title, useChat, useTitle } from './client.js';
 import { searchAddress, togglePanel } from './address.js';
+import { Back } from './back.js';
 import { Avatar, count, Icon, IconButton, Name } from './parts.js';
 import { relativeTime } from './time.js';
 import { titleOf } from './titles.js';
@@ -25,7 +26,7 @@ export function Head({ name, open, panel }) {
   const below = person ? presence : [heading !== name && name, room?.topic].filter(Boolean).join(' · ');
   return html`
     <header class="head">
-      <a class="icon-button back" href="#/" aria-label="Back to the list"><${Icon} name="back" /></a>
+      <${Back} name=${name} />
       ${person ? html`<${Avatar} name=${person} online=${online} small />` : room?.private &&
         html`<span class="sign" title="Private"><${Icon} name="lock" size=${16} /></span>`}
       <div class="head-text">

@@ -22,11 +22,31 @@ function set(layer, value) {
 // the back button skips it.
 let isAbove = history.state?.layer === 'above';
 
+// True while `leaveOverlayEntry` waits for the browser.
+let isLeaving = false;
+
 function pushHistoryEntry() {
   if (hasMouse() || isAbove) return;
-  history.replaceState({ layer: 'below' }, '');
+  history.replaceState({ ...history.state, layer: 'below' }, '');
   history.pushState({ layer: 'above' }, '');
   isAbove = true;
+}
+
+/**
+ * Goes back from the history entry that a closed overlay has left, if any, and then calls `then`. A view does this
+ * before it closes itself, or the back button would reopen it.
+ */
+export function leaveOverlayEntry(then) {
+  if (isLeaving) return;
+  if (!isAbove) return then();
+  isAbove = false;
+  isLeaving = true;
+  const onLeft = () => {
+    isLeaving = false;
+    then();
+  };
+  addEventListener('popstate', onLeft, { once: true });
+  history.back();
 }
 
 addEventListener('hashchange', () => {

@@ -2,17 +2,19 @@
 
 /** @import { Open } from '../core/model.js' */
 import { isInTimeline, withoutIgnored } from '../core/messages.js';
-import { unreadOf } from '../core/unread.js';
+import { firstUnreadSeq, unreadOf } from '../core/unread.js';
 import { Component, html } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { conversationAddress, go, hidesConversation } from './address.js';
 import { badge, Icon } from './parts.js';
 import { Message, replyCount } from './message.js';
+import { hasMouse } from './viewport.js';
 import { day, sameDay, since } from './time.js';
 
 const GROUP_MS = 5 * 60 * 1000; // Messages from one sender within this time are grouped.
 const AT_END = 48; // A scroll position within this many px of the end counts as the end.
 const SEEN_DELAY_MS = 150;
+const ROW_HEIGHT_MIN = 26; // In px.
 // The fields of the open conversation that this component renders.
 const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room'];
 
@@ -22,8 +24,19 @@ const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUn
  * @extends {Component<{ open: Open, root?: number, address: any, peerReadSeq: number, ignored: string, editing: number, actions: object }>}
  */
 export class Log extends Component {
+  // The first frame has only the messages that fit on the screen, because a hundred take too long to render.
+  isPartial = document.visibilityState === 'visible';
+
+  renderRest = () => {
+    if (!this.isPartial || !this.box) return;
+    this.isPartial = false;
+    if (this.props.open.messages.length > rowsPerScreen()) this.forceUpdate(() => this.box && this.place());
+    this.scheduleCheck();
+  };
+
   componentDidMount() {
     this.place();
+    requestAnimationFrame(() => setTimeout(this.renderRest));
     this.observer = new ResizeObserver(() => (this.atEnd ? this.scrollToEnd() : this.onScroll()));
     this.observer.observe(this.box);
     this.observer.observe(this.list);
@@ -69,9 +82,14 @@ export class Log extends Component {
     const before = previous.open.messages;
     if (before === open.messages && previous.address === address) return;
     const last = open.messages.at(-1);
-    const isForPanel =
-      !this.props.root && last?.replyTo && (address.panel === 'thread' || !isInTimeline(open.name, last));
-    const wrote = last?.status === 'sending' && last.key !== before.at(-1)?.key && !isForPanel;
+    // A reply does not move the timeline if it was written in the thread, or if unread messages would be skipped.
+    const keepsPlace =
+      !this.props.root &&
+      last?.replyTo &&
+      (address.panel === 'thread' ||
+        !isInTimeline(open.name, last) ||
+        firstUnreadSeq(client.state, open.name) !== null);
+    const wrote = last?.status === 'sending' && last.key !== before.at(-1)?.key && !keepsPlace;
     if (previous.address !== address && address.seq) this.place();
     else if (wrote || (this.atEnd && !previous.open.hasNewer)) this.scrollToEnd();
     else if (anchor) this.restore(anchor);
@@ -91,7 +109,8 @@ export class Log extends Component {
     this.scrollToEnd();
     if (target) {
       this.box.scrollTop = target.offsetTop - (this.box.clientHeight - target.offsetHeight) / 2;
-      target.focus({ preventScroll: true });
+      // On a desktop, a thread's reply box has the focus.
+      if (!this.props.root || !hasMouse()) target.focus({ preventScroll: true });
     } else if (open.firstUnread) {
       const line = this.list.querySelector('.new-line');
       if (line && line.offsetTop < this.box.scrollTop) this.box.scrollTop = line.offsetTop - AT_END;
@@ -129,8 +148,10 @@ export class Log extends Component {
   scheduleCheck = () => {
     this.timer ??= setTimeout(() => {
       this.timer = null;
+      if (this.isPartial) return this.renderRest();
       this.loadNearby();
-      if (client.attention.isPresent && !hidesConversation(this.props.address.panel)) this.markRead();
+      const { open, address } = this.props;
+      if (open.status === 'ready' && client.attention.isPresent && !hidesConversation(address.panel)) this.markRead();
     }, SEEN_DELAY_MS);
   };
 
@@ -203,7 +224,7 @@ export class Log extends Component {
           <div class="log-list" ref=${list => { this.list = list; }}>
             ${open.status === 'loading' ? html`<p key="loading" class="loading">Loading messages…</p>` : root ? null : open.hasOlder ? html`<p key="older" class="log-older">${open.isLoading && 'Loading older messages…'}</p>` :
               html`<${Beginning} key="beginning" open=${open} />`}
-            ${rows(props)}
+            ${rows(props, this.isPartial)}
           </div>
         </div>
         <${ToNewest} name=${root ? null : open.name} run=${this.toNewest} />
@@ -212,16 +233,33 @@ export class Log extends Component {
   }
 }
 
-/** Renders the messages, with date separators and the unread divider. */
-function rows({ open, root, address, peerReadSeq, ignored, editing, actions }) {
+const rowsPerScreen = () => Math.ceil(innerHeight / ROW_HEIGHT_MIN);
+
+/** Returns the index of the first message of the screen that `Log.place` scrolls to. */
+function firstOnScreen(messages, target, firstUnread) {
+  const at = messages.findIndex(({ seq }) => seq >= (target ?? firstUnread ?? Infinity));
+  const first = at < 0 ? Infinity : at - (target ? Math.floor(rowsPerScreen() / 2) : 2);
+  return Math.max(0, Math.min(first, messages.length - rowsPerScreen()));
+}
+
+/** Renders the messages, with date separators and the unread divider. With `isPartial`, renders only one screen. */
+function rows({ open, root, address, peerReadSeq, ignored, editing, actions }, isPartial) {
   const { me } = client.state;
   // An unsent reply appears only in its thread. A failed one also appears in the timeline, so that the user notices it.
   const belongsHere = message => root || isInTimeline(open.name, message) || message.error;
+  // While loading, the messages may be only a part of the first page.
+  const isComplete = message => open.status !== 'loading' || message.seq === null;
   const ignoredNames = ignored.split(' ');
-  const messages = withoutIgnored(open.messages.filter(belongsHere), ignoredNames, root);
+  const messages = withoutIgnored(
+    open.messages.filter(message => belongsHere(message) && isComplete(message)),
+    ignoredNames,
+    root,
+  );
   const bySeq = new Map(messages.map(message => [message.seq, message]));
   const lastRead = messages.findLast(message => message.seq && message.sender === me && message.seq <= peerReadSeq);
+  const first = firstOnScreen(messages, address.seq, open.firstUnread);
   return messages.flatMap((message, i) => {
+    if (isPartial && (i < first || i >= first + rowsPerScreen())) return [];
     const before = messages[i - 1];
     const isNewDay = before ? !sameDay(before.time, message.time) : !root || !sameDay(Date.now(), message.time);
     const isFirstUnread =

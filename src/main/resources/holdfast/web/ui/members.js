@@ -6,7 +6,7 @@ import { client, realName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go, isLocalOnly, joinLink } from './address.js';
 import { openMenu, toast } from './layers.js';
 import { attempt } from './message.js';
-import { useRequest } from './panel.js';
+import { usePages } from './panel.js';
 import { Avatar, IconButton } from './parts.js';
 import { PersonForm } from './people.js';
 import { NameButton } from './person.js';
@@ -39,7 +39,7 @@ export function Members({ open }) {
     .sort((a, b) => b.online - a.online || RANK[a.role] - RANK[b.role] || (a.username < b.username ? -1 : 1));
   return html`
     <section>
-      <h3>Members <span class="number">${members.length}</span></h3>
+      <h3>Members <span class="number">${open.hasMoreMembers ? room?.memberCount : members.length}</span></h3>
       ${members.length >= FILTER_FROM && html`<input type="search" class="input" aria-label="Find a member"
         placeholder="Find a member" value=${word} onInput=${event => setWord(event.target.value)} />`}
       <ul class="people">
@@ -54,6 +54,7 @@ export function Members({ open }) {
               size=${18} onClick=${event => memberMenu(event.currentTarget, name, room?.role, member)} />`}
           </li>`)}
       </ul>
+      ${open.hasMoreMembers && html`<button type="button" class="button" onClick=${() => attempt(client.loadMembers(true))}>Show more</button>`}
     </section>`;
 }
 
@@ -75,15 +76,23 @@ function memberMenu(anchor, room, myRole, { username, role }) {
   ]);
 }
 
-export function Invite({ name, isOwner, memberCount }) {
+export function Invite({ name, isOwner, memberCount, invited }) {
   const invite = username =>
     attempt(
-      client.request('INVITE', { room: name, username }, { write: true }).then(() => toast(`${username} is invited.`)),
+      client.request('INVITE', { room: name, username }, { write: true }).then(() => {
+        toast(`${username} is invited.`);
+        return client.loadMembers();
+      }),
     );
   return html`
     <section>
       <h3>Invite</h3>
       <${PersonForm} label="Name to invite" action="Invite" run=${invite} />
+      ${invited.length > 0 && html`
+        <ul class="people" aria-label="Invited">
+          ${invited.map(username => html`
+            <li key=${username}><${Avatar} name=${username} small /><span class="person"><${NameButton} of=${username} /></span><small>invited</small></li>`)}
+        </ul>`}
       ${isOwner && html`<${InviteLinks} name=${name} memberCount=${memberCount} />`}
     </section>`;
 }
@@ -96,7 +105,8 @@ export const newCode = () =>
  * once.
  */
 function InviteLinks({ name, memberCount }) {
-  const [found, , reload] = useRequest('INVITE_CODES', { room: name }, memberCount);
+  const next = page => page.more && { after: page.codes.at(-1).id };
+  const { items: codes, end: rest, reload } = usePages('INVITE_CODES', { room: name }, 'codes', next, memberCount);
   const [link, setLink] = useState(null);
   const [uses, setUses] = useState(10);
   const create = async () => {
@@ -131,27 +141,30 @@ function InviteLinks({ name, memberCount }) {
           </select>
           <button type="button" class="button" onClick=${create}>Create a link</button>
         </div>`}
-      ${found?.codes.length > 0 && html`
+      ${codes?.length > 0 && html`
         <ul class="people">
-          ${found.codes.map(({ id, uses: left, until }) => html`
+          ${codes.map(({ id, uses: left, until }) => html`
             <li key=${id}><span class="person">Link: ${left} left, until ${shortTime(until)}</span><button type="button"
               class="link-button" aria-label="End the link with ${left} left, until ${shortTime(until)}"
               onClick=${() => end(id)}>End</button></li>`)}
-        </ul>`}
+        </ul>
+        ${rest}`}
     </div>`;
 }
 
 export function Bans({ name, memberCount }) {
-  const [found, , reload] = useRequest('BANS', { room: name }, memberCount);
-  if (!found?.bans.length) return null;
+  const next = page => page.more && { after: page.bans.at(-1).username };
+  const { items: bans, end, reload } = usePages('BANS', { room: name }, 'bans', next, memberCount);
+  if (!bans?.length) return null;
   const unban = username => attempt(client.request('UNBAN', { room: name, username }, { write: true }).then(reload));
   return html`
     <section>
       <h3>Banned</h3>
       <ul class="people">
-        ${found.bans.map(({ username, by, time }) => html`
+        ${bans.map(({ username, by, time }) => html`
           <li key=${username}><span class="person"><bdi>${username}</bdi><small>by ${by}, ${relativeTime(time)}</small></span><button
             type="button" class="link-button" aria-label="Unban ${username}" onClick=${() => unban(username)}>Unban</button></li>`)}
       </ul>
+      ${end}
     </section>`;
 }

@@ -4,9 +4,10 @@
 import { isIgnored, unreadMentions } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
 import { client, errorMessage, title, useChat } from './client.js';
-import { messageAddress } from './address.js';
+import { messageAddress, threadAddress } from './address.js';
+import { Back } from './back.js';
 import { attempt } from './message.js';
-import { Avatar, Icon, Name } from './parts.js';
+import { Avatar, count, Name } from './parts.js';
 import { plain } from './text.js';
 import { relativeTime } from './time.js';
 
@@ -19,7 +20,7 @@ export function Mentions() {
   return html`
     <main class="mentions">
       <header class="head">
-        <a class="icon-button back" href="#/" aria-label="Back to the list"><${Icon} name="back" /></a>
+        <${Back} />
         <div class="head-text"><h1>Mentions and replies</h1></div>
         ${unread.size > 0 && html`<button type="button" class="button quiet"
           onClick=${() => attempt(client.markAllSeen())}>Mark all as read</button>`}
@@ -30,24 +31,46 @@ export function Mentions() {
         ${isLoaded && !error && items.length === 0 && html`<div class="empty"><h2>Nothing yet</h2>
           <p>Messages in your rooms that mention you or reply to you are collected here.</p></div>`}
         <ul class="cards">
-          ${items.map(item => html`<${Item} key=${`${item.conversation}/${item.message.seq}`} item=${item} isUnread=${unread.has(item)} />`)}
+          ${byThread(items).map(([key, group]) => html`<${Card} key=${key} items=${group} unread=${group.filter(item => unread.has(item))} />`)}
         </ul>
         ${more && html`<button type="button" class="button" onClick=${() => client.loadMoreMentions()}>Show older ones</button>`}
       </div>
     </main>`;
 }
 
-/** @param {{ item: Mention, isUnread: boolean }} props */
-function Item({ item: { conversation, message }, isUnread }) {
-  const { root, sender, text, time } = message;
-  const address = messageAddress(conversation, message);
+/**
+ * Groups the items by thread. The items and the result are ordered newest first.
+ *
+ * @param {Mention[]} items
+ */
+function byThread(items) {
+  const groups = new Map();
+  for (const item of items) {
+    const key = `${item.conversation}/${item.message.root ?? item.message.seq}`;
+    groups.set(key, [...(groups.get(key) ?? []), item]);
+  }
+  return [...groups];
+}
+
+/**
+ * One thread, or one message outside threads. Shows the first unread item, or else the newest, and leads to it.
+ *
+ * @param {{ items: Mention[], unread: Mention[] }} props
+ */
+function Card({ items, unread }) {
+  const { conversation, message } = unread.at(-1) ?? items[0];
+  const { root, seq, sender, text, time } = message;
+  const others = items.length - 1;
+  const address = others > 0 && !root ? threadAddress(conversation, seq) : messageAddress(conversation, message);
+  const isUnread = unread.length > 0;
   return html`
     <li>
       <a class="card result ${isUnread ? 'unread' : ''}" href=${address}>
         <${Avatar} name=${sender} />
-        <span><span class="message-head">${isUnread && html`<span class="count urgent">New</span>`} <span class="sender"><${Name}
+        <span><span class="message-head">${isUnread && html`<span class="count urgent">${unread.length > 1 ? `${unread.length} new` : 'New'}</span>`} <span class="sender"><${Name}
           of=${sender} /></span> <time>${root ? 'replied in' : 'in'} ${title(conversation)} ${relativeTime(time)}</time></span>
-        <span class="text excerpt" dir="auto">${text === null ? 'Deleted message' : plain(text)}</span></span>
+        <span class="text excerpt" dir="auto">${text === null ? 'Deleted message' : plain(text)}</span>
+        ${others > 0 && html`<small class="hint">and ${count(others, 'more message')} in this thread</small>`}</span>
       </a>
     </li>`;
 }

@@ -196,6 +196,7 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
   const link = `${location.origin}/${messageAddress(conversation, message)}`;
   const copy = what => attempt(navigator.clipboard.writeText(what));
   const moderates = isRoom(conversation) && canModerate({ role });
+  const openThread = () => go(threadAddress(conversation, message.root ?? seq));
   const more = event =>
     openMenu(
       event.currentTarget,
@@ -249,9 +250,8 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
       ${QUICK.map(emoji => html`<button key=${emoji} type="button" class="icon-button quick" aria-label="React with ${emoji}"
         onClick=${() => react(emoji)}>${emoji}</button>`)}
       <${IconButton} icon="smile" label="React" onClick=${pick} />
-      ${!inThread && html`<${IconButton} icon="thread" label="Reply in thread"
-        onClick=${() => go(threadAddress(conversation, message.root ?? seq))} />`}
-      <${IconButton} icon="reply" label="Reply" onClick=${() => actions.reply(message)} />
+      ${!inThread && !isRoom(conversation) && html`<${IconButton} icon="thread" label="Reply in thread" onClick=${openThread} />`}
+      <${IconButton} icon="reply" label="Reply" onClick=${!inThread && isRoom(conversation) ? openThread : () => actions.reply(message)} />
       ${own && html`<${IconButton} icon="edit" label="Edit" onClick=${() => actions.edit(message)} />`}
       <${IconButton} icon="more" label="More" aria-haspopup="menu" onClick=${more} />
     </div>`;

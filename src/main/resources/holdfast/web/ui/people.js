@@ -17,35 +17,52 @@ const GROUP_MAX = 20;
 
 const searchTerm = text => folded(text).trim().replace(/^@/, '');
 
-/** Returns the accounts whose username starts with the word, followed by those whose real name contains it. */
-async function find(word) {
-  const name = [...word].slice(0, NAME_MAX).join('');
-  const requests = [/^[a-z0-9_.-]*$/.test(name) && { pattern: name + '*' }, name && { name }].filter(Boolean);
-  const responses = await Promise.all(requests.map(payload => client.request('USERS', payload)));
-  return [...new Map(responses.flatMap(({ users }) => users).map(user => [user.username, user])).values()];
+/** Loads up to `pages` pages of the accounts that match a USERS request. */
+async function loadUsers(payload, pages) {
+  const users = [];
+  let more = true;
+  for (let loaded = 0; more && loaded < pages; loaded++) {
+    const page = await client.request('USERS', { ...payload, after: users.at(-1)?.username });
+    users.push(...page.users);
+    more = page.more;
+  }
+  return { users, more };
 }
 
 /**
- * Searches for users that match the typed text, and returns { users, error }. `users` is null if `text` is null or no
- * response has arrived yet.
+ * Returns the accounts whose username starts with the word, followed by those whose real name contains it, and whether
+ * there are more.
  */
-export function usePeople(text) {
-  const [found, setFound] = useState({ users: null, error: null });
+async function find(word, pages = 1) {
+  const name = [...word].slice(0, NAME_MAX).join('');
+  const requests = [/^[a-z0-9_.-]*$/.test(name) && { pattern: name + '*' }, name && { name }].filter(Boolean);
+  const responses = await Promise.all(requests.map(payload => loadUsers(payload, pages)));
+  const users = [...new Map(responses.flatMap(one => one.users).map(user => [user.username, user])).values()];
+  return { users, more: responses.some(one => one.more) };
+}
+
+/**
+ * Searches for users that match the typed text, and returns { users, more, error }. `users` is null if `text` is null or
+ * no response has arrived yet.
+ */
+export function usePeople(text, pages = 1) {
+  const none = { users: null, more: false, error: null };
+  const [found, setFound] = useState(none);
   const word = text === null ? null : searchTerm(text);
   useEffect(() => {
-    if (word === null) return setFound({ users: null, error: null });
+    if (word === null) return setFound(none);
     let isCurrent = true;
     const load = () =>
-      find(word).then(
-        users => isCurrent && setFound({ users, error: null }),
-        error => isCurrent && setFound({ users: null, error }),
+      find(word, pages).then(
+        page => isCurrent && setFound({ ...none, ...page }),
+        error => isCurrent && setFound({ ...none, error }),
       );
     const timer = setTimeout(load, found.users ? TYPED_MS : 0);
     return () => {
       isCurrent = false;
       clearTimeout(timer);
     };
-  }, [word]);
+  }, [word, pages]);
   return found;
 }
 
@@ -118,7 +135,8 @@ export function People() {
   const [text, setText] = useState('');
   const [group, setGroup] = useState(null); // The selected usernames, or null when choosing a single user.
   const [busy, setBusy] = useState(false);
-  const { users, error } = usePeople(text);
+  const [pages, setPages] = useState(1);
+  const { users, more, error } = usePeople(text, pages);
   const choose = username => {
     if (!group) return open('@' + username);
     if (group.includes(username)) setGroup(group.filter(name => name !== username));
@@ -131,7 +149,7 @@ export function People() {
     event.preventDefault();
     const word = searchTerm(text);
     try {
-      const matches = word ? (await find(word)).filter(user => !group || user.username !== me) : [];
+      const matches = word ? (await find(word)).users.filter(user => !group || user.username !== me) : [];
       const chosen = matches.find(one => one.username === word) ?? (matches.length === 1 && matches[0]);
       if (chosen) choose(chosen.username);
       else if (matches.length > 1) toast('Choose the person from the list.');
@@ -168,5 +186,6 @@ export function People() {
           </button>
         </li>`)}
     </ul>
+    ${more && html`<button type="button" class="button" onClick=${() => setPages(pages + 1)}>Show more</button>`}
     ${shown?.length === 0 && html`<p class="hint">Nobody is named “${searchTerm(text)}”.</p>`}`;
 }

@@ -10,7 +10,7 @@ import { literalName, nameForTitle, roomsCalled } from './titles.js';
 
 const ROOMS_PAGE = 200;
 const ROOMS_MAX = 20_000; // Maximum number of rooms to load for matching titles.
-const SHOWN_MAX = 50;
+const SHOWN_STEP = 50; // Rooms that are shown at first, and that "Show more" adds.
 const CREATE_ATTEMPTS = 3;
 export const TITLE_MAX = 80; // Characters.
 
@@ -74,6 +74,7 @@ export function Rooms() {
   const [text, setText] = useState('');
   const [rooms, setRooms] = useState(null);
   const [error, setError] = useState(null);
+  const [shownMax, setShownMax] = useState(SHOWN_STEP);
   const isBusy = useRef(false);
   const typed = folded(text).trim().replace(/^#\s*/, '');
 
@@ -101,9 +102,9 @@ export function Rooms() {
   };
   // As on IRC, joining a room that does not exist creates it.
   const joinOrCreate = async () => {
-    const matches = roomsCalled(text, await loadRooms(setRooms));
-    if (matches.length > 1) return setError(`Several rooms are called “${text.trim()}”. Choose one from the list.`);
-    if (matches.length === 1) return join(matches[0]);
+    const called = roomsCalled(text, await loadRooms(setRooms));
+    if (called.length > 1) return setError(`Several rooms are called “${text.trim()}”. Choose one from the list.`);
+    if (called.length === 1) return join(called[0]);
     try {
       enter(await create(text, {}));
     } catch (failure) {
@@ -121,7 +122,8 @@ export function Rooms() {
   const similar = (rooms ?? [])
     .filter(one => one.room.includes(typed.replace(/\s+/g, '-')) || folded(one.title ?? '').includes(typed))
     .sort((a, b) => a.member - b.member || (b.invited ?? false) - (a.invited ?? false));
-  const shown = [...new Set([...exact, ...similar])].slice(0, SHOWN_MAX);
+  const matches = [...new Set([...exact, ...similar])];
+  const shown = matches.slice(0, shownMax);
   return html`
     <form class="with-button" onSubmit=${submit}>
       <input class="input" aria-label="Room" placeholder="Name of a room" maxlength=${TITLE_MAX} autocapitalize="none" autocomplete="off"
@@ -139,6 +141,7 @@ export function Rooms() {
           </button>
         </li>`)}
     </ul>
+    ${matches.length > shown.length && html`<button type="button" class="button" onClick=${() => setShownMax(shownMax + SHOWN_STEP)}>Show more</button>`}
     ${rooms && (typed ? exact : shown).length === 0 && html`<p class="hint">
       ${typed ? `There is no room ${literalName(text) ?? `“${text.trim()}”`} yet. “Join” creates it.` :
         'There are no rooms yet. Enter a name to create the first one.'}</p>`}

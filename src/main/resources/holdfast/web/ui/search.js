@@ -1,14 +1,15 @@
 // Message search: #/search/WORDS. The servers interpret filters such as "from:anna" and "in:#town".
 
 import { namesOf } from '../core/files.js';
-import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, realName, errorMessage, title } from './client.js';
 import { go, messageAddress, searchAddress } from './address.js';
+import { Back } from './back.js';
 import { Attachments } from './files.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { usePeople } from './people.js';
 import { folded } from './folding.js';
-import { marked } from './text.js';
+import { excerpt } from './text.js';
 import { relativeTime } from './time.js';
 import { hasMouse } from './viewport.js';
 
@@ -20,9 +21,17 @@ const RESULTS_MIN = 10; // If a server ends a search early, continue until this 
 
 /** @typedef {{ messages: any[], next?: string, error?: Error & { code?: string }, busy?: boolean }} SearchResults */
 
+/** @type {{ id: number, me: string, query: string, results: SearchResults, scrollTop: number }} The search that the user left last. */
+let left = null;
+
 export function Search({ query }) {
+  // The history entry has the id only if the user has come back to it.
+  const [resumed] = useState(() =>
+    left && left.id === history.state?.search && left.me === client.state.me && left.query === query ? left : null,
+  );
   const [text, setText] = useState(query);
-  const [{ messages, next, error, busy }, setResults] = useState(/** @type {SearchResults} */ ({ messages: null }));
+  const [results, setResults] = useState(resumed?.results ?? /** @type {SearchResults} */ ({ messages: null }));
+  const { messages, next, error, busy } = results;
   const filters = (query.match(FILTER) ?? []).filter(filter => !/:[@#]?$/.test(filter));
   const words = query.replace(FILTER, ' ').trim();
   const isAsked = words !== '' || filters.some(filter => /^(from|has)/i.test(filter));
@@ -30,7 +39,22 @@ export function Search({ query }) {
   // Match word prefixes. Otherwise a search-as-you-type would find nothing until each word is complete.
   const asked = /["“”„‟«»]/.test(words) ? words : words.replace(/[\p{L}\p{N}](?=\s|$)/gu, '$&*');
   const box = useRef();
+  const list = useRef();
   const round = useRef(0);
+
+  const remember = () => {
+    left = {
+      id: Date.now(),
+      me: client.state.me,
+      query,
+      results: { messages, next },
+      scrollTop: list.current.scrollTop,
+    };
+    history.replaceState({ ...history.state, search: left.id }, '');
+  };
+  useLayoutEffect(() => {
+    if (resumed) list.current.scrollTop = resumed.scrollTop;
+  }, []);
 
   useEffect(() => setText(query), [query]);
   useEffect(() => {
@@ -67,7 +91,7 @@ export function Search({ query }) {
     }
   };
   useEffect(() => {
-    round.current++;
+    if (round.current++ === 0 && resumed) return;
     if (isAsked) load(null);
     else setResults({ messages: null });
   }, [words, filters.join()]);
@@ -83,7 +107,7 @@ export function Search({ query }) {
   return html`
     <main class="search">
       <header class="head">
-        <a class="icon-button back" href="#/" aria-label="Back to the list"><${Icon} name="back" /></a>
+        <${Back} />
         <h1 class="visually-hidden">Search</h1>
         <form class="search-form" role="search" onSubmit=${submit}>
           <${Icon} name="search" size=${18} />
@@ -91,7 +115,7 @@ export function Search({ query }) {
             onInput=${event => setText(event.target.value)} />
         </form>
       </header>
-      <div class="results" aria-live="polite" aria-busy=${busy}>
+      <div class="results" ref=${list} aria-live="polite" aria-busy=${busy}>
         ${begun && html`<${Suggestions} isPerson=${begun[1].toLowerCase() === 'from'} word=${folded(begun[2])} choose=${completeFilter} />`}
         ${error && !(begun && /^(NO_SUCH|BAD_REQUEST)/.test(error.code)) && html`<p class="notice bad">${errorMessage(error)}</p>`}
         ${!isAsked && html`<div class="empty"><h2>Search messages</h2>
@@ -103,11 +127,11 @@ export function Search({ query }) {
         <ul class="cards">
           ${messages?.map(({ conversation, seq, root, sender, text: found, time, files = [] }) => html`
             <li key=${conversation + seq}>
-              <a class="card result" href=${messageAddress(conversation, { seq, root })}>
+              <a class="card result" href=${messageAddress(conversation, { seq, root })} onClick=${remember}>
                 <${Avatar} name=${sender} />
                 <span><span class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>
                   ${title(conversation)}, ${relativeTime(time)}</time></span>
-                ${found !== namesOf(files) && html`<span class="text" dir="auto">${marked(found, words)}</span>`}</span>
+                ${found !== namesOf(files) && html`<span class="text" dir="auto">${excerpt(found, words)}</span>`}</span>
               </a>
               ${files.length > 0 && html`<div class="result-files"><${Attachments} message=${{ files, status: 'sent' }} /></div>`}
             </li>`)}

@@ -1,8 +1,9 @@
 // The list of conversations, with the account and the connection below.
 
 import { own } from '../core/messages.js';
+import { conversationOf } from '../core/state.js';
 import { unreadMentions, unreadOf } from '../core/unread.js';
-import { html, useRef, useState } from '/lib/preact.js';
+import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isMuted, isRoom, senderName, title, useChat, useProfile, useTitle } from './client.js';
 import { adminAddress, conversationAddress, MENTIONS_ADDRESS, WIDE } from './address.js';
 import { openDialog } from './layers.js';
@@ -15,6 +16,8 @@ import { plain } from './text.js';
 import { shortTime } from './time.js';
 import { alphabetical, needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
+
+const INVITATIONS_MAX = 50; // Servers list no more than this with the conversations.
 
 /**
  * Returns the conversations in display order: alphabetical in a wide window, and newest first on a phone, where the
@@ -34,6 +37,21 @@ function useOrder(conversations, isHeld) {
   return shown;
 }
 
+/**
+ * Returns the names of the conversations with unread direct messages or mentions, newest first. They are joined by
+ * spaces, so that an unchanged result causes no render.
+ */
+function namesForYou(state) {
+  const isForYou = ({ name }) => {
+    const { alerts, mentions } = unreadOf(state, name);
+    return alerts.length > 0 && (!isRoom(name) || mentions.length > 0);
+  };
+  return state.conversations
+    .filter(isForYou)
+    .map(one => one.name)
+    .join(' ');
+}
+
 export function Sidebar({ current, page, children }) {
   const isAlone = page === 'list';
   const isAdministrator = useChat(state => state.isAdministrator);
@@ -44,12 +62,14 @@ export function Sidebar({ current, page, children }) {
     listed(useChat(state => state.conversations)),
     isPointedAt || (isAlone && !hasMouse()),
   );
-  const more = useChat(state => state.moreConversations);
   const invitedTo = useChat(state => state.invitedTo);
   const me = useChat(state => state.me);
   const lacksName = useChat(state => state.isNew && !own(state.profiles, state.me)?.name);
-  const rooms = conversations.filter(one => isRoom(one.name));
-  const people = conversations.filter(one => !isRoom(one.name));
+  const list = useRef();
+  const liftedNames = new Set(useChat(state => (WIDE.matches ? '' : namesForYou(state))).split(' '));
+  const lifted = [...liftedNames].map(name => conversationOf(client.state, name)).filter(Boolean);
+  const rooms = conversations.filter(one => isRoom(one.name) && !liftedNames.has(one.name));
+  const people = conversations.filter(one => !isRoom(one.name) && !liftedNames.has(one.name));
   return html`
     <div class="sidebar" role=${isAlone ? 'main' : 'region'} aria-label="Holdfast">
       <div class="sidebar-head">
@@ -59,32 +79,79 @@ export function Sidebar({ current, page, children }) {
         <${IconButton} icon="search" label="Go to or search (Ctrl+K)" onClick=${openSwitcher} />
       </div>
       ${children}
-      <nav class="sidebar-list" aria-label="Conversations" onPointerEnter=${() => setPointedAt(hasMouse())}
+      <${OutOfView} list=${list} side="above" />
+      <nav class="sidebar-list" ref=${list} aria-label="Conversations" onPointerEnter=${() => setPointedAt(hasMouse())}
         onPointerLeave=${() => setPointedAt(false)}>
         ${conversations.length === 0 &&
           html`<p class="hint phone-only">Join a room, or send a direct message. Anyone who joins a room can read its history.</p>`}
         <${MentionsRow} isCurrent=${page === 'mentions'} />
+        ${lifted.length > 0 && html`<${Section} name="For you" conversations=${lifted} current=${current} me=${me} />`}
         ${isAdministrator && html`
           <a class="row shortcut ${page === 'admin' ? 'current' : ''}" href=${adminAddress('people')} aria-current=${page === 'admin' ? 'page' : null}>
             <span class="sign"><${Icon} name="shield" size=${16} /></span><span>Administration</span></a>`}
         ${invitedTo.map(name => html`<${InvitationRow} key=${name} name=${name} />`)}
+        ${invitedTo.length >= INVITATIONS_MAX && html`<button type="button" class="row add" onClick=${openRooms}><span class="sign"></span>All invitations</button>`}
         <${Section} name="Rooms" conversations=${rooms} current=${current} me=${me} />
         <button type="button" class="row add" onClick=${openRooms}><span class="sign"><${Icon} name="plus"
           size=${16} /></span>Join a room</button>
         <${Section} name="People" conversations=${people} current=${current} me=${me} />
         <button type="button" class="row add" onClick=${openPeople}><span class="sign"><${Icon} name="plus"
           size=${16} /></span>Write to somebody</button>
-        ${more && html`<button type="button" class="row add"
-          onClick=${() => client.loadMoreConversations()}>Show older ones</button>`}
         ${lacksName && html`<button type="button" class="row add" onClick=${openSettings}><span class="sign"><${Icon} name="edit"
           size=${16} /></span>Add your full name</button>`}
       </nav>
+      <${OutOfView} list=${list} side="below" />
       <div class="sidebar-foot">
         <button type="button" class="account" aria-label="Settings of ${me}" onClick=${openSettings}>
           <${Avatar} name=${me} small /><span class="account-name"><${Name} of=${me} /></span><${Icon} name="gear" size=${18} />
         </button>
         <div class="sidebar-status"><${ConnectionStatus} /><a href="/cluster">Cluster</a></div>
       </div>
+    </div>`;
+}
+
+/** Returns the unread rows that are more than half hidden on one side of the scrolled list, nearest first. */
+function hiddenRows(list, side) {
+  const rows = [...list.querySelectorAll('li.unread')];
+  const middle = row => row.offsetTop + row.offsetHeight / 2 - list.scrollTop;
+  return side === 'above'
+    ? rows.filter(row => middle(row) < 0).reverse()
+    : rows.filter(row => middle(row) > list.clientHeight);
+}
+
+/** Counts the unread rows that are scrolled out of view, and scrolls to the nearest, preferring those that notify. */
+function OutOfView({ list, side }) {
+  const [rows, setRows] = useState(0);
+  const [alerts, setAlerts] = useState(0);
+  useEffect(() => {
+    const element = list.current;
+    let frame = null;
+    const update = () => {
+      frame = null;
+      const hidden = hiddenRows(element, side);
+      setRows(hidden.length);
+      setAlerts(hidden.reduce((sum, row) => sum + Number(row.dataset.alerts ?? 0), 0));
+    };
+    const schedule = () => (frame ??= requestAnimationFrame(update));
+    const sizes = new ResizeObserver(schedule);
+    const changes = new MutationObserver(schedule);
+    sizes.observe(element);
+    changes.observe(element, { subtree: true, childList: true, attributeFilter: ['class', 'data-alerts'] });
+    element.addEventListener('scroll', schedule, { passive: true });
+    return () => {
+      cancelAnimationFrame(frame);
+      sizes.disconnect();
+      changes.disconnect();
+    };
+  }, []);
+  const show = () => {
+    const hidden = hiddenRows(list.current, side);
+    (hidden.find(row => row.dataset.alerts) ?? hidden[0])?.scrollIntoView({ block: 'center' });
+  };
+  return html`
+    <div class="out-of-view ${side}">
+      ${rows > 0 && html`<button type="button" onClick=${show}><${Icon} name="down" size=${14} />${rows} unread ${side}
+        ${alerts > 0 && html` <span class="count urgent">${badge(alerts)} for you</span>`}</button>`}
     </div>`;
 }
 
@@ -114,23 +181,35 @@ function MentionsRow({ isCurrent }) {
 }
 
 function Section({ name, conversations, current, me }) {
-  const id = `list-${name.toLowerCase()}`;
+  const id = `list-${name.toLowerCase().replace(' ', '-')}`;
+  const today = new Date().toDateString(); // Rows show times relative to today.
   return html`
     <h2 id=${id} class="section-name">${name}</h2>
     ${conversations.length > 0 && html`
       <ul aria-labelledby=${id}>
-        ${conversations.map(one => html`<${Row} key=${one.name} conversation=${one} isCurrent=${one.name === current} me=${me} />`)}
+        ${conversations.map(one => html`<${Row} key=${one.name} conversation=${one} isCurrent=${one.name === current} me=${me} today=${today} />`)}
       </ul>`}`;
 }
 
-function Row({ conversation, isCurrent, me }) {
+/** Re-renders a row only when one of its props has changed, because there may be a thousand. */
+class Row extends Component {
+  shouldComponentUpdate(next) {
+    return Object.keys(next).some(name => next[name] !== this.props[name]);
+  }
+
+  render(props) {
+    return h(RowContent, props);
+  }
+}
+
+function RowContent({ conversation, isCurrent, me }) {
   const { name, last, draft } = conversation;
   const unread = useChat(state => unreadOf(state, name).count);
   const mentions = useChat(state => unreadOf(state, name).mentions.length);
   const online = useChat(state => (isRoom(name) ? undefined : (own(state.presence, name.slice(1)) ?? false)));
   const unsent = useChat(state => own(state.unsent, name));
   const muted = useChat(state => isMuted(state.preferences, name));
-  const isUrgent = useChat(state => unreadOf(state, name).alerts.length > 0);
+  const alerts = useChat(state => unreadOf(state, name).alerts.length);
   const isArchived = conversation.posting === 'nobody';
   const hasDraft = draft && !isCurrent;
   const shown = name === '@' + me ? `${me} (you)` : title(name);
@@ -156,14 +235,14 @@ function Row({ conversation, isCurrent, me }) {
   // The link covers the whole row. The other elements are hidden from screen readers, because the link's label already
   // summarizes them.
   return html`
-    <li class=${states}>
+    <li class=${states} data-alerts=${alerts || null}>
       <${ConversationIcon} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
       <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}
-        onClick=${() => isCurrent && client.clearUnreadMark(name)}>
+        onClick=${() => isCurrent && client.state.open?.keepsMark && client.clearUnreadMark(name)}>
         ${isRoom(name) ? html`<${RoomName} name=${name} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && shortTime(last.time)}</span>
       <span class="row-last" aria-hidden="true" dir="auto">${unsent ? preview({ sender: me, text: unsent }, name, me) : last ? preview(last, name, me) : conversation.lastSeq === 0 && 'Nothing written yet'}</span>
-      ${unread > 0 ? html`<span class="count ${isUrgent ? 'urgent' : ''}" aria-hidden="true">
+      ${unread > 0 ? html`<span class="count ${alerts > 0 ? 'urgent' : ''}" aria-hidden="true">
         ${mentions > 0 ? '@' + badge(mentions) : badge(unread)}</span>`
         : unsent ? html`<span class="row-mark waiting"><${Icon} name="send" size=${14} /></span>` : hasDraft && html`<span class="row-mark"><${Icon} name="edit" size=${14} /></span>`}
     </li>`;

@@ -1,9 +1,10 @@
 // The quick switcher (Ctrl+K), which goes to a conversation or starts a search.
 
 import { unreadOf } from '../core/unread.js';
-import { html, useState } from '/lib/preact.js';
+import { html, useEffect, useState } from '/lib/preact.js';
 import { client, isRoom, realName, title, useChat } from './client.js';
 import { conversationAddress, go, searchAddress } from './address.js';
+import { exists } from './exact.js';
 import { closeDialog } from './layers.js';
 import { badge, Icon, Name, ConversationIcon } from './parts.js';
 import { usePeople } from './people.js';
@@ -16,10 +17,12 @@ const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;
 const unreadCount = ({ name }) => unreadOf(client.state, name).count;
 
 /**
- * Returns the conversations whose names contain the word: prefix matches first, then unread ones, then in list order.
+ * Returns the conversations whose names contain the word: the exact name or title first, then prefix matches, then
+ * unread ones, then in list order.
  */
 function matching(conversations, word) {
   const bare = word.replace(/^[@#]/, '');
+  const exactness = one => (one.name.slice(1) === bare ? 2 : Number(bare !== '' && folded(one.title) === bare));
   return conversations
     .filter(one =>
       /^[@#]/.test(word)
@@ -28,10 +31,21 @@ function matching(conversations, word) {
     )
     .sort(
       (a, b) =>
+        exactness(b) - exactness(a) ||
         Number(b.name.slice(1).startsWith(bare)) - Number(a.name.slice(1).startsWith(bare)) ||
         Number(unreadCount(b) > 0) - Number(unreadCount(a) > 0),
     )
     .slice(0, SHOWN_MAX);
+}
+
+/**
+ * Resolves to the account or room with exactly this name, if another conversation would otherwise be the first choice.
+ * The user need not have a conversation with it.
+ */
+async function exactName(word, [first]) {
+  if (!first || first.name.slice(1) === word.replace(/^[@#]/, '')) return null;
+  const names = /^[@#]/.test(word) ? [word] : ['@' + word, '#' + word];
+  return names[(await Promise.all(names.map(exists))).indexOf(true)] ?? null;
 }
 
 export function Switcher() {
@@ -40,7 +54,15 @@ export function Switcher() {
   const [at, setAt] = useState(0);
   const word = folded(text).trim();
   const found = matching(conversations, word);
+  const [looked, setLooked] = useState({ word, name: null });
+  useEffect(() => {
+    let isCurrent = true;
+    exactName(word, found).then(name => isCurrent && setLooked({ word, name }));
+    return () => (isCurrent = false);
+  }, [word]);
+  const exact = looked.word === word ? looked.name : null;
   const person = NAME.test(word) &&
+    !exact?.startsWith('@') &&
     !word.startsWith('#') &&
     !found.some(one => one.name.slice(1) === word.replace(/^@/, '')) && {
       key: 'person',
@@ -68,6 +90,13 @@ export function Switcher() {
       more: '',
     }));
   const items = [
+    ...(exact ? [exact] : []).map(name => ({
+      key: name,
+      address: conversationAddress(name),
+      sign: html`<${ConversationIcon} name=${name} />`,
+      label: isRoom(name) ? name : html`<${Name} of=${name.slice(1)} />`,
+      more: '',
+    })),
     ...found.map(one => ({
       key: one.name,
       address: conversationAddress(one.name),
@@ -91,7 +120,8 @@ export function Switcher() {
       setAt((at + step + items.length) % items.length);
     } else if (event.key === 'Enter') {
       event.preventDefault();
-      open(items[at]);
+      if (at > 0) open(items[at]);
+      else exactName(word, found).then(name => open(name ? { address: conversationAddress(name) } : items[0]));
     }
   };
   return html`

@@ -35,14 +35,14 @@ const PADDING = new RegExp(`[${BLANK}][${BLANK}\\p{Cf}\\p{Default_Ignorable_Code
 const MORE_RECIPIENTS = /^(to|cc|bcc)$/i; // The fields of a mailto URL that add recipients (RFC 6068).
 const STACKED_MARKS = /(\p{M}{4})\p{M}+/gu;
 
-/** Returns the text with the search words highlighted. */
-export function marked(text, words) {
+/** Returns the [begin, end] offsets of the search words in a text. */
+function matchesIn(text, words) {
   const parts = folded(words)
     .replace(/["“”„‟«»*]/g, ' ')
     .split(/\s+/)
     .filter(Boolean)
     .map(word => word.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-  if (parts.length === 0) return text;
+  if (parts.length === 0) return [];
   let plain = '';
   const places = []; // For each character of `plain` (the folded text), its offset in the original text.
   let at = 0;
@@ -53,15 +53,19 @@ export function marked(text, words) {
     at += character.length;
   }
   places.push(text.length);
+  const matches = [...plain.matchAll(new RegExp(parts.join('|'), 'g'))];
+  return matches.map(match => [places[match.index], places[match.index + match[0].length]]);
+}
+
+/** Returns the text with the search words highlighted. */
+export function marked(text, words) {
   const shown = [];
-  let end = 0;
-  for (const match of plain.matchAll(new RegExp(parts.join('|'), 'g'))) {
-    const begin = places[match.index];
-    shown.push(text.slice(end, begin));
-    end = places[match.index + match[0].length];
-    shown.push(html`<mark>${text.slice(begin, end)}</mark>`);
+  let at = 0;
+  for (const [begin, end] of matchesIn(text, words)) {
+    shown.push(text.slice(at, begin), html`<mark>${text.slice(begin, end)}</mark>`);
+    at = end;
   }
-  return [...shown, text.slice(end)];
+  return at === 0 ? text : [...shown, text.slice(at)];
 }
 
 /** Splits a text by a pattern. Maps each match with onMatch(match), and the text between matches with rest(text). */
@@ -187,16 +191,21 @@ const cleanLabel = label =>
 /** Renders a labelled link. The label could be misleading, so the destination always follows it. */
 const labelledLink = (label, address) => withDestination(html`<bdi>${cleanLabel(label)}</bdi>`, address);
 
+/** Wraps content in the element that a style marker stands for. */
+function inStyle(content, sign) {
+  if (sign === '`') return html`<code>${content}</code>`;
+  if (sign === '_') return html`<em>${content}</em>`;
+  return sign[0] === '*' ? html`<strong>${content}</strong>` : html`<s>${content}</s>`;
+}
+
 const withStyles = mention => text =>
   split(
     text,
     STYLED,
     ({ 0: whole, groups: { code, label, address, sign, inner } }) => {
-      if (code) return html`<code>${code}</code>`;
+      if (code) return inStyle(code, '`');
       if (label) return destination(address) ? labelledLink(label, address) : whole;
-      const styled = withStyles(mention)(inner);
-      if (sign === '_') return html`<em>${styled}</em>`;
-      return sign[0] === '*' ? html`<strong>${styled}</strong>` : html`<s>${styled}</s>`;
+      return inStyle(withStyles(mention)(inner), sign);
     },
     withWords(mention),
   );
@@ -244,6 +253,43 @@ export const plain = text =>
     if (label) return destination(address) ? `${cleanLabel(label)} (${destination(address)})` : match[0];
     return code ?? plain(inner);
   });
+
+const EXCERPT_CHARACTERS = 160;
+const EXCERPT_LEAD_CHARACTERS = 30; // Before the first match.
+
+/** Splits a text into runs of one style each. `signs` are a run's style markers, innermost first. */
+function runsOf(text, signs = []) {
+  const run = (words, own = signs) => ({ words: words.replace(/\s+/g, ' '), signs: own });
+  const styled = ({ 0: whole, groups: { code, label, sign, inner } }) =>
+    code ? run(code, ['`', ...signs]) : label ? run(plain(whole)) : runsOf(inner, [sign, ...signs]);
+  const inline = rest => split(rest, STYLED, styled, run);
+  return split(text, FENCE, match => run(match[1], ['`']), inline).flat(Infinity);
+}
+
+/**
+ * Returns a short, formatted part of a message around the first of the search words, which are highlighted. It has no
+ * links, because it is shown inside one.
+ */
+export function excerpt(text, words) {
+  const runs = runsOf(text);
+  const whole = runs.map(run => run.words).join('');
+  const match = matchesIn(whole, words)[0]?.[0] ?? 0;
+  const graphemes = new Intl.Segmenter().segment(whole);
+  const border = at => graphemes.containing(at)?.index ?? whole.length;
+  const lead = Math.max(0, match - EXCERPT_LEAD_CHARACTERS);
+  // Begin and end at a space if one is near.
+  const from = lead === 0 ? 0 : border(lead + whole.slice(lead, match).indexOf(' ') + 1);
+  const limit = from + EXCERPT_CHARACTERS;
+  const space = whole.lastIndexOf(' ', limit);
+  const to = border(limit < whole.length && space > limit - EXCERPT_LEAD_CHARACTERS ? space : limit);
+  let at = 0;
+  const shown = runs.flatMap(({ words: all, signs }) => {
+    const part = all.slice(Math.max(0, from - at), Math.max(0, to - at));
+    at += all.length;
+    return part ? [signs.reduce(inStyle, marked(part, words))] : [];
+  });
+  return [from > 0 ? '… ' : '', ...shown, to < whole.length ? ' …' : ''];
+}
 
 const CHARACTER_WIDTH = 8; // Average for body text, in px.
 const ROW_WIDTH_MAX = 880; // px

@@ -5,7 +5,9 @@ import { belongsTo } from '../core/state.js';
 import { html, useEffect, useMemo, useRef } from '/lib/preact.js';
 import { client, isRoom, errorMessage, title } from './client.js';
 import { togglePanel } from './address.js';
+import { PanelAlerts } from './back.js';
 import { Composer, useWriting } from './composer.js';
+import { leaveOverlayEntry } from './layers.js';
 import { Log } from './log.js';
 import { attempt } from './message.js';
 import { IconButton } from './parts.js';
@@ -25,7 +27,9 @@ export function ThreadPanel({ open, address, ignored }) {
   }, [visit, reply]);
   useEffect(() => {
     if (hasMouse()) focusMessageBox(REPLY_BOX);
-    else heading.current.focus();
+  }, [reply]);
+  useEffect(() => {
+    if (!hasMouse()) heading.current.focus();
     return () => client.closeThread(root);
   }, []);
 
@@ -49,11 +53,12 @@ export function ThreadPanel({ open, address, ignored }) {
     status: isReady ? 'ready' : 'loading',
   };
 
-  const close = () => togglePanel(name, 'thread', 'thread');
+  const close = () => leaveOverlayEntry(() => togglePanel(name, 'thread', 'thread'));
   const onKeyDown = event => event.key === 'Escape' && !event.defaultPrevented && close();
   return html`
     <aside class="panel thread" aria-labelledby="panel-heading" onKeyDown=${onKeyDown}>
       <header class="panel-head">
+        <${PanelAlerts} name=${name} root=${root} />
         <h2 id="panel-heading" ref=${heading} tabindex="-1">Thread <small>${isRoom(name) ? 'in' : 'with'} ${title(name)}</small></h2>
         ${isReady && room && html`<${IconButton} icon=${thread.isMuted ? 'muted' : 'bell'} label="Mute this thread"
           aria-pressed=${thread.isMuted} onClick=${() => attempt(client.muteThread(!thread.isMuted))} />`}

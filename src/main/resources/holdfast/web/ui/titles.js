@@ -1,6 +1,7 @@
 // Room titles are not unique. This module resolves typed text to rooms, and disambiguates rooms with the same title.
 
 /** @import { Conversation, State } from '../core/model.js' */
+import { conversationOf } from '../core/state.js';
 import { folded, suggestedName } from './folding.js';
 
 const NAME = /^#?[a-z0-9][a-z0-9_.-]{0,31}$/;
@@ -52,8 +53,7 @@ export const hasInTitle = (title, word) =>
   /^[\0-\x7f]*$/.test(word) ? ` ${folded(title)}`.includes(` ${word}`) : folded(title).includes(word);
 
 /** @param {State} state */
-export const titleOf = (state, name) =>
-  state.conversations.find(one => one.name === name)?.title ?? state.titles[name] ?? '';
+export const titleOf = (state, name) => conversationOf(state, name)?.title ?? state.titles[name] ?? '';
 
 /** @type {WeakMap<Conversation[], Map<string, number>>} */
 const keyCounts = new WeakMap();
@@ -82,9 +82,8 @@ export function needsName(state, name) {
   const title = titleOf(state, name);
   if (!title) return false;
   const key = titleKey(title);
-  const isListed = room => state.conversations.some(one => one.name === room);
   return (
-    (countsOf(state.conversations).get(key) ?? 0) > Number(isListed(name)) ||
+    (countsOf(state.conversations).get(key) ?? 0) > (conversationOf(state, name) ? 1 : 0) ||
     state.invitedTo.some(other => other !== name && shownKey(other, state.titles[other]) === key)
   );
 }

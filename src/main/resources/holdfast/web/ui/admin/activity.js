@@ -1,8 +1,8 @@
 // Administration: the audit log of actions by operators and administrators.
 
 import { html } from '/lib/preact.js';
+import { usePages } from '../panel.js';
 import { full } from '../time.js';
-import { usePages } from './parts.js';
 
 const MESSAGES = {
   create_account: ({ username }) => `created the account ${username}`,

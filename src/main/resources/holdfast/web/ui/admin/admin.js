@@ -3,7 +3,7 @@
 import { html, useEffect, useRef } from '/lib/preact.js';
 import { adminAddress } from '../address.js';
 import { useChat } from '../client.js';
-import { Icon } from '../parts.js';
+import { Back } from '../back.js';
 import { Activity } from './activity.js';
 import { Announce } from './announce.js';
 import { Invitations } from './invitations.js';
@@ -29,7 +29,7 @@ export function Admin({ section, item }) {
   return html`
     <main class="admin">
       <header class="head">
-        <a class="icon-button back" href=${item ? adminAddress(current.id) : '#/'} aria-label="Back"><${Icon} name="back" /></a>
+        <${Back} href=${item ? adminAddress(current.id) : '#/'} label="Back" />
         <div class="head-text"><h1>Administration</h1></div>
       </header>
       ${isAdministrator ? html`

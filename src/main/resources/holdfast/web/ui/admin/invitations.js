@@ -3,11 +3,11 @@
 import { html, useState } from '/lib/preact.js';
 import { isLocalOnly, joinLink } from '../address.js';
 import { newCode } from '../members.js';
-import { useRequest } from '../panel.js';
+import { usePages, useRequest } from '../panel.js';
 import { count } from '../parts.js';
 import { shortTime } from '../time.js';
 import { change } from './change.js';
-import { Secret, usePages } from './parts.js';
+import { Secret } from './parts.js';
 
 const LINK_DAYS = 7;
 const REGISTRATIONS = {

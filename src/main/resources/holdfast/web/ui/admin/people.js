@@ -4,11 +4,11 @@ import { html, useState } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { adminAddress } from '../address.js';
 import { errorMessage } from '../client.js';
-import { useRequest } from '../panel.js';
+import { usePages, useRequest } from '../panel.js';
 import { Avatar, Names } from '../parts.js';
 import { relativeTime } from '../time.js';
 import { change } from './change.js';
-import { Secret, usePages } from './parts.js';
+import { Secret } from './parts.js';
 
 const CONSONANTS = 'bdfghjkmnprstvwz';
 const VOWELS = 'aeiu';

@@ -7,10 +7,9 @@ import { client } from '../client.js';
 import { toast } from '../layers.js';
 import { PersonForm } from '../people.js';
 import { RoomSummary } from '../rooms.js';
-import { useRequest } from '../panel.js';
+import { usePages, useRequest } from '../panel.js';
 import { count } from '../parts.js';
 import { change } from './change.js';
-import { usePages } from './parts.js';
 
 export const Rooms = ({ item }) => (item ? html`<${Room} name=${'#' + item} />` : html`<${AllRooms} />`);
 

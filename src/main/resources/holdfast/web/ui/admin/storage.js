@@ -7,11 +7,10 @@ import { client, errorMessage } from '../client.js';
 import { FileName, sizeText } from '../files.js';
 import { toast } from '../layers.js';
 import { attempt } from '../message.js';
-import { useRequest } from '../panel.js';
+import { usePages, useRequest } from '../panel.js';
 import { count, IconButton, Name } from '../parts.js';
 import { relativeTime } from '../time.js';
 import { change } from './change.js';
-import { usePages } from './parts.js';
 
 const total = files => `${count(files.count, 'file')} (${sizeText(files.bytes)})`;
 

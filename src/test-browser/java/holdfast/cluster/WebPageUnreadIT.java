@@ -1,0 +1,358 @@
+package holdfast.cluster;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
+import holdfast.protocol.RawClient;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import tools.jackson.databind.JsonNode;
+
+/// Tests that no message goes unnoticed in the web client. The tests share one server and one
+/// browser, and each has accounts and rooms of its own.
+@Tag("browser")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class WebPageUnreadIT {
+  /// Lets a test cut the web client off by setting `isCut`: its frames are then dropped.
+  private static final String CUTTABLE_SOCKETS =
+      """
+      const send = WebSocket.prototype.send;
+      WebSocket.prototype.send = function (frame) { if (!window.isCut) send.call(this, frame); };
+      """;
+
+  private final List<RawClient> clients = new ArrayList<>();
+  private ServerProcesses servers;
+  private Browsers browsers;
+
+  @BeforeAll
+  void start() throws Exception {
+    servers = WebPageIT.cluster(1);
+    browsers = Browsers.start();
+  }
+
+  @AfterEach
+  void closeClients() throws IOException {
+    List<String> problems = browsers.problems();
+    browsers.reset();
+    for (RawClient client : clients) {
+      client.close();
+    }
+    clients.clear();
+    assertEquals(List.of(), problems);
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    browsers.close();
+    servers.passed();
+    servers.close();
+  }
+
+  @Test
+  void anUnreadDirectMessageIsListedAndPointedAtBehindAThousandRooms() throws Exception {
+    RawClient amy = user("amy");
+    RawClient abe = user("abe");
+    send(abe, "@amy", "can you sign today?");
+    for (int i = 0; i < 1_000; i++) {
+      amy.ok("CREATE_ROOM", "{'room':'#room-%d'}".formatted(i));
+    }
+    ChatPage page = signIn(browsers.visitor(), servers, "amy");
+    assertThat(page.page()).hasTitle(Pattern.compile("^\\(1\\) "));
+    assertThat(page.page().locator("nav li")).hasCount(1_001);
+    Locator row = page.page().locator("nav li.unread");
+    assertThat(row).not().isInViewport();
+    page.page().locator(".out-of-view button").getByText("1 for you").click();
+    assertThat(row).isInViewport();
+    assertThat(page.page().locator(".out-of-view button")).hasCount(0);
+  }
+
+  @Test
+  void aPhoneShowsADirectMessageOnEveryScreen() throws Exception {
+    RawClient bea = user("bea");
+    RawClient ben = user("ben");
+    for (int i = 0; i < 12; i++) {
+      bea.ok("CREATE_ROOM", "{'room':'#phone-%d'}".formatted(i));
+    }
+    send(bea, "#phone-3", "a root");
+    reply(bea, "#phone-3", 1, "a reply");
+    ChatPage page = signIn(browsers.phone(), servers, "bea");
+    link(page, "#phone-3").waitFor();
+    send(ben, "@bea", "call me");
+    assertThat(link(page, "ben, 1 unread")).isInViewport();
+    link(page, "#phone-3").tap();
+    assertThat(link(page, "Back to the list, 1 unread")).hasText("1");
+    assertTrue(page.log().locator(".name-button").first().boundingBox().height >= 24);
+    link(page, "1 reply").tap();
+    send(ben, "@bea", "now");
+    assertThat(page.page().locator(".thread .back")).hasText("2");
+    assertEquals("", WebPageIT.findings(page.page()), "a thread with a badge");
+
+    // A menu leaves a history entry, which must not reopen the thread.
+    page.page().locator(".thread").getByText("a reply").tap();
+    page.button("More").tap();
+    page.page().getByText("Save for me").tap();
+    Locator toast = page.page().locator(".toast");
+    toast.waitFor();
+    assertEquals(
+        true,
+        toast.evaluate(
+            "it => document.querySelector('.app').getBoundingClientRect().bottom <= it.getBoundingClientRect().top"));
+    page.button("Close").tap();
+    assertThat(page.page().locator(".thread")).hasCount(0);
+    page.page().goBack();
+    assertThat(link(page, "ben, 2 unread")).isVisible();
+  }
+
+  @Test
+  void replyingMarksNothingAsReadThatWasNotShown() throws Exception {
+    RawClient cal = user("cal", "#news");
+    RawClient cat = user("cat", "#news");
+    send(cal, "#news", "who has the key?");
+    reply(cal, "#news", 1, "anybody?");
+    for (int i = 0; i < 59; i++) {
+      send(cal, "#news", "news " + i);
+    }
+    ChatPage page = signIn(browsers.phone(), servers, "cat");
+    link(page, "#news, 60 unread").tap();
+    ServerProcesses.await("the first screen is read", () -> unread(cat, "#news") < 60);
+    link(page, "1 reply").tap();
+    page.textbox("Reply").fill("I have it");
+    page.button("Send").last().tap();
+    page.page().locator(".thread [data-seq]").getByText("I have it").waitFor();
+    page.button("Close").tap();
+    assertThat(page.log().getByText("who has the key?")).isInViewport();
+    // Reading on must advance through the unread messages, not drop them.
+    page.log().getByText("news 15").evaluate("it => it.scrollIntoView({ block: 'end' })");
+    ServerProcesses.await("news 14 is read", () -> unread(cat, "#news") < 45);
+    assertTrue(unread(cat, "#news") >= 42);
+    page.page().reload();
+    assertThat(page.log().getByText("news 18")).isInViewport();
+    assertTrue(unread(cat, "#news") > 0);
+    page.log().evaluate("it => it.scrollTo(0, it.scrollHeight)");
+    ServerProcesses.await(
+        "the unread mark is removed",
+        () -> cat.ok("PREFERENCES", "{}").path("preferences").isEmpty());
+  }
+
+  @Test
+  void repliesInAGroupReachItsThirdMemberAsOneCard() throws Exception {
+    RawClient dee = user("dee");
+    RawClient don = user("don");
+    RawClient dot = user("dot");
+    dee.ok("CREATE_GROUP", "{'room':'#trio','title':'Trio','usernames':['don','dot']}");
+    send(dee, "#trio", "dinner at seven?");
+    dot.ok("MARK_READ", "{'conversation':'#trio','seq':1}");
+    ChatPage page = signIn(browsers.visitor(), servers, "dot");
+    page.seesConfirmed("dinner at seven?");
+    link(page, "Mentions and replies").click();
+    reply(don, "#trio", 1, "no, at six");
+    reply(dee, "#trio", 1, "six it is");
+    link(page, "#trio, Trio, 2 unread").waitFor();
+    Locator cards = page.page().locator(".mentions .card");
+    assertThat(cards).containsText(new String[] {"2 new"});
+    assertThat(cards).hasCount(1);
+    cards.click();
+    page.page().locator(".thread").getByText("six it is").waitFor();
+    assertThat(page.textbox("Reply")).isFocused();
+    assertThat(page.page()).hasTitle(Pattern.compile("^Trio"));
+  }
+
+  @Test
+  void aNameTypedInFullIsNeverCompletedToAnother() throws Exception {
+    RawClient eve = user("eve", "#devops");
+    user("dan", "#dev");
+    send(user("daniela", "#devops"), "#devops", "good morning");
+    send(user("allison", "#devops"), "#devops", "hello");
+    send(eve, "@daniela", "hello");
+    ChatPage page = signIn(browsers.visitor(), servers, "eve");
+    link(page, "#devops").click();
+    page.seesConfirmed("good morning");
+    Locator box = page.textbox("Message");
+    // The web client has seen neither dan nor #dev.
+    for (String typed : List.of("@dan", "@all", "#dev")) {
+      box.fill("ask " + typed);
+      page.page().getByRole(AriaRole.OPTION).first().waitFor();
+      box.press("Enter");
+      assertThat(box).hasValue("ask " + typed + " ");
+    }
+    box.fill("ask @dani");
+    page.page().getByRole(AriaRole.OPTION).first().waitFor();
+    box.press("Enter");
+    assertThat(box).hasValue("ask @daniela ");
+    page.page().keyboard().press("Control+k");
+    page.page().getByRole(AriaRole.COMBOBOX).fill("dan");
+    page.page().keyboard().press("Enter");
+    assertThat(page.page()).hasURL(Pattern.compile("#/@dan$"));
+  }
+
+  @Test
+  void aReaderLeavesAServerThatIsCutOff() throws Exception {
+    try (ServerProcesses three = ServerProcesses.createWithProxies(3, "web.address=127.0.0.1:0")) {
+      three.startAll();
+      three.awaitPrimary();
+      user(three, 1, "fay", "#team").close();
+      ChatPage page = signIn(browsers.visitor(), three, "fay");
+      page.textbox("Message").waitFor();
+      Locator status = page.page().locator(".sidebar .status");
+      assertThat(status).hasText("Connected to server 1");
+      three.isolate(1);
+      assertThat(status).hasText(Pattern.compile("Connected to server [23]"));
+      three.awaitPrimary(List.of(2, 3));
+      send(user(three, 2, "fox", "#team"), "#team", "are you there?");
+      page.seesConfirmed("are you there?");
+      three.passed();
+    }
+  }
+
+  @Test
+  void recentConversationsOpenWithoutAServerAndFollowTheirChanges() throws Exception {
+    RawClient gus = user("gus", "#first", "#second", "#third");
+    user("gil", "#first", "#second", "#third");
+    send(gus, "#first", "a typo");
+    send(gus, "#first", "a mistake");
+    send(gus, "#second", "a secret");
+    send(gus, "#third", "elsewhere");
+    BrowserContext visitor = browsers.visitor();
+    visitor.addInitScript(CUTTABLE_SOCKETS);
+    ChatPage page = signIn(visitor, servers, "gil");
+    page.seesConfirmed("elsewhere");
+    link(page, "#first").click();
+    page.seesConfirmed("a mistake");
+    link(page, "#second").click();
+    page.seesConfirmed("a secret");
+    link(page, "#third").click();
+    gus.ok("EDIT", "{'conversation':'#first','seq':1,'text':'corrected'}");
+    gus.ok("DELETE", "{'conversation':'#first','seq':2,'for':'everyone'}");
+    send(gus, "#first", "newer");
+    gus.ok("KICK", "{'room':'#second','username':'gil'}");
+    assertThat(link(page, "#second")).hasCount(0);
+
+    page.page().evaluate("() => { window.isCut = true; }");
+    link(page, "#first").click();
+    assertThat(page.log().locator(".text"))
+        .hasText(new String[] {"corrected edited", "This message was deleted", "newer"});
+    page.page().evaluate("() => { location.hash = '#/second'; }");
+    assertThat(page.log()).hasText("Loading messages…");
+    String stored =
+        (String) page.page().evaluate("() => JSON.stringify([localStorage, sessionStorage])");
+    assertFalse(stored.contains("corrected"), stored);
+  }
+
+  @Test
+  void backReturnsToTheSameSearchResult() throws Exception {
+    RawClient hal = user("hal", "#notes");
+    for (int i = 0; i < 40; i++) {
+      send(
+          hal,
+          "#notes",
+          "filler ".repeat(100) + "the *needle* number " + i + " filler".repeat(100));
+    }
+    ServerProcesses.await(
+        "the messages are indexed",
+        () -> !hal.ok("SEARCH", "{'query':'needle 39'}").path("messages").isEmpty());
+    ChatPage page = signIn(browsers.phone(), servers, "hal");
+    link(page, "#notes").waitFor();
+    page.page().evaluate("() => { location.hash = '#/search/needle'; }");
+    Locator result =
+        page.page().locator(".result", new Page.LocatorOptions().setHasText("number 25"));
+    assertThat(result.locator("strong mark")).hasText("needle");
+    assertTrue(result.locator(".text").textContent().length() < 200);
+    result.tap();
+    page.log().locator(".target").waitFor();
+    page.page().goBack();
+    assertThat(result).isInViewport();
+    result.tap();
+    link(page, "Back to the search").tap();
+    assertThat(result).isInViewport();
+  }
+
+  @Test
+  void aModeratorKeepsSeeingWhoIsInvited() throws Exception {
+    RawClient ida = user("ida", "#club");
+    RawClient ike = user("ike", "#club");
+    user("ivo");
+    ida.ok("INVITE", "{'room':'#club','username':'ivo'}");
+    ChatPage page = signIn(browsers.visitor(), servers, "ida");
+    page.page().locator(".about-button").click();
+    assertThat(page.page().getByRole(AriaRole.LIST, new Page.GetByRoleOptions().setName("Invited")))
+        .containsText("ivo");
+    assertFalse(ike.ok("MEMBERS", "{'room':'#club'}").has("invited"));
+  }
+
+  private RawClient user(String name, String... rooms) throws IOException {
+    return user(servers, 1, name, rooms);
+  }
+
+  /// Registers a user who joins the rooms, and creates those that do not exist.
+  private RawClient user(ServerProcesses cluster, int server, String name, String... rooms)
+      throws IOException {
+    RawClient client = RawClient.connect(cluster.clientPort(server));
+    clients.add(client);
+    client.ok("REGISTER", credentials(name));
+    client.ok("LOGIN", credentials(name));
+    for (String room : rooms) {
+      String payload = "{'room':'%s'}".formatted(room);
+      client.ok(
+          client.ok("ROOMS", "{'pattern':'%s'}".formatted(room)).path("rooms").isEmpty()
+              ? "CREATE_ROOM"
+              : "JOIN_ROOM",
+          payload);
+    }
+    return client;
+  }
+
+  private static String credentials(String name) {
+    return "{'username':'%s','password':'%s'}".formatted(name, ChatPage.PASSWORD);
+  }
+
+  private ChatPage signIn(BrowserContext visitor, ServerProcesses cluster, String name) {
+    ChatPage page = new ChatPage(browsers.open(visitor, WebPageIT.address(cluster, 1)));
+    page.page()
+        .getByRole(
+            AriaRole.TEXTBOX,
+            new Page.GetByRoleOptions().setName(Pattern.compile("^(Name|Username)$")))
+        .fill(name);
+    page.textbox("Password").fill(ChatPage.PASSWORD);
+    page.button("Sign in").click();
+    return page;
+  }
+
+  private static void send(RawClient sender, String to, String text) throws IOException {
+    sender.ok("SEND", "{'to':'%s','text':'%s'}".formatted(to, text));
+  }
+
+  private static void reply(RawClient sender, String to, int parent, String text)
+      throws IOException {
+    sender.ok("SEND", "{'to':'%s','text':'%s','reply_to':%d}".formatted(to, text, parent));
+  }
+
+  /// Returns the number of unread messages in a timeline, as the server lists them.
+  private static int unread(RawClient client, String name) throws IOException {
+    for (JsonNode one : client.ok("CONVERSATIONS", "{'timeline':true}").path("conversations")) {
+      if (one.path("conversation").asString().equals(name)) {
+        return one.path("unread_seqs").size();
+      }
+    }
+    throw new AssertionError(name + " is not listed");
+  }
+
+  private static Locator link(ChatPage page, String start) {
+    return page.page()
+        .getByRole(
+            AriaRole.LINK, new Page.GetByRoleOptions().setName(Pattern.compile("^" + start)));
+  }
+}
