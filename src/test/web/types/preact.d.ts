@@ -4,9 +4,9 @@ export function html(element: any): any;
 export function h<T>(type: T, props: PropertiesOf<T>): any;
 export function render(element: any, parent: Element): void;
 export class Component<P = any> {
-    forceUpdate(done?: () => void): void;
   constructor(props?: P);
   props: P;
+  forceUpdate(done?: () => void): void;
 }
 export function useState<T = any>(initial?: T | (() => T)): [T, (next: T | ((before: T) => T)) => void];
 export function useReducer<S>(reduce: (state: S) => S, initial: S): [S, () => void];

@@ -34,9 +34,9 @@ final class WebPageButtonsIT {
       const used = new Set(['Older results']);
       // Shown until the list is loaded. Its two buttons duplicate those of the list.
       const isWelcome = control => control.closest('[aria-labelledby=welcome]');
-      // One button, whose text changes when a message arrives.
-      const toNewest = control => (control.matches('.to-newest') ? 'Newest messages' : null);
-      const nameOf = control => toNewest(control) ?? control.closest(LISTS)?.className ??
+      // Buttons whose names change when a message arrives.
+      const counting = control => (control.matches('.to-newest, .back') ? control.className.replace(' some', '').trim() : null);
+      const nameOf = control => counting(control) ?? control.closest(LISTS)?.className ??
         (control.ariaLabel ?? control.labels?.[0]?.textContent ?? control.textContent)
           .replace(/#?\\b(alice|bob|town|general|Städtchen)\\b|\\d+( members?)?/g, '…').trim();
       const look = () => document.querySelectorAll(CONTROLS).forEach(control =>

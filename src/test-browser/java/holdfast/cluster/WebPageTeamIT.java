@@ -186,6 +186,8 @@ final class WebPageTeamIT {
     link(alice, "Back to the list").tap();
     link(alice, "#town, 1 unread").tap();
     alice.log().getByText("New since").waitFor();
+    // The mark goes once the message has been on the screen.
+    assertThat(alice.page().locator(".sidebar .count")).hasCount(0);
     link(alice, "Back to the list").tap();
     link(alice, "#town$").waitFor();
   }
