@@ -300,14 +300,16 @@ final class PushTest {
     String talk = room(ann, bob, eve);
     send(ann, talk, "question");
     ask(bob, "MARK_READ", "{'conversation':'%s','seq':1}".formatted(talk));
+    ask(ann, "SEND", "{'to':'%s','text':'not for bob','reply_to':1}".formatted(talk));
     ask(bob, "SET_PREFERENCE", "{'name':'notify.%s','value':'all'}".formatted(talk));
     ask(bob, "SET_PREFERENCE", "{'name':'ignore','value':'%s'}".formatted(eve.name()));
     send(eve, bob, "ignored");
-    ask(ann, "SEND", "{'to':'%s','text':'not for bob','reply_to':1}".formatted(talk));
     send(ann, bob, "direct");
     assertGets(phone, "direct");
     ask(ann, "SEND", "{'to':'%s','text':'for all','reply_to':1,'broadcast':true}".formatted(talk));
     assertGets(phone, "for all");
+    ask(ann, "SEND", "{'to':'%s','text':'in a small room','reply_to':1}".formatted(talk));
+    assertGets(phone, "in a small room");
   }
 
   /// Waits until the backups have received a status report that the primary sent after its last
