@@ -2,7 +2,7 @@
 
 /** @import { Open } from '../core/model.js' */
 import { belongsTo } from '../core/state.js';
-import { html, useEffect, useMemo, useRef } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect, useMemo, useRef } from '/lib/preact.js';
 import { client, isRoom, errorMessage, title } from './client.js';
 import { togglePanel } from './address.js';
 import { PanelAlerts } from './back.js';
@@ -12,7 +12,7 @@ import { Log } from './log.js';
 import { attempt } from './message.js';
 import { IconButton } from './parts.js';
 import { ConnectionStatus } from './status.js';
-import { focusMessageBox, hasMouse, REPLY_BOX } from './viewport.js';
+import { focusMessageBox, isTouchScreen, REPLY_BOX } from './viewport.js';
 
 /** @param {{ open: Open, address: any, ignored: string }} props */
 export function ThreadPanel({ open, address, ignored }) {
@@ -25,11 +25,11 @@ export function ThreadPanel({ open, address, ignored }) {
   useEffect(() => {
     if (!reply || !thread?.messages.some(message => message.seq === reply) || !isReady) client.openThread(root, reply);
   }, [visit, reply]);
-  useEffect(() => {
-    if (hasMouse()) focusMessageBox(REPLY_BOX);
+  useLayoutEffect(() => {
+    if (!isTouchScreen()) focusMessageBox(REPLY_BOX);
   }, [reply]);
   useEffect(() => {
-    if (!hasMouse()) heading.current.focus();
+    if (isTouchScreen()) heading.current.focus();
     return () => client.closeThread(root);
   }, []);
 

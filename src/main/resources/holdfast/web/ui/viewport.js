@@ -8,6 +8,9 @@ const KEYBOARD_MIN = 120; // In px. A smaller loss of height is a browser toolba
  */
 export const hasMouse = () => matchMedia('(hover: hover)').matches;
 
+/** Returns whether the device is a phone or a tablet. A desktop that is used without a mouse is neither. */
+export const isTouchScreen = () => !hasMouse() && matchMedia('(pointer: coarse)').matches;
+
 let isLastInputKey = false;
 
 /** Returns whether the user's last input was a key press, rather than a tap or a click. */
