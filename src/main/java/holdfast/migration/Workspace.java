@@ -1,6 +1,9 @@
 package holdfast.migration;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import holdfast.api.ImportAdmin;
+import holdfast.api.NameSyntax;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.Sqlite;
@@ -288,13 +291,24 @@ final class Workspace implements Closeable {
         : "too-long-" + HexFormat.of().formatHex(Digest.of(Digest.bytesOf(key)).toBytes());
   }
 
-  /// Returns the key of the bot with this name.
-  String bot(String name) throws ImportException {
-    String slug = Texts.slug(Texts.cut(name, NAME_CHARACTERS_MAX));
-    String handle = Texts.cut(Archive.first(slug, "bot"), BOT_NAME_CHARACTERS_MAX);
+  /// Returns the key of the bot with this name. A bridge posts under the name of each of its users,
+  /// so names that a username cannot express, such as `陶子`, must stay apart. Such a bot gets a
+  /// digest of the name in its username, and the name itself as its real name.
+  String bot(String fullName) throws ImportException {
+    String name = Texts.cut(fullName, NAME_CHARACTERS_MAX).strip();
+    String slug = Texts.slug(name);
+    boolean isLossy =
+        slug.length() > BOT_NAME_CHARACTERS_MAX
+            || (slug.isEmpty() && !name.isEmpty())
+            || !US_ASCII.newEncoder().canEncode(NameSyntax.foldForSearch(name));
+    String handle = Archive.first(slug, "bot");
+    if (isLossy) {
+      String suffix = "-" + HexFormat.of().toHexDigits((int) Digest.of(Digest.bytesOf(name)).low());
+      handle = Texts.cut(handle, BOT_NAME_CHARACTERS_MAX - suffix.length()) + suffix;
+    }
     String key = handle + Webhook.SUFFIX;
     if (!people.containsKey(key)) {
-      putPerson(key, handle, "", Status.BOT, Optional.empty());
+      putPerson(key, handle, isLossy ? name : "", Status.BOT, Optional.empty());
     }
     return key;
   }

@@ -137,6 +137,32 @@ final class ReadersTest {
   }
 
   @Test
+  void bridgedSendersStayApartAndKeepTheirNames() throws Exception {
+    List<String> names =
+        List.of(
+            "陶子",
+            "Гончар",
+            "Иван 1",
+            "Пётр 1",
+            "🍎",
+            "🍌",
+            "a".repeat(30) + "1",
+            "a".repeat(30) + "2");
+    try (Workspace workspace =
+        new Workspace(directory.resolve("posts.db"), new HeapBudget(HEAP_BYTES))) {
+      for (String name : names) {
+        String key = workspace.bot(name);
+        assertEquals(name, workspace.people.get(key).name());
+        assertEquals(key, workspace.bot(name));
+        // `export` writes the username, which must map to itself.
+        assertEquals(key, workspace.bot(key.replace("[bot]", "")));
+      }
+      assertEquals(names.size(), workspace.people.size());
+      assertEquals("jorg-s-ci[bot]", workspace.bot("Jörg's CI"));
+    }
+  }
+
+  @Test
   void gridKeepsItsWorkspacesApart() throws Exception {
     String message = "[{'user':'U1','ts':'1700000000.1','text':'%s'}]";
     Map<String, String> grid = new HashMap<>(Map.of("org_users.json", USERS));
