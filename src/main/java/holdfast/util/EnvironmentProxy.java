@@ -56,8 +56,9 @@ public final class EnvironmentProxy extends ProxySelector {
     System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
   }
 
-  /// Returns a client builder that uses these settings.
+  /// Returns a client builder that uses these settings, and trusts the machine's CAs.
   public HttpClient.Builder newClient() {
+    MachineTrust.install();
     HttpClient.Builder builder = HttpClient.newBuilder().proxy(this);
     authenticator().ifPresent(builder::authenticator);
     return builder;

@@ -6,13 +6,12 @@ import holdfast.protocol.FreePorts;
 import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyStore;
+import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +40,6 @@ final class AcmeIT {
   private static final String CA_HOST = "acme.test";
 
   private static final int RSA_BITS = 2048;
-  private static final String PASSWORD = "changeit";
 
   private static final X509TrustManager TRUST_ALL =
       new X509TrustManager() {
@@ -76,8 +74,8 @@ final class AcmeIT {
       servers.startAll();
       servers.awaitPrimary();
       String[] variables = {
-        "JAVA_TOOL_OPTIONS=-Dholdfast.acme=https://%s:%d/dir -Djavax.net.ssl.trustStore=%s -Djavax.net.ssl.trustStorePassword=%s"
-            .formatted(CA_HOST, ports.get(1), servers.workDirectory().resolve("trusted"), PASSWORD),
+        "JAVA_TOOL_OPTIONS=-Dholdfast.acme=https://%s:%d/dir".formatted(CA_HOST, ports.get(1)),
+        "SSL_CERT_FILE=" + servers.workDirectory().resolve("trusted.pem"),
         "https_proxy=" + proxy.url(),
         "no_proxy=other.test"
       };
@@ -169,7 +167,12 @@ final class AcmeIT {
     programs.add(Processes.start(builder.redirectOutput(log.toFile())));
   }
 
-  /// Writes Pebble's configuration and certificate, and a trust store for the servers.
+  private static String pem(X509Certificate certificate) throws CertificateEncodingException {
+    return "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
+        .formatted(java.util.Base64.getMimeEncoder().encodeToString(certificate.getEncoded()));
+  }
+
+  /// Writes Pebble's configuration and certificate, and the CA that the servers trust.
   private Path configuration(Path directory) throws IOException, GeneralSecurityException {
     Instant from = Instant.now().minus(Duration.ofDays(1));
     Instant to = from.plus(Duration.ofDays(3));
@@ -185,16 +188,8 @@ final class AcmeIT {
     try (Writer key = Files.newBufferedWriter(directory.resolve("pebble.key"))) {
       KeyPairUtils.writeKeyPair(own, key);
     }
-    Files.writeString(
-        directory.resolve("pebble.pem"),
-        "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
-            .formatted(java.util.Base64.getMimeEncoder().encodeToString(certificate.getEncoded())));
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setCertificateEntry("test", trusted);
-    try (OutputStream file = Files.newOutputStream(directory.resolve("trusted"))) {
-      store.store(file, PASSWORD.toCharArray());
-    }
+    Files.writeString(directory.resolve("pebble.pem"), pem(certificate));
+    Files.writeString(directory.resolve("trusted.pem"), pem(trusted));
     return Files.writeString(
         directory.resolve("pebble.json"),
         """

@@ -18,6 +18,7 @@ import holdfast.storage.Reads;
 import holdfast.transport.tls.ClusterAuthority;
 import holdfast.transport.tls.ServerCertificates;
 import holdfast.util.EnvironmentProxy;
+import holdfast.util.MachineTrust;
 import java.net.URI;
 import java.security.KeyPair;
 import java.security.PrivateKey;
@@ -267,6 +268,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         "ordering a certificate for {} from {}", String.join(", ", names), AcmeState.AUTHORITY);
     AcmeState result;
     try {
+      MachineTrust.install();
       Session session = new Session(AcmeState.AUTHORITY);
       session.networkSettings().setProxySelector(EnvironmentProxy.SYSTEM);
       EnvironmentProxy.SYSTEM
