@@ -72,8 +72,9 @@ public final class LeftoverDirectories {
     // This server then cannot bootstrap a new cluster on its own. It may also be a legitimate
     // replacement for the server whose data is ignored.
     if (!ignored.isEmpty()
-        && named.stream().noneMatch(LeftoverDirectories::isUsed)
-        && config.servers().stream().allMatch(config::isLocal)) {
+        && config.servers().stream().allMatch(config::isLocal)
+        && named.stream().noneMatch(LeftoverDirectories::hasSharedLog)
+        && named.stream().noneMatch(LeftoverDirectories::isUsed)) {
       throw new StartException(
           StartException.REJECTED,
           "server %s will not start an empty cluster, because %s contains the data of a server that is not listed in %s. If that config file was overwritten, copy it from another machine of the cluster. To start an empty cluster anyway, move that data away"
@@ -91,10 +92,13 @@ public final class LeftoverDirectories {
       for (Path directory : directories(config.dataDir())) {
         if (!directory.equals(config.directory(self))
             && !isLocal(config, directory)
+            // Servers at different addresses may share `data.dir`. Their logs show that they are
+            // not leftovers, so their databases are never opened, which could disturb them.
+            && wasAlone(directory)
+            // This test briefly locks the directory, so it does not come first.
+            && !DataDirectory.isLocked(directory)
             && DirectorySummary.hasData(directory)
-            && !isUsed(directory)
-            // Test for a lock last, because the test itself briefly locks the directory.
-            && !DataDirectory.isLocked(directory)) {
+            && !isUsed(directory)) {
           log.info(
               "renamed {} to {}: it holds an unused cluster without accounts",
               directory,
@@ -162,23 +166,35 @@ public final class LeftoverDirectories {
     }
   }
 
-  /// Returns true if the server that owns `directory` was always the only member of its cluster.
-  /// Counting members is not enough: the incomplete log of a new member may also list only one
-  /// member, namely the server that bootstrapped the cluster.
+  /// Returns true if the log shows that the server that owns `directory` was always the only member
+  /// of its cluster.
   private static boolean wasAlone(Path directory) {
+    List<Membership> memberships = memberships(directory);
+    return !memberships.isEmpty() && memberships.stream().allMatch(list -> isOnly(directory, list));
+  }
+
+  /// Returns true if the log in `directory` shows another member.
+  private static boolean hasSharedLog(Path directory) {
+    return !memberships(directory).stream().allMatch(list -> isOnly(directory, list));
+  }
+
+  /// Returns true if `list` has never had a member other than the owner of `directory`. Counting
+  /// members is not enough: the incomplete log of a new member may also list only one member,
+  /// namely the server that bootstrapped the cluster.
+  private static boolean isOnly(Path directory, Membership list) {
+    return list.retired().isEmpty()
+        && list.members().stream().allMatch(member -> directory.endsWith("server-" + member.id()));
+  }
+
+  /// Returns the memberships in the log of `directory`, or none if it cannot be read. Takes no
+  /// lock.
+  private static List<Membership> memberships(Path directory) {
     try {
-      List<Membership> memberships =
-          LogFiles.inspect(directory, new CommandCodec())
-              .storedLog(new Membership(0, List.of()), 0)
-              .memberships();
-      return !memberships.isEmpty()
-          && memberships.stream()
-              .allMatch(list ->
-                  list.retired().isEmpty()
-                      && list.members().stream()
-                          .allMatch(member -> directory.endsWith("server-" + member.id())));
+      return LogFiles.inspect(directory, new CommandCodec())
+          .storedLog(new Membership(0, List.of()), 0)
+          .memberships();
     } catch (IOException | DiskFailedException e) {
-      return false;
+      return List.of();
     }
   }
 }

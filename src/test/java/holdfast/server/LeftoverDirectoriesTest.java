@@ -3,6 +3,7 @@ package holdfast.server;
 import static holdfast.util.Facts.assertMentions;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import holdfast.config.ServerConfig;
@@ -76,6 +77,23 @@ final class LeftoverDirectoriesTest {
     // A replacement for server 2 starts empty, and leaves the accounts alone.
     start(config("cluster.secret=0123456789abcdef\nserver.9=192.0.2.9:1:2\n", 3), 3).close();
     assertEquals(List.of("server-1.unused", "server-2", "server-3"), directories());
+  }
+
+  @Test
+  void databaseOfAServerAtAnotherAddressIsNotOpened() throws Exception {
+    ServerConfig both = config("", 1, 2);
+    try (Server first = start(both, 1);
+        Server second = start(both, 2)) {
+      await().until(() -> first.isServing() && second.isServing());
+      second.stop();
+    }
+    // A reader creates this file, and cannot delete it.
+    Path wal = directory.resolve("data/server-2/holdfast.db-wal");
+    assertFalse(Files.exists(wal));
+    LeftoverDirectories.renameOthers(
+        config("cluster.secret=0123456789abcdef\nserver.2=192.0.2.9:1:2\n", 1), new ServerId(1));
+    assertFalse(Files.exists(wal));
+    assertEquals(List.of("server-1", "server-2"), directories());
   }
 
   @Test

@@ -17,9 +17,12 @@ import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,11 @@ public final class SnapshotInstall {
 
   /// Copied entries are appended to the log in steps of this size.
   private static final int STEP_BYTES = 64 << 10;
+
+  /// How long to wait for another program, such as `status` or `sqlite3`, to close the database.
+  private static final Duration READER_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration READER_POLL_INTERVAL = Duration.ofMillis(50);
 
   private SnapshotInstall() {}
 
@@ -75,12 +83,7 @@ public final class SnapshotInstall {
         differs = trust.corruption().isPresent() || own.has(SnapshotState.of(copy).position());
         position = adaptLog(own, copy, data, writes);
       }
-      boolean hasRows = hasRows(data.main());
-      for (String companion : List.of("-wal", "-shm", "-journal")) {
-        if (Files.exists(DataDirectory.withSuffix(data.main(), companion))) {
-          throw new IOException("another program has %s open".formatted(data.main()));
-        }
-      }
+      boolean hasRows = awaitUnused(data.main());
       files.recordInstalled(position.index());
       DataDirectory.delete(data.search());
       Path kept = data.file(differs ? DatabaseTrust.REPLACED : DatabaseTrust.BEHIND);
@@ -101,6 +104,26 @@ public final class SnapshotInstall {
       }
       log.error("cannot install the snapshot: {}", e.getMessage());
       DataDirectory.delete(ready);
+    }
+  }
+
+  /// Waits until no other program has `database` open, and returns whether it has rows. SQLite
+  /// deletes the companion files when the last connection that may write closes, so each attempt
+  /// opens the database again.
+  private static boolean awaitUnused(Path database) throws IOException {
+    long deadline = System.nanoTime() + READER_TIMEOUT.toNanos();
+    while (true) {
+      boolean hasRows = hasRows(database);
+      if (Stream.of("-wal", "-shm", "-journal")
+          .noneMatch(suffix -> Files.exists(DataDirectory.withSuffix(database, suffix)))) {
+        return hasRows;
+      }
+      if (System.nanoTime() - deadline >= 0) {
+        throw new IOException(
+            "another program has had %s open for %d s; close that program, and start the server again"
+                .formatted(database, READER_TIMEOUT.toSeconds()));
+      }
+      LockSupport.parkNanos(READER_POLL_INTERVAL.toNanos());
     }
   }
 

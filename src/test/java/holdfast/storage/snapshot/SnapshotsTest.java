@@ -1,5 +1,6 @@
 package holdfast.storage.snapshot;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -26,10 +27,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import java.util.concurrent.FutureTask;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -122,6 +125,27 @@ final class SnapshotsTest {
                 "snapshot.unverified"),
             mainFiles());
       }
+    }
+  }
+
+  @Test
+  void installationWaitsForAReaderOfTheOldDatabase() throws Exception {
+    try (StoreFixture source = source(50);
+        SqliteStore receiver = receiver()) {
+      receive(receiver, source.store);
+    }
+    FutureTask<SqliteStore> start = new FutureTask<>(this::receiver);
+    try (Sqlite reader = Sqlite.openReadOnly(temp.resolve("receiver/holdfast.db"), 100)) {
+      reader.number("SELECT count(*) FROM account");
+      Thread starter = Thread.ofPlatform().start(start);
+      await()
+          .until(() ->
+              start.isDone()
+                  || (starter.getState() == Thread.State.TIMED_WAITING
+                      && Arrays.toString(starter.getStackTrace()).contains("awaitUnused")));
+    }
+    try (SqliteStore installed = start.get()) {
+      assertHoldsTheModel(installed);
     }
   }
 
