@@ -26,7 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -44,7 +46,7 @@ import picocli.CommandLine.Parameters;
       "The line contains the secret, and other users of this machine can see command arguments. "
           + "Omit LINE to read it from standard input instead.",
       "Exit status: 0 done, 2 the line is invalid, 3 a server must be stopped first, 4 this machine "
-          + "has data from another cluster and nothing was changed. Otherwise the exit status of up.",
+          + "lacks a file, or has data from another cluster and nothing was changed. Otherwise the exit status of up.",
       "Example: echo hf1.… | join"
     },
     mixinStandardHelpOptions = true)
@@ -124,6 +126,15 @@ final class JoinCommand extends ConfiguredCommand {
       printLine(
           "the data directory must belong to %s: run `sudo install -d -m 700 -o %1$s %s`, then run this command again"
               .formatted(serviceUser.get(), config.dataDir()));
+      return ExitStatus.REJECTED;
+    }
+    Map<String, Path> missing = new TreeMap<>(config.otherFiles());
+    missing.values().removeIf(Files::exists);
+    if (!missing.isEmpty()) {
+      printLine(
+          "server %s was not started. Copy these files from another machine, make them readable by the server, and run this command again:"
+              .formatted(id));
+      missing.forEach((key, path) -> printLine("  %s (%s)".formatted(path, key)));
       return ExitStatus.REJECTED;
     }
     if (!config.isLocal(config.server(id))) {

@@ -22,6 +22,7 @@ import holdfast.util.FileOwner;
 import holdfast.util.LocalHost;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +90,7 @@ final class MemberCommands {
       replaced.flatMap(old -> dnsAdvice(config, old, DnsChange.REMOVE)).ifPresent(out::println);
       dnsAdvice(config, added.id(), DnsChange.ADD).ifPresent(out::println);
       if (!config.isLocal(added)) {
+        printFilesToCopy(config);
         out.println(
             "Run this command on its machine. It contains the cluster secret, so keep it private.");
         out.println("  " + line(config, added, file, false));
@@ -96,6 +98,15 @@ final class MemberCommands {
         out.printf("Start it:%n  %s%n", PrintedCommand.of(spec, "up " + added.id()));
       }
       out.flush();
+    }
+
+    /// Lists the files that the other machine needs, but that `join` does not write.
+    void printFilesToCopy(ServerConfig config) {
+      config
+          .otherFiles()
+          .forEach((key, path) ->
+              printLine(
+                  "Copy %s (%s) to its machine, readable by the server.".formatted(path, key)));
     }
 
     /// Returns the shell command that configures another machine and starts the server there. It
@@ -326,15 +337,24 @@ final class MemberCommands {
       String file = write(config, there, Optional.empty());
       dnsAdvice(config, subject, DnsChange.MOVE).ifPresent(this::printLine);
       if (!LocalHost.matches(there.host())) {
+        printFilesToCopy(config);
         printLine(
-            "Move its data directory to data/server-%s on that machine, and delete the old copy. Then run this command there. It contains the cluster secret, so keep it private."
-                .formatted(subject));
+            "Move its data directory to %s on that machine, and delete the old copy. Then run this command there. It contains the cluster secret, so keep it private."
+                .formatted(directoryElsewhere(config)));
         printLine("  " + line(config, there, file, true));
       } else {
         printLine("Start it there with its data directory, and delete the old copy:");
         printLine("  " + PrintedCommand.of(spec, "up " + subject));
       }
       return 0;
+    }
+
+    /// Returns the server's directory on a machine that is set up like this one. A directory next
+    /// to the config file is shown relative to it, because a clone may be anywhere.
+    private Path directoryElsewhere(ServerConfig config) {
+      Path directory = config.directory(subject).toAbsolutePath();
+      Path home = config.file().toAbsolutePath().getParent();
+      return directory.startsWith(home) ? home.relativize(directory) : directory;
     }
   }
 

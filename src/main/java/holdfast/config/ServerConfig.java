@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -161,6 +163,21 @@ public record ServerConfig(
   public String natAdvice(String number) {
     return "If this machine is server %s behind NAT, write local.server=%1$s and local.address=ITS_OWN_ADDRESS into %s"
         .formatted(number, ConfigReader.localFile(file));
+  }
+
+  /// Returns the files that the settings name, except for the secret, by their keys. Every machine
+  /// needs a copy of them.
+  public SortedMap<String, Path> otherFiles() {
+    SortedMap<String, Path> files = new TreeMap<>();
+    encryption
+        .certificate()
+        .ifPresent(pair -> {
+          files.put(ConfigKey.TLS_CERTIFICATE.key(), pair.certificate());
+          files.put(ConfigKey.TLS_KEY.key(), pair.key());
+        });
+    oidc.flatMap(OidcConfig::secretFile)
+        .ifPresent(secretFile -> files.put(ConfigKey.OIDC_SECRET_FILE.key(), secretFile));
+    return files;
   }
 
   /// Returns the data directory of server `id`.

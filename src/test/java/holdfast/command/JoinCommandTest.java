@@ -92,6 +92,27 @@ final class JoinCommandTest {
   }
 
   @Test
+  void everyMissingFileIsListedBeforeTheServerStarts() throws Exception {
+    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\n");
+    String settings =
+        """
+        tls.certificate=chain.pem
+        tls.key=key.pem
+        oidc.issuer=https://login.example.org
+        oidc.client=chat
+        oidc.allow=any
+        oidc.secret.file=oidc.secret
+        """;
+    String line = new Enrollment(GIVEN.id(), false, GIVEN.secret(), GIVEN.file() + settings).line();
+    assertEquals(4, join(line), printed::toString);
+    for (String name : List.of("chain.pem", "key.pem", "oidc.secret")) {
+      Facts.assertMentions(printed.toString(), directory.resolve(name).toString());
+      Files.createFile(directory.resolve(name));
+    }
+    assertEquals(0, join(line), printed::toString);
+  }
+
+  @Test
   void rootKeepsThePackagesSettingsAndCreatesNoDirectoryThatTheServiceCannotUse() throws Exception {
     assumeTrue(System.getProperty("user.name").equals("root"));
     UserPrincipal service =
