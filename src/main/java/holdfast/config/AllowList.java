@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The value of `oidc.allow`, which controls who may sign in through single sign-on.
 ///
@@ -60,8 +61,13 @@ public record AllowList(List<Rule> rules) {
     return rules.isEmpty() || rules.stream().anyMatch(rule -> rule.matches(claims));
   }
 
-  /// Returns true if a rule depends on `claim`.
-  public boolean uses(String claim) {
-    return rules.stream().anyMatch(rule -> rule.claim().equals(claim));
+  /// Returns the names of the claims on which the rules depend.
+  public List<String> claims() {
+    return rules.stream()
+        .map(Rule::claim)
+        .flatMap(
+            claim -> claim.equals("email") ? Stream.of(claim, "email_verified") : Stream.of(claim))
+        .distinct()
+        .toList();
   }
 }

@@ -15,6 +15,7 @@ import holdfast.session.limits.WorkerPool;
 import holdfast.util.FileOwner;
 import holdfast.util.LogThrottle;
 import holdfast.util.TextFile;
+import holdfast.wire.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -24,6 +25,7 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -61,6 +63,11 @@ public final class OidcProvider implements Workers.Work {
 
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
+  /// Maximum number of rejected sign-ins that are logged per `LOG_INTERVAL`.
+  private static final int REJECTIONS_LOGGED_MAX = 20;
+
+  private static final int LOGGED_CLAIM_CHARACTERS_MAX = 1_000;
+
   /// Matches an access token that is valid in an HTTP header (RFC 6749, appendix A.12).
   private static final Pattern ACCESS_TOKEN = Pattern.compile("[ -~]+");
 
@@ -74,7 +81,7 @@ public final class OidcProvider implements Workers.Work {
   private final WorkerPool secretReader =
       new WorkerPool("oidc-secret", 1, CONCURRENT_MAX, SECRET_READ_TIMEOUT);
   private final LogThrottle failureLog = new LogThrottle(LOG_INTERVAL);
-  private final LogThrottle rejectionLog = new LogThrottle(LOG_INTERVAL);
+  private final LogThrottle rejectionLog = new LogThrottle(LOG_INTERVAL, REJECTIONS_LOGGED_MAX, 1);
 
   /// The STATUS warning about the provider's last failure. It is cleared when a poll or a sign-in
   /// succeeds.
@@ -108,7 +115,8 @@ public final class OidcProvider implements Workers.Work {
     } catch (ProviderException e) {
       throw onFailure(e);
     }
-    boolean needsGroups = config.allow().uses("groups") && metadata.scopes().contains("groups");
+    boolean needsGroups =
+        config.allow().claims().contains("groups") && metadata.scopes().contains("groups");
     Map<String, String> query = new LinkedHashMap<>();
     query.put("response_type", "code");
     // Have the provider return the authorization code in the URL fragment. Browsers do not send
@@ -243,13 +251,32 @@ public final class OidcProvider implements Workers.Work {
     claims.putAll(idClaims);
     if (!isAllowed) {
       logRejection(
-          "oidc.allow does not admit subject %s; the provider sent the claims %s"
-              .formatted(claims.get("sub"), claims.keySet()));
+          "oidc.allow does not admit subject %s, who has %s; the provider sent the claims %s"
+              .formatted(
+                  loggable(claims.get("sub")),
+                  describe(claims),
+                  loggable(List.copyOf(claims.keySet()))));
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN,
           "your account at %s has no access to this chat; ask its operator".formatted(host()));
     }
     return Person.of(config.issuer(), claims);
+  }
+
+  /// Returns the values of the claims that `oidc.allow` names, such as `groups=["/staff"]`.
+  private String describe(Map<String, Object> claims) {
+    return config.allow().claims().stream()
+        .map(name ->
+            claims.get(name) != null ? name + "=" + loggable(claims.get(name)) : "no claim " + name)
+        .collect(joining(", "));
+  }
+
+  /// Returns a claim's value as JSON of bounded length. Users choose some of their claims.
+  private static String loggable(Object value) {
+    String json = new String(Json.write(value), UTF_8);
+    return json.length() <= LOGGED_CLAIM_CHARACTERS_MAX
+        ? json
+        : json.substring(0, LOGGED_CLAIM_CHARACTERS_MAX) + "…";
   }
 
   private void logRejection(String reason) {
