@@ -245,9 +245,11 @@ public sealed interface ClientRequest {
 
   /// Exchanges the provider's authorization code for a login token.
   ///
-  /// @param username the name for a new account, which overrides the name from the provider
-  /// @param link whether to switch the signed-in account from its password to single sign-on
-  /// @param password the account's current password, which `link` requires
+  /// @param username the name for a new account, which overrides the name from the provider. With
+  ///   `link`, the account to link instead of the signed-in one
+  /// @param link whether to switch an existing account from its password to single sign-on
+  /// @param password the account's password, one-time password or claim code, which `link` requires
+  /// @param existing whether to reject a user who has no account, instead of creating one
   record SsoToken(
       RequestHeader header,
       @Secret String code,
@@ -255,12 +257,15 @@ public sealed interface ClientRequest {
       String redirectUri,
       Optional<String> username,
       @JsonInclude(NON_DEFAULT) boolean link,
-      @Since(Command.VERSION_1_2) @Secret Optional<String> password)
+      @Since(Command.VERSION_1_2) @Secret Optional<String> password,
+      @Since(Command.VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean existing)
       implements SingleSignOn, Open {
     public SsoToken {
       Rules.ssoCode(code);
       Rules.ssoFlow(verifier, redirectUri);
-      username = username.map(name -> Rules.newAccount("username", name));
+      username =
+          username.map(
+              name -> link ? Rules.account("username", name) : Rules.newAccount("username", name));
       password.ifPresent(given -> Rules.oldPassword("password", given));
     }
   }

@@ -39,6 +39,8 @@ public sealed interface OkPayload {
   ///
   /// @param guests whether users may sign in as guests, without a password
   /// @param sso the host name of the single sign-on provider, if there is one
+  /// @param ssoRequired whether only exempt accounts can sign in with a password
+  /// @param webUrl the setting `web.url`, with which every link for users must start
   record Hello(
       int protocol,
       String cluster,
@@ -51,7 +53,9 @@ public sealed interface OkPayload {
       Optional<String> index,
       @JsonInclude(NON_DEFAULT) boolean guests,
       Optional<String> registration,
-      Optional<String> sso)
+      Optional<String> sso,
+      @JsonInclude(NON_DEFAULT) boolean ssoRequired,
+      Optional<String> webUrl)
       implements OkPayload {}
 
   /// The response to STATUS.
@@ -66,6 +70,8 @@ public sealed interface OkPayload {
   ///   survive if all files had enough copies
   /// @param fault the reason that this server cannot serve clients; other servers may still be able
   ///   to serve them
+  /// @param commitStall present if writes time out although there is a primary; it gives the reason
+  /// @param signUp the registration mode, or `closed` while single sign-on is required
   record Status(
       List<ServerStatus> servers,
       @JsonInclude(ALWAYS) Optional<String> primary,
@@ -77,7 +83,9 @@ public sealed interface OkPayload {
       Optional<String> warning,
       @JsonInclude(NON_DEFAULT) boolean avoided,
       @JsonInclude(NON_DEFAULT) int failuresAwaitingFiles,
-      Optional<String> fault)
+      Optional<String> fault,
+      Optional<String> commitStall,
+      Optional<String> signUp)
       implements OkPayload {
     /// Returns a copy with `fault` set to the given text. If this status already has a fault, that
     /// fault is kept.
@@ -93,7 +101,9 @@ public sealed interface OkPayload {
           warning,
           avoided,
           failuresAwaitingFiles,
-          fault.or(() -> Optional.of(other)));
+          fault.or(() -> Optional.of(other)),
+          commitStall,
+          signUp);
     }
 
     /// Returns how many more voters may stop temporarily, for example to restart. This can exceed
@@ -282,6 +292,8 @@ public sealed interface OkPayload {
   /// An account as operators see it. Times are in ms since the epoch.
   ///
   /// @param oneTimePassword whether the user still has to replace a password that an operator set
+  /// @param exempt whether the account may use a password while single sign-on is required
+  /// @param suspended whether the account must be linked to the provider before it can be used
   record AccountState(
       String username,
       long created,
@@ -293,7 +305,9 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean online,
       @JsonInclude(NON_DEFAULT) boolean administrator,
       @JsonInclude(NON_DEFAULT) boolean sso,
-      Optional<String> name) {}
+      Optional<String> name,
+      @JsonInclude(NON_DEFAULT) boolean exempt,
+      @JsonInclude(NON_DEFAULT) boolean suspended) {}
 
   /// A page of the caller's conversations. `invited` lists the rooms that the caller is invited to.
   record Conversations(

@@ -72,6 +72,19 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
+  /// Requires single sign-on, or lifts the requirement.
+  record SetSsoRequired(RequestHeader header, boolean required) implements Change {}
+
+  /// Lets an account keep its password while single sign-on is required, or ends that with
+  /// `remove`.
+  record SetSsoExempt(
+      RequestHeader header, String username, @JsonProperty(defaultValue = "false") boolean remove)
+      implements Change {
+    public SetSsoExempt {
+      username = Rules.account("username", username);
+    }
+  }
+
   /// Stops all writes, or allows them again.
   record SetReadOnly(RequestHeader header, boolean readOnly) implements Change {}
 

@@ -267,6 +267,9 @@ final class AccountRules {
     if (!matchesPassword(account, link.verified())) {
       return passwordChanged(change);
     }
+    if (state.commandVersion() >= Command.VERSION_1_2 && before.isResetExpired(change.time())) {
+      return change.reject(RejectionCode.BAD_CREDENTIALS, Account.RESET_EXPIRED);
+    }
     state.setIdentity(account, link.identity());
     state.setInvited(account);
     revokeTokens(change, account, change.id(), false);

@@ -48,7 +48,7 @@ final class AdministratorRules {
     if (set.remove()) {
       credentials.onAdministratorLost();
     } else {
-      credentials.onAdministratorAppointed(set.account());
+      credentials.onPrivileged(set.account());
     }
     return change.done();
   }
@@ -76,7 +76,7 @@ final class AdministratorRules {
           Command.RemoveFiles _,
           Command.Announce _ ->
           Optional.empty();
-      case Command.SetAdministrator _, Command.SetReadOnly _ ->
+      case Command.SetAdministrator _, Command.SetReadOnly _, Command.SsoPolicyWrite _ ->
           forbidden(change, "only an operator can do that");
     };
   }
@@ -100,6 +100,11 @@ final class AdministratorRules {
     if (state.account(account).filter(Account::isSso).isPresent()) {
       return forbidden(
           change, "that account uses single sign-on; its password is reset at the provider");
+    }
+    if (state.ssoPolicy().isExempt(account)) {
+      return forbidden(
+          change,
+          "that account is exempt from single sign-on; only an operator can reset its password");
     }
     // Administrators may not reset the password of an unclaimed account, which is an imported
     // account whose user has never signed in. They could otherwise read its direct messages, and no
@@ -197,6 +202,10 @@ final class AdministratorRules {
       case Command.RemoveFiles c ->
           new Entry(Kind.REMOVE_FILES, Integer.toString(filesRemoved(change, c)));
       case Command.Announce c -> new Entry(Kind.ANNOUNCE, excerpt(c.text()));
+      case Command.SetSsoRequired c ->
+          new Entry(c.required() ? Kind.REQUIRE_SSO : Kind.LIFT_SSO, "");
+      case Command.SetSsoExempt c ->
+          new Entry(c.remove() ? Kind.END_SSO_EXEMPTION : Kind.EXEMPT_FROM_SSO, c.account());
       case Command.SetReadOnly c ->
           new Entry(c.readOnly() ? Kind.STOP_WRITES : Kind.RESUME_WRITES, "");
     };

@@ -37,6 +37,7 @@ final class ChatRules {
   private final ImportRules imports;
   private final AdministratorRules administrators;
   private final CredentialRules credentials;
+  private final SsoRules sso;
 
   /// Whether the cluster is read-only. This caches the preference `SetReadOnly.PREFERENCE`, because
   /// the flag is checked on every write.
@@ -53,6 +54,7 @@ final class ChatRules {
     this.webhooks = new WebhookRules(state, rooms, mentions);
     this.accounts = new AccountRules(state, limits, rooms, invites, credentials);
     this.administrators = new AdministratorRules(state, credentials);
+    this.sso = new SsoRules(state, credentials);
     this.isReadOnly = state.preference(0, Command.SetReadOnly.PREFERENCE).isPresent();
   }
 
@@ -94,7 +96,10 @@ final class ChatRules {
         return rejection.get();
       }
     }
-    Outcome outcome = imports.checkLock(change, write).orElseGet(() -> apply(change, actor, write));
+    Outcome outcome =
+        sso.check(change, actor, write)
+            .or(() -> imports.checkLock(change, write))
+            .orElseGet(() -> apply(change, actor, write));
     if (outcome instanceof Outcome.Done) {
       administrators.record(change, write);
     }
@@ -105,7 +110,9 @@ final class ChatRules {
     return switch (write) {
       case Command.Register register -> accounts.register(change, register);
       case Command.EnterAsGuest enter -> accounts.enterAsGuest(change, enter);
-      case Command.SsoWrite sso -> accounts.addIdentity(change, actor, sso);
+      case Command.SsoWrite add -> accounts.addIdentity(change, actor, add);
+      case Command.SetSsoRequired set -> sso.setRequired(change, set);
+      case Command.SetSsoExempt set -> sso.setExempt(change, set);
       case Command.LogoutAll _ -> accounts.logoutAll(change, actor);
       case Command.EndSession end -> accounts.endSession(change, actor, end.session(), end.own());
       case Command.UseTicket use -> accounts.useTicket(change, actor, use);

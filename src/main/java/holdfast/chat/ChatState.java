@@ -23,6 +23,7 @@ import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
+import holdfast.chat.model.SsoPolicy;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
 import java.util.List;
@@ -69,6 +70,15 @@ public interface ChatState {
 
   /// Returns the account that is linked to this single sign-on identity.
   Optional<Account> accountOf(Identity identity);
+
+  /// Returns whether an account that is not disabled is linked to a single sign-on identity. Needs
+  /// command version 3.
+  boolean hasLinkedAccount();
+
+  /// Returns whether single sign-on is required, and which accounts are exempt.
+  default SsoPolicy ssoPolicy() {
+    return SsoPolicy.ofPreference(preference(0, SsoPolicy.PREFERENCE));
+  }
 
   /// Adds an account. It must not be linked to a single sign-on identity yet.
   void addAccount(Account account);

@@ -141,8 +141,8 @@ public sealed interface Command {
     }
   }
 
-  /// Replaces the account's password with single sign-on, and revokes all tokens. `verified` is as
-  /// in [SetPassword].
+  /// Replaces the account's password, one-time password or claim link with single sign-on, and
+  /// revokes all tokens. `verified` is as in [SetPassword].
   @Since(VERSION_1_1)
   record SsoLink(long time, RequestKey request, Identity identity, Digest verified)
       implements SsoWrite {}
@@ -226,6 +226,20 @@ public sealed interface Command {
     /// 0, which represents the cluster.
     public static final String PREFERENCE = "read-only";
   }
+
+  /// A write that changes the `SsoPolicy`.
+  sealed interface SsoPolicyWrite extends OperatorWrite {}
+
+  /// Requires single sign-on, or lifts the requirement.
+  @Since(VERSION_1_2)
+  record SetSsoRequired(long time, RequestKey request, boolean required)
+      implements SsoPolicyWrite {}
+
+  /// Exempts an account from single sign-on, or ends its exemption with `remove`.
+  @Since(VERSION_1_2)
+  record SetSsoExempt(
+      long time, RequestKey request, @JsonProperty("whom") long account, boolean remove)
+      implements SsoPolicyWrite {}
 
   /// Makes the account an owner of the room, and adds it as a member first if necessary.
   record GiveRoom(long time, RequestKey request, long room, @JsonProperty("whom") long account)

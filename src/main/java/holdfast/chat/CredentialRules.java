@@ -44,7 +44,7 @@ final class CredentialRules {
       if (account.isDisabled() && account.reset() <= account.disabled()) {
         revokeOneTimePassword(id);
       } else if (state.isAdministrator(id)) {
-        onAdministratorAppointed(id);
+        onPrivileged(id);
       }
     }
   }
@@ -70,9 +70,10 @@ final class CredentialRules {
         .isPresent();
   }
 
-  /// Revokes the account's one-time password if an administrator set it. That administrator knows
-  /// the password, and could otherwise take over another administrator's account.
-  void onAdministratorAppointed(long account) {
+  /// Handles an account that has become an administrator, or exempt from single sign-on. Revokes
+  /// its one-time password if an administrator set it. That administrator knows the password, and
+  /// could otherwise take over the account.
+  void onPrivileged(long account) {
     if (isActive() && state.passwordIssuer(account).orElse(OPERATOR) != OPERATOR) {
       revokeOneTimePassword(account);
     }

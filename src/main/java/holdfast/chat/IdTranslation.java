@@ -204,6 +204,11 @@ public final class IdTranslation {
       case Command.SetAdministrator c when c.remove() ->
           ids.apply(c.account())
               .map(target -> new Command.SetAdministrator(c.time(), key, target, true));
+      case Command.SetSsoRequired c when c.required() ->
+          Optional.of(new Command.SetSsoRequired(c.time(), key, true));
+      case Command.SetSsoExempt c when c.remove() ->
+          ids.apply(c.account())
+              .map(target -> new Command.SetSsoExempt(c.time(), key, target, true));
       case Command.EndAccountSession c ->
           ids.apply(c.account())
               .map(target -> new Command.EndAccountSession(c.time(), key, target, c.session()));
@@ -218,6 +223,7 @@ public final class IdTranslation {
           Command.ResetPassword _,
           Command.SetRegistration _,
           Command.SetReadOnly _,
+          Command.SsoPolicyWrite _,
           Command.Announce _ ->
           Optional.empty();
     };

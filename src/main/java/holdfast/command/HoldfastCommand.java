@@ -70,6 +70,7 @@ public final class HoldfastCommand implements Runnable {
           ExportCommand.class,
           UserCommand.class,
           UserCommand.RegistrationCommand.class,
+          UserCommand.SsoCommand.class,
           BootstrapCommand.class,
           BootstrapCommand.Alias.class,
           SurvivorCommand.class,

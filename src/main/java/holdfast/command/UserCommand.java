@@ -6,6 +6,7 @@ import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.Webhook;
 import holdfast.console.TerminalSanitizer;
 import holdfast.migration.ClaimLinks;
 import holdfast.migration.Cluster;
@@ -46,13 +47,13 @@ import picocli.CommandLine.Unmatched;
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true)
 final class UserCommand extends ConfiguredCommand {
-  private static final String ROW = "%-32s  %-20s  %-20s  %s%n";
+  private static final String ROW = "%-32s  %-20s  %-20s  %-16s  %s%n";
 
   /// Number of accounts or invite codes requested per page.
   private static final int PAGE = 200;
 
   private static final String ONE_TIME =
-      "It is valid for 24 hours, and can only be used to choose a new password.";
+      "It is valid for 24 hours, and can only be used to choose a new password or to link single sign-on.";
 
   @Unmatched private List<String> arguments = new ArrayList<>();
 
@@ -79,7 +80,9 @@ final class UserCommand extends ConfiguredCommand {
     return name.startsWith("#") ? name : "#" + name;
   }
 
-  @Command(description = "List accounts with their creation time, last activity and state.")
+  @Command(
+      description =
+          "List accounts with their creation time, last activity, sign-in method and state.")
   int list(
       @Parameters(
               paramLabel = "PATTERN",
@@ -88,7 +91,7 @@ final class UserCommand extends ConfiguredCommand {
           String pattern)
       throws Exception {
     PrintWriter out = spec.commandLine().getOut();
-    out.printf(ROW, "name", "created", "last seen", "state");
+    out.printf(ROW, "name", "created", "last seen", "sign-in", "state");
     Optional<String> after = Optional.empty();
     OkPayload.Accounts page;
     try (OperatorClient client = client()) {
@@ -102,6 +105,7 @@ final class UserCommand extends ConfiguredCommand {
               account.username(),
               HumanUnits.utc(account.created()),
               account.online() ? "online" : HumanUnits.utc(account.lastSeen()),
+              signIn(account),
               state(account));
           after = Optional.of(account.username());
         }
@@ -111,12 +115,24 @@ final class UserCommand extends ConfiguredCommand {
     return 0;
   }
 
+  private static String signIn(OkPayload.AccountState account) {
+    if (account.guest()) {
+      return "none";
+    }
+    if (account.username().endsWith(Webhook.SUFFIX)) {
+      return "webhook";
+    }
+    return (account.sso() ? "single sign-on" : account.unclaimed() ? "claim link" : "password")
+        + (account.exempt() ? ", exempt" : "");
+  }
+
   private static String state(OkPayload.AccountState account) {
     if (account.disabled()) {
       return "disabled";
     }
+    String suspension = account.suspended() ? ", suspended until linked" : "";
     if (account.administrator()) {
-      return "administrator";
+      return "administrator" + suspension;
     }
     if (account.unclaimed()) {
       return "imported, not claimed yet";
@@ -124,14 +140,17 @@ final class UserCommand extends ConfiguredCommand {
     if (account.guest()) {
       return "guest";
     }
-    return account.oneTimePassword() ? "has a one-time password" : "active";
+    if (account.oneTimePassword()) {
+      return "has a one-time password" + suspension;
+    }
+    return account.suspended() ? "suspended until linked" : "active";
   }
 
   @Command(
       description = {
         "Reset a forgotten password, and print a one-time password.",
         "The user must sign in with it within 24 hours and choose a new password. All sessions of "
-            + "the account are signed out."
+            + "the account are signed out, and it is unlinked from single sign-on."
       })
   int reset(@Parameters(paramLabel = "NAME") String name) throws Exception {
     String password = SpokenSecret.random();
@@ -208,6 +227,21 @@ final class UserCommand extends ConfiguredCommand {
             + (remove
                 ? " is no longer an administrator"
                 : " is an administrator; after a reload, their web client shows Administration"));
+  }
+
+  @Command(
+      description = {
+        "Let an account, such as a bot, keep its password while single sign-on is required.",
+        "Only an operator can reset the password of an exempt account."
+      })
+  int exempt(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--remove", description = "End the exemption.") boolean remove)
+      throws Exception {
+    UserAdmin.SetSsoExempt request = new UserAdmin.SetSsoExempt(header(), account(name), remove);
+    return change(
+        request,
+        "%s is %sexempt from single sign-on".formatted(request.username(), remove ? "not " : ""));
   }
 
   @Command(description = "List the sessions of an account, or end one of them.")
@@ -481,6 +515,37 @@ final class UserCommand extends ConfiguredCommand {
     }
     out.flush();
     return 0;
+  }
+
+  /// The `sso` command: requires single sign-on, or lifts the requirement.
+  @Command(
+      name = "sso",
+      description = {
+        "Require single sign-on, or make it optional again.",
+        "required: an account with a password is signed out, and can only link itself to the "
+            + "provider. Nobody can sign up with a password or as a guest. Exempt bots first; see "
+            + "user exempt. optional: passwords work too (the default), but linked accounts get one only from user reset."
+      },
+      footer = {"", "Exit status: 0 done, 4 rejected, 1 result unknown or no server answers."},
+      mixinStandardHelpOptions = true)
+  static final class SsoCommand extends ConfiguredCommand {
+    @Parameters(paramLabel = "required|optional", description = "Whether users must use it.")
+    private String mode = "";
+
+    @Override
+    public Integer call() throws Exception {
+      boolean isRequired = mode.equals("required");
+      if (!isRequired && !mode.equals("optional")) {
+        throw new ParameterException(
+            spec.commandLine(), "specify required or optional, not " + mode);
+      }
+      ask(new UserAdmin.SetSsoRequired(header(), isRequired), OkPayload.Written.class);
+      printLine(
+          isRequired
+              ? "single sign-on is required; `user list` shows the accounts that are suspended until they are linked"
+              : "single sign-on is optional; accounts that are not linked can use their passwords");
+      return 0;
+    }
   }
 
   /// The `registration` command: sets who may sign up.

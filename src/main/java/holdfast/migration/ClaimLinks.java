@@ -3,6 +3,7 @@ package holdfast.migration;
 import static holdfast.api.RequestHeader.PLAIN;
 
 import holdfast.api.ImportAdmin;
+import holdfast.api.OkPayload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Issues the links with which imported users choose their passwords.
+/// Issues the links with which imported users take over their accounts.
 public final class ClaimLinks {
   private static final int CODE_BYTES = 16;
 
@@ -21,10 +22,11 @@ public final class ClaimLinks {
 
   public ClaimLinks(Cluster cluster) throws IOException, InterruptedException {
     this.cluster = cluster;
+    OkPayload.Hello hello = cluster.hello();
     this.webUrl =
-        cluster.hello().servers().stream()
-            .flatMap(server -> server.web().stream())
-            .findFirst()
+        hello
+            .webUrl()
+            .or(() -> hello.servers().stream().flatMap(server -> server.web().stream()).findFirst())
             .orElse("");
   }
 

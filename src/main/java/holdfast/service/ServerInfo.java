@@ -26,19 +26,23 @@ final class ServerInfo {
       """;
 
   private final String clusterName;
+  private final Optional<String> sharedWebUrl;
   private final Optional<OidcProvider> provider;
   private final String serverId;
   private final ClusterViews views;
   private final ReadConsistency consistency;
   private final Supplier<OkPayload.Status> status;
 
+  /// @param sharedWebUrl the setting `web.url`
   /// @param status supplies the payload of STATUS; must not block
   ServerInfo(
       String clusterName,
+      Optional<String> sharedWebUrl,
       Optional<OidcProvider> provider,
       Node node,
       Supplier<OkPayload.Status> status) {
     this.clusterName = clusterName;
+    this.sharedWebUrl = sharedWebUrl;
     this.provider = provider;
     this.serverId = node.self().toString();
     this.views = node.views();
@@ -83,9 +87,11 @@ final class ServerInfo {
         /* servers= */ view.addresses(),
         /* solo= */ view.solo(),
         /* index= */ applied(),
-        /* guests= */ views.registration() == Registration.GUESTS,
+        /* guests= */ views.registration() == Registration.GUESTS && !views.isSsoRequired(),
         /* registration= */ Optional.of(views.registration().text()),
-        /* sso= */ provider.map(OidcProvider::host));
+        /* sso= */ provider.map(OidcProvider::host),
+        /* ssoRequired= */ views.isSsoRequired(),
+        /* webUrl= */ sharedWebUrl);
   }
 
   /// Returns this server's applied index, which clients send back as `since`.
@@ -101,11 +107,13 @@ final class ServerInfo {
     return new OkPayload.HelpText(HELP + " " + String.join(" ", RequestTypes.names()));
   }
 
-  /// Returns the URL of the web client on this server or, if it has none, on another server.
+  /// Returns the URL with which links for users start: `web.url`, or else the URL of the web client
+  /// on this server or, if it has none, on another server.
   Optional<String> webUrl() {
-    return views.current().addresses().stream()
-        .sorted(Comparator.comparing(server -> !server.serverId().equals(serverId)))
-        .flatMap(server -> server.web().stream())
-        .findFirst();
+    return sharedWebUrl.or(() ->
+        views.current().addresses().stream()
+            .sorted(Comparator.comparing(server -> !server.serverId().equals(serverId)))
+            .flatMap(server -> server.web().stream())
+            .findFirst());
   }
 }

@@ -115,7 +115,8 @@ public final class Services {
         new PushSender(
             node, clients, webPush, settings.push().unreadDelay(), config.tokenLifetime());
     provider = config.oidc().map(oidc -> new OidcProvider(oidc, settings.wallClock()));
-    ServerInfo info = new ServerInfo(config.clusterName(), provider, node, status);
+    ServerInfo info =
+        new ServerInfo(config.clusterName(), config.web().url(), provider, node, status);
     dispatcher = new RequestDispatcher(info, node, clients, logins, admin, files, webPush);
   }
 

@@ -10,6 +10,7 @@ import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
+import holdfast.chat.model.SsoPolicy;
 import holdfast.chat.model.Webhook;
 import holdfast.quota.Quotas;
 import holdfast.replication.log.ServerId;
@@ -149,11 +150,14 @@ public final class SessionRegistry implements LocalClients {
   }
 
   /// Logs a connection in, runs `ok` to send the LOGIN response, and then sends the events after
-  /// `position`. Returns false if the login's token has been revoked since it was verified.
+  /// `position`. Returns false if the login's token has been revoked since it was verified, or if
+  /// its account is suspended.
   public boolean logIn(
       LocalClient client, Login login, EventCursor.Position position, Runnable ok) {
     Optional<Account> account = state.account(login.account());
-    if (account.isEmpty() || account.get().generation() != login.generation()) {
+    if (account.isEmpty()
+        || account.get().generation() != login.generation()
+        || state.ssoPolicy().suspends(account.get())) {
       return false;
     }
     Optional<LoginSession> session = state.loginSession(login.account(), login.session());
@@ -302,6 +306,7 @@ public final class SessionRegistry implements LocalClients {
       switch (entry.command()) {
         case Command.EndSession end -> onSessionEnded(end.request().account());
         case Command.EndAccountSession end -> onSessionEnded(end.account());
+        case Command.SsoPolicyWrite _ -> endSuspendedLogins();
         case Command.SetProfile set -> notifier.changedProfile(set.request().account());
         case Command.MarkSeen mark ->
             publisher.pushSeen(mark.request().account(), mark.conversation());
@@ -370,6 +375,16 @@ public final class SessionRegistry implements LocalClients {
             .connection()
             .pushError(
                 ErrorCode.NOT_LOGGED_IN, "this session was ended; sign in with your password");
+      }
+    }
+  }
+
+  private void endSuspendedLogins() {
+    SsoPolicy policy = state.ssoPolicy();
+    for (LocalClient client : publisher.loggedIn()) {
+      if (policy.suspends(state.account(client.login().orElseThrow().account()).orElseThrow())) {
+        logOut(client);
+        client.connection().pushError(ErrorCode.NOT_LOGGED_IN, SsoPolicy.SUSPENDED);
       }
     }
   }

@@ -12,6 +12,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
+import holdfast.chat.model.SsoPolicy;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.chat.AdminReads;
@@ -248,6 +249,11 @@ public final class Reads {
   /// Returns the account that is linked to the single sign-on `identity`.
   public Optional<Account> accountOf(Identity identity) {
     return read(main -> main.inSnapshot(() -> new ChatRows(main).accountOf(identity)));
+  }
+
+  /// Returns whether single sign-on is required, and which accounts are exempt.
+  public SsoPolicy ssoPolicy() {
+    return SsoPolicy.ofPreference(Optional.ofNullable(preferences(0).get(SsoPolicy.PREFERENCE)));
   }
 
   /// Returns the room with this id, whether it is open or closed.

@@ -156,7 +156,9 @@ public final class SampleRequests {
         new ClientRequest.QrCode(header, "a link"),
         new ClientRequest.SsoUrl(header, "state", "v".repeat(43), "https://a/", true),
         new ClientRequest.SsoToken(
-            header, "code", "v".repeat(43), "https://a/", Optional.of("anna"), true, none()),
+            header, "code", "v".repeat(43), "https://a/", Optional.of("anna"), true, none(), false),
+        new ClientRequest.SsoToken(
+            header, "code", "v".repeat(43), "https://a/", none(), false, none(), true),
         new ClientRequest.SsoToken(
             header,
             "code",
@@ -164,7 +166,8 @@ public final class SampleRequests {
             "https://a/",
             none(),
             true,
-            Optional.of("correct horse")),
+            Optional.of("correct horse"),
+            false),
         new ClientRequest.AppPassword(header),
         new ClientRequest.Search(header, "a b* \"c d\"", none(), none(), 50),
         ClientRequest.Login.asGuest(header, "anna"),
@@ -252,6 +255,8 @@ public final class SampleRequests {
         new UserAdmin.SetRegistration(header, "invite"),
         new UserAdmin.SetRegistration(header, "guests"),
         new UserAdmin.SetReadOnly(header, true),
+        new UserAdmin.SetSsoRequired(header, true),
+        new UserAdmin.SetSsoExempt(header, "bob", true),
         new UserAdmin.AllInviteCodes(header, Optional.of("id-00ff00ff00ff00ff"), 10),
         new UserAdmin.IssueInviteCode(header, "kibomu-tasole-refina", none(), 1_000, 365),
         new UserAdmin.IssueInviteCode(header, "kibomu-tasole-refina", Optional.of("#r"), 1, 7),

@@ -32,6 +32,8 @@ public final class TestPayloads {
         index,
         false,
         Optional.empty(),
+        Optional.empty(),
+        false,
         Optional.empty());
   }
 
@@ -55,6 +57,8 @@ public final class TestPayloads {
         warning,
         false,
         0,
+        Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -107,10 +107,21 @@ final class IdTranslationTest {
             new Command.DisableAccount(9, OPERATOR, 2, false),
             new Command.SetRegistration(9, OPERATOR, Registration.CLOSED),
             new Command.SetReadOnly(9, OPERATOR, true),
+            new Command.SetSsoRequired(9, OPERATOR, false),
+            new Command.SetSsoExempt(9, OPERATOR, 2, false),
             TestCommands.announce(9, OPERATOR, "soon"));
     for (Command.Write write : writes) {
       assertEquals(Optional.empty(), translated(write, Optional::of));
     }
+  }
+
+  @Test
+  void stricterSingleSignOnIsReplayed() {
+    Command.Write require = new Command.SetSsoRequired(9, OPERATOR, true);
+    assertEquals(Optional.of(require), translated(require, Optional::of));
+    assertEquals(
+        Optional.of(new Command.SetSsoExempt(9, OPERATOR, 102, true)),
+        translated(new Command.SetSsoExempt(9, OPERATOR, 2, true), id -> Optional.of(id + 100)));
   }
 
   @Test

@@ -344,6 +344,11 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public boolean hasLinkedAccount() {
+    return accounts.values().stream().anyMatch(account -> account.isSso() && !account.isDisabled());
+  }
+
+  @Override
   public boolean hasPasswords() {
     return accounts.values().stream().anyMatch(account -> !account.passwordHash().isEmpty());
   }

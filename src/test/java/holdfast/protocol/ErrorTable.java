@@ -496,6 +496,14 @@ public final class ErrorTable {
       SET_REGISTRATION | alice | {'registration':'open'} | FORBIDDEN
       SET_REGISTRATION | operator | {'registration':'shut'} | BAD_REQUEST
 
+      SET_SSO_REQUIRED | alice | {'required':false} | FORBIDDEN
+      SET_SSO_REQUIRED | operator | {'required':true} | BAD_REQUEST
+      SET_SSO_REQUIRED | operator | {} | BAD_REQUEST
+
+      SET_SSO_EXEMPT | alice | {'username':'alice'} | FORBIDDEN
+      SET_SSO_EXEMPT | operator | {} | BAD_REQUEST
+      SET_SSO_EXEMPT | operator | {'username':'no-such'} | NO_SUCH_USER
+
       SET_READ_ONLY | alice | {'read_only':true} | FORBIDDEN
       SET_READ_ONLY | operator | {'read_only':'yes'} | BAD_REQUEST
 

@@ -44,6 +44,8 @@ final class EveryRequestAcrossFailoverTest {
           "CREATE_ACCOUNT",
           "SET_REGISTRATION",
           "SET_READ_ONLY",
+          "SET_SSO_REQUIRED",
+          "SET_SSO_EXEMPT",
           "ISSUE_INVITE_CODE",
           "ALL_INVITE_CODES",
           "ACCOUNTS",

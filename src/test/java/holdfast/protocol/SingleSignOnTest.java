@@ -279,6 +279,53 @@ final class SingleSignOnTest {
   }
 
   @Test
+  void rejectionLogsTheValuesOfTheClaimsThatTheRulesName() throws Exception {
+    Map<String, Object> claims = staff("nested");
+    claims.put("groups", List.of("/staff", "two\nlines"));
+    claims.put("phone_number", "555-0100");
+    assertRejected("FORBIDDEN", visit(claims));
+    String line =
+        logged.stream()
+            .filter(one -> one.contains((String) claims.get("sub")))
+            .findAny()
+            .orElseThrow();
+    Facts.assertMentions(line, "groups=[\"/staff\",\"two\\nlines\"]", "no claim email");
+    assertFalse(line.contains("555-0100"), line);
+  }
+
+  @Test
+  void existingCreatesNoAccount() throws Exception {
+    Map<String, Object> claims = staff("hesitant");
+    assertRejected("NO_SUCH_USER", visit(claims) + ",'existing':true");
+    assertEquals("hesitant", finish(visit(claims)).name());
+    assertEquals("hesitant", finish(visit(claims) + ",'existing':true").name());
+  }
+
+  @Test
+  void claimLinkIsCompletedThroughTheProviderOnce() throws Exception {
+    String code = "c".repeat(32);
+    String link = ",'link':true,'username':'imported','password':'%s'";
+    try (RawClient operator = servers.operator(1)) {
+      operator.ok("IMPORT_ACCOUNT", "{'source':1,'item':1,'username':'imported'}");
+      String issue = "{'username':'imported','code':'%s'}".formatted(code);
+      operator.ok("ISSUE_CLAIM", issue);
+      operator.ok("DISABLE_ACCOUNT", "{'username':'imported'}");
+      operator.ok("ENABLE_ACCOUNT", "{'username':'imported'}");
+      Map<String, Object> claims = staff("someone.else");
+      String fields = visit(claims);
+      servers.as(servers.newUser("observer"), 2).close();
+      // Disabling revoked the link. Neither rejection consumes the provider's code.
+      assertRejected("BAD_CREDENTIALS", fields + link.formatted(code));
+      assertRejected("BAD_CREDENTIALS", fields + link.formatted("d".repeat(32)));
+      operator.ok("ISSUE_CLAIM", issue);
+      servers.as(servers.newUser("observer"), 2).close();
+      assertEquals("imported", finish(fields + link.formatted(code)).name());
+      assertEquals("imported", finish(visit(claims)).name());
+      assertRejected("BAD_CREDENTIALS", visit(staff("thief")) + link.formatted(code));
+    }
+  }
+
+  @Test
   void aDisabledAccountStaysLockedOut() throws Exception {
     Map<String, Object> claims = staff("leaver");
     finish(visit(claims));

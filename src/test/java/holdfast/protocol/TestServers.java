@@ -373,7 +373,7 @@ public final class TestServers implements AutoCloseable {
   }
 
   /// Returns a connection to server `number` that is authenticated as an operator.
-  RawClient operator(int number) throws Exception {
+  public RawClient operator(int number) throws Exception {
     ServerId id = new ServerId(number);
     RawClient client = client(number);
     String nonce = client.ok("ADMIN", "{}").path("nonce").asString();

@@ -191,7 +191,8 @@ class ClientCodecTest {
         new OkPayload.Accounts(
             List.of(
                 new OkPayload.AccountState(
-                    "bob", 4, 5, true, true, false, false, false, false, false, none())),
+                    "bob", 4, 5, true, true, false, false, false, false, false, none(), false,
+                    false)),
             false),
         new OkPayload.Existence(true),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
@@ -482,6 +483,8 @@ class ClientCodecTest {
             none(),
             true,
             Optional.of("guests"),
+            none(),
+            false,
             none()),
         new OkPayload.LoggedIn(
             "anna",
@@ -499,7 +502,8 @@ class ClientCodecTest {
         new OkPayload.Accounts(
             List.of(
                 new OkPayload.AccountState(
-                    "anna", 4, 5, false, false, false, true, true, false, false, none())),
+                    "anna", 4, 5, false, false, false, true, true, false, false, none(), false,
+                    false)),
             false),
         new OkPayload.Members(
             List.of(new OkPayload.MemberInfo("anna", "member", true, true)),
@@ -702,6 +706,8 @@ class ClientCodecTest {
             "CREATE_ACCOUNT",
             "SET_REGISTRATION",
             "SET_READ_ONLY",
+            "SET_SSO_REQUIRED",
+            "SET_SSO_EXEMPT",
             "ALL_INVITE_CODES",
             "ISSUE_INVITE_CODE",
             "ACCOUNTS",

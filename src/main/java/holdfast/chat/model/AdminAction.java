@@ -38,7 +38,11 @@ public record AdminAction(
     /// Files were removed. `detail` is their number.
     REMOVE_FILES,
     STOP_WRITES,
-    RESUME_WRITES
+    RESUME_WRITES,
+    REQUIRE_SSO,
+    LIFT_SSO,
+    EXEMPT_FROM_SSO,
+    END_SSO_EXEMPTION
   }
 
   /// Returns whether this action stays in the audit log forever, which is true of password resets

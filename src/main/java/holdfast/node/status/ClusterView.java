@@ -4,6 +4,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.chat.model.Registration;
 import holdfast.replication.Role;
 import holdfast.replication.log.JointMembership;
 import holdfast.replication.log.Membership;
@@ -31,6 +32,9 @@ import java.util.stream.Stream;
 /// @param avoided whether clients should use another server
 /// @param warnings the conditions that need an operator's attention
 /// @param web the web client URL of each server, including servers that are down
+/// @param commitStall present if the primary cannot commit; see `CommitWatch`
+/// @param signUp who can sign up with a password or as a guest; `CLOSED` if single sign-on is
+///   required
 public record ClusterView(
     Role role,
     long term,
@@ -47,7 +51,9 @@ public record ClusterView(
     Optional<String> fault,
     boolean avoided,
     List<String> warnings,
-    Map<ServerId, String> web) {
+    Map<ServerId, String> web,
+    Optional<String> commitStall,
+    Registration signUp) {
   public ClusterView {
     retired = List.copyOf(retired);
     servers = List.copyOf(servers);
@@ -80,7 +86,9 @@ public record ClusterView(
         fault,
         true,
         warnings,
-        web);
+        web,
+        Optional.empty(),
+        signUp);
   }
 
   /// Returns the payload of STATUS.
@@ -100,7 +108,9 @@ public record ClusterView(
         WarningText.of(all),
         avoided,
         failuresAwaitingFiles,
-        fault);
+        fault,
+        commitStall,
+        Optional.of(signUp.text()));
   }
 
   /// Returns the free bytes on the fullest disk of any server, or 0 if that is unknown.

@@ -41,6 +41,7 @@ public final class ClusterViews {
   private final ClusterTime time;
   private volatile Versions commandVersions;
   private volatile Registration registration = Registration.OPEN;
+  private volatile boolean isSsoRequired;
   private volatile long lastIndex;
   private volatile boolean isLagging;
   private volatile boolean hasRescuedWrites = true;
@@ -49,6 +50,7 @@ public final class ClusterViews {
   private final ElectionHistory elections;
   private final FileCoverage files;
   private final WarningLog warningLog = new WarningLog();
+  private final CommitWatch commitWatch = new CommitWatch();
   private long caughtUpNanos;
 
   /// The time at which this server lost its primary, or empty while there is a primary.
@@ -98,7 +100,9 @@ public final class ClusterViews {
             Optional.empty(),
             false,
             List.of(),
-            web(Map.of(), replica.membership(), List.of()));
+            web(Map.of(), replica.membership(), List.of()),
+            Optional.empty(),
+            Registration.CLOSED);
   }
 
   public ClusterView current() {
@@ -190,6 +194,11 @@ public final class ClusterViews {
     return registration;
   }
 
+  /// Returns true if only exempt accounts can sign in with a password.
+  public boolean isSsoRequired() {
+    return isSsoRequired;
+  }
+
   /// Returns the index of the last log entry, as of the last `publish`.
   public long lastIndex() {
     return lastIndex;
@@ -239,6 +248,7 @@ public final class ClusterViews {
     isLagging = diagnosis.lagging();
     hasRescuedWrites = rescue.waiting() > 0;
     registration = Registration.ofPreference(store.chat().preference(0, Registration.PREFERENCE));
+    isSsoRequired = store.chat().ssoPolicy().required();
     if (commandVersions.min() < store.chat().commandVersion()) {
       commandVersions = new Versions(store.chat().commandVersion(), commandVersionMax);
     }
@@ -255,6 +265,8 @@ public final class ClusterViews {
                     .why(replica)
                     .map(reason -> new Condition.NoPrimary(reason, diagnosis.advice())));
     List<ServerStatus> rows = statusTable.rows(replica, own, nanoTime.getAsLong());
+    Optional<Condition> stall = commitWatch.update(primaryRow(replica, rows), nanoTime.getAsLong());
+    stall.filter(_ -> replica.role() == Role.PRIMARY).ifPresent(all::addFirst);
     current =
         new ClusterView(
             replica.role(),
@@ -277,9 +289,19 @@ public final class ClusterViews {
                     all.stream().map(Condition::text),
                     statusTable.conditions().warnings(nanoTime.getAsLong()).stream())
                 .toList(),
-            web(current.web(), replica.membership(), rows));
+            web(current.web(), replica.membership(), rows),
+            stall.map(Condition::text),
+            isSsoRequired ? Registration.CLOSED : registration);
     log(new ArrayList<>(all), why);
     return all;
+  }
+
+  /// Returns the primary's row, unless its values are from an earlier term.
+  private static Optional<ServerStatus> primaryRow(Replica replica, List<ServerStatus> rows) {
+    return rows.stream()
+        .filter(row -> name(replica.primary()).equals(Optional.of(row.serverId())))
+        .filter(row -> row.term() == replica.term())
+        .findFirst();
   }
 
   /// Returns the amount to subtract from `tolerated` to get the number of server failures that all

@@ -45,7 +45,7 @@ public sealed interface Condition {
       case NoPrimary _, DiskFull _, LogUnreadable _, DatabaseDiffers _, DatabaseLost _ ->
           Level.ERROR;
       case DatabaseCorrupt _, SnapshotRejected _, SnapshotFailed _, Alone _ -> Level.ERROR;
-      case LogTailCorrupt _ -> Level.ERROR;
+      case LogTailCorrupt _, CommitStalled _ -> Level.ERROR;
       case CatchingUp _, FilesAwaited _, SnapshotNeeded _, SnapshotReceiving _, WritesRescued _ ->
           Level.INFO;
       case Condition _ -> Level.WARN;
@@ -345,6 +345,15 @@ public sealed interface Condition {
   }
 
   // ---- servers that lag
+
+  /// The primary `server` has had uncommitted entries for `age`, and has committed none.
+  record CommitStalled(ServerId server, Duration age) implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "writes time out: the primary, server %s, has committed nothing for %d s, because too few voters store its entries. Start the servers that are down, or wait for those that are catching up"
+          .formatted(server, age.toSeconds());
+    }
+  }
 
   /// The server lags and is not catching up.
   ///

@@ -17,6 +17,7 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
+import holdfast.chat.model.SsoPolicy;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.service.login.PasswordHasher;
@@ -145,6 +146,11 @@ final class UserRequests {
       case UserAdmin.SetRegistration set ->
           new Command.SetRegistration(
               WriteHandler.UNSTAMPED, key, Registration.of(set.registration()).orElseThrow());
+      case UserAdmin.SetSsoRequired set ->
+          new Command.SetSsoRequired(WriteHandler.UNSTAMPED, key, set.required());
+      case UserAdmin.SetSsoExempt set ->
+          new Command.SetSsoExempt(
+              WriteHandler.UNSTAMPED, key, account(set.username()).id(), set.remove());
       case UserAdmin.SetReadOnly set ->
           new Command.SetReadOnly(WriteHandler.UNSTAMPED, key, set.readOnly());
       case UserAdmin.IssueInviteCode issue ->
@@ -202,10 +208,12 @@ final class UserRequests {
     Page<AccountRow> page =
         reads.admin(
             admin -> admin.accounts(request.pattern(), name, request.after(), request.limit()));
-    return new OkPayload.Accounts(page.items().stream().map(this::state).toList(), page.more());
+    SsoPolicy policy = reads.ssoPolicy();
+    return new OkPayload.Accounts(
+        page.items().stream().map(row -> state(row, policy)).toList(), page.more());
   }
 
-  private OkPayload.AccountState state(AccountRow row) {
+  private OkPayload.AccountState state(AccountRow row, SsoPolicy policy) {
     Account account = row.account();
     return new OkPayload.AccountState(
         /* username= */ account.username(),
@@ -218,7 +226,9 @@ final class UserRequests {
         /* online= */ presence.isOnline(account.id()),
         /* administrator= */ row.administrator(),
         /* sso= */ account.isSso(),
-        /* name= */ row.name());
+        /* name= */ row.name(),
+        /* exempt= */ policy.isExempt(account.id()),
+        /* suspended= */ account.isPerson() && policy.suspends(account));
   }
 
   /// Returns a page of all invite codes. Administrators see only the codes that belong to no room.

@@ -4,9 +4,11 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
+import holdfast.chat.model.SsoPolicy;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
@@ -176,6 +178,7 @@ public final class LoginHandler {
       consistency.awaitApplied(cursor.get().id(), ReadConsistency.CATCH_UP_TIMEOUT);
     }
     Account account = authenticate(request, responder.connection().origin());
+    checkUsable(account);
     boolean isNamed = given.username().map(account.username()::equals).orElse(true);
     if (!isNamed) {
       throw badCredentials();
@@ -340,6 +343,22 @@ public final class LoginHandler {
         "this server has not joined its cluster yet; try again, or use another server");
   }
 
+  /// Returns the account that a user wants to link to the provider without signing in first. The
+  /// account may be suspended, and `password` may be a one-time password or the code of a claim
+  /// link.
+  Account authenticateForLink(String username, String password, String origin)
+      throws RequestRejectedException, InterruptedException {
+    return authenticate(
+        new ClientRequest.Login(
+            RequestHeader.PLAIN,
+            Optional.of(username),
+            Optional.of(password),
+            Optional.empty(),
+            Optional.empty()),
+        origin);
+  }
+
+  /// Returns the enabled account to which the request's credentials belong.
   private Account authenticate(ClientRequest.Login request, String origin)
       throws RequestRejectedException, InterruptedException {
     Optional<Account> seen = accountNamed(request);
@@ -363,16 +382,20 @@ public final class LoginHandler {
     if (!account.get().isGuest()) {
       throttle.addKnownAddress(account.get().username(), origin);
     }
-    checkUsable(account.get());
+    if (account.get().isDisabled()) {
+      throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.DISABLED);
+    }
+    if (account.get().isResetExpired(views.time())) {
+      throw new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Account.RESET_EXPIRED);
+    }
     return account.get();
   }
 
-  private void checkUsable(Account account) throws RequestRejectedException {
-    if (account.isDisabled()) {
-      throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.DISABLED);
-    }
-    if (account.isResetExpired(views.time())) {
-      throw new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Account.RESET_EXPIRED);
+  /// Throws if the user must link the account or choose a password before signing in.
+  /// `SessionRegistry.logIn` checks the suspension again, in log order.
+  private void checkUsable(Account account) throws RequestRejectedException, InterruptedException {
+    if (consistency.confirmed(() -> reads.ssoPolicy().suspends(account), suspended -> suspended)) {
+      throw new RequestRejectedException(ErrorCode.FORBIDDEN, SsoPolicy.SUSPENDED);
     }
     if (account.isReset()) {
       throw new RequestRejectedException(

@@ -7,6 +7,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.Room;
+import holdfast.chat.model.SsoPolicy;
 import holdfast.node.ReadConsistency;
 import holdfast.storage.Reads;
 import java.util.Optional;
@@ -63,6 +64,9 @@ public final class RegistrationGate {
   }
 
   private Optional<RequestRejectedException> rejection(Optional<String> inviteCode) {
+    if (reads.ssoPolicy().required()) {
+      return Optional.of(new RequestRejectedException(ErrorCode.FORBIDDEN, SsoPolicy.NO_SIGN_UP));
+    }
     return switch (registration()) {
       case GUESTS, OPEN -> Optional.empty();
       case INVITE ->

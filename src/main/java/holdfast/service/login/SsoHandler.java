@@ -91,6 +91,10 @@ public final class SsoHandler {
         consistency.confirmed(
             () -> reads.accountOf(person.identity()),
             found -> found.map(Account::isDisabled).orElse(true));
+    if (known.isEmpty() && (request.existing() || request.link())) {
+      throw new RequestRejectedException(
+          ErrorCode.NO_SUCH_USER, "no account is linked to this single sign-on yet");
+    }
     Account account = known.isPresent() ? known.get() : register(connection, request, person);
     if (account.isDisabled()) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.DISABLED);
@@ -128,7 +132,10 @@ public final class SsoHandler {
   /// owner out permanently.
   private Account accountToLink(ClientConnection connection, ClientRequest.SsoToken request)
       throws RequestRejectedException, InterruptedException {
-    Login login = RequestGate.requireLogin(connection);
+    Optional<Login> login =
+        request.username().isPresent()
+            ? Optional.empty()
+            : Optional.of(RequestGate.requireLogin(connection));
     String password =
         request
             .password()
@@ -136,8 +143,12 @@ public final class SsoHandler {
                 new RequestRejectedException(
                     ErrorCode.BAD_REQUEST,
                     "`password` is missing; it is required to link an existing account"));
+    if (login.isEmpty()) {
+      return logins.authenticateForLink(
+          request.username().orElseThrow(), password, connection.origin());
+    }
     PasswordVerifier.Attempt attempt = logins.passwords().attempt(password, connection.origin());
-    return consistency.confirmed(() -> attempt.check(login));
+    return consistency.confirmed(() -> attempt.check(login.get()));
   }
 
   private void link(

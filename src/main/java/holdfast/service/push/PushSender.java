@@ -1,6 +1,7 @@
 package holdfast.service.push;
 
 import holdfast.chat.Command;
+import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
@@ -277,11 +278,12 @@ public final class PushSender implements Workers.Work {
     Set<Long> served = new HashSet<>(notification.served());
     Optional<Duration> retryAfter = Optional.empty();
     boolean hasFailed = false;
-    long lifetimeMs =
-        reads
-            .account(receiver.account())
-            .map(account -> account.tokenLifetimeMs(tokenLifetime.toMillis()))
-            .orElse(0L);
+    Optional<Account> account =
+        reads.account(receiver.account()).filter(found -> !reads.ssoPolicy().suspends(found));
+    if (account.isEmpty()) {
+      return Optional.empty();
+    }
+    long lifetimeMs = account.get().tokenLifetimeMs(tokenLifetime.toMillis());
     for (LoginSession session : reads.sessions(receiver.account())) {
       boolean isExpired = views.time() - session.begin() > lifetimeMs;
       if (session.subscription().isEmpty() || isExpired || served.contains(session.id())) {

@@ -110,6 +110,12 @@ public final class AuditLog {
           r.before().isPresent() ? Optional.empty() : Optional.of("list files");
       case UserAdmin.RemoveFiles r -> Optional.of("remove files " + String.join(" ", r.files()));
       case UserAdmin.SetRegistration r -> Optional.of("set registration to " + r.registration());
+      case UserAdmin.SetSsoRequired r ->
+          Optional.of("make single sign-on " + (r.required() ? "required" : "optional"));
+      case UserAdmin.SetSsoExempt r ->
+          Optional.of(
+              (r.remove() ? "end the exemption of %s" : "exempt %s").formatted(r.username())
+                  + " from single sign-on");
       case UserAdmin.SetReadOnly r -> Optional.of(r.readOnly() ? "stop writes" : "resume writes");
       case UserAdmin.IssueInviteCode r ->
           Optional.of(

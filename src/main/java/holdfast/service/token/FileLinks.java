@@ -148,6 +148,7 @@ public final class FileLinks {
         reads
             .account(claims.account())
             .filter(account -> !account.isDeleted() && !account.isDisabled())
+            .filter(account -> !reads.ssoPolicy().suspends(account))
             .filter(account -> account.generation() == claims.generation())
             .filter(account ->
                 claims.begin() == 0

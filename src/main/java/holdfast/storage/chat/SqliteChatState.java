@@ -174,6 +174,13 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public boolean hasLinkedAccount() {
+    return main.number(
+            "SELECT EXISTS (SELECT 1 FROM account WHERE identity <> '' AND disabled = 0)")
+        != 0;
+  }
+
+  @Override
   public void addAccount(Account account) {
     Check.that(
         !account.isSso(),

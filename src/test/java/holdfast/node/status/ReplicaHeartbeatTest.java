@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ServerStatus;
+import holdfast.chat.model.Registration;
 import holdfast.replication.Role;
 import holdfast.replication.log.JointMembership;
 import holdfast.replication.log.Membership;
@@ -70,7 +71,9 @@ final class ReplicaHeartbeatTest {
             Optional.empty(),
             false,
             List.of(),
-            Map.of());
+            Map.of(),
+            Optional.empty(),
+            Registration.OPEN);
     ClusterView stalled = view.stalled(12_900_000_000L);
     assertEquals(Optional.empty(), stalled.primary());
     assertEquals(List.of(own.asUnreachable()), stalled.servers());

@@ -79,6 +79,8 @@ final class ServerHealthTest {
             Optional.empty(),
             true,
             0,
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     ServerHealth health = ServerHealth.of(MEMBER, Optional.of(avoided), false);
     assertFalse(health.healthy());
