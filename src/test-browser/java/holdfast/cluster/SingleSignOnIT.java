@@ -106,6 +106,7 @@ final class SingleSignOnIT {
     authenticate(anna, "anna");
     provider.await("withheld");
     int third = killServerOf(anna);
+    anna.button("No, create one").click();
     anna.button("Settings of anna").waitFor();
     assertFalse(anna.page().url().contains("code="));
     start(List.of(third));
@@ -120,6 +121,7 @@ final class SingleSignOnIT {
     ChatPage ben = open(visitor);
     ben.button(SIGN_IN).click();
     authenticate(ben, "ANNA");
+    ben.button("No, create one").click();
     ben.textbox("Name of your new account").fill("ben");
     ben.page()
         .waitForConsoleMessage(

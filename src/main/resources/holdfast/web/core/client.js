@@ -350,8 +350,8 @@ class Client {
     const { server_id: id, host, client_port: port, web = null } = connection.server;
     this.#store.change({ servers: this.#servers.list });
     this.#showConnection('connected', { id, address: `${host}:${port}`, web }, connection.isSolo);
-    const { allowsGuests, sso } = connection;
-    this.#store.change({ connection: { ...this.state.connection, allowsGuests, sso } });
+    const { allowsGuests, sso, isSsoRequired, webUrl } = connection;
+    this.#store.change({ connection: { ...this.state.connection, allowsGuests, sso, isSsoRequired, webUrl } });
     this.#showRejection(null);
     this.#showPrimary(connection.hasPrimary);
     this.#requests.use(connection);

@@ -157,6 +157,8 @@ export class Connector {
     connection.hasPrimary = primary != null;
     connection.allowsGuests = guests === true;
     connection.sso = sso ?? null;
+    connection.isSsoRequired = hello.payload.sso_required === true;
+    connection.webUrl = hello.payload.web_url ?? null;
     if (login) return login;
     if (search.reason === SHUTTING_DOWN) await this.#drain();
     await this.#session.revokeTokens(connection);

@@ -31,6 +31,10 @@ export const INITIAL = {
     allowsGuests: false,
     // The host name of the single sign-on provider, if there is one.
     sso: null,
+    // True if only exempt accounts can sign in with a password.
+    isSsoRequired: false,
+    // The setting `web.url`, if there is one.
+    webUrl: null,
     noPrimarySince: null,
     rejection: null,
   },

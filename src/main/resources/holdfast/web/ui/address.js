@@ -60,10 +60,6 @@ export const MENTIONS_ADDRESS = '#/-/mentions';
 export const adminAddress = (section, item = '') => `#/-/admin/${section}${item && '/' + encodeURIComponent(item)}`;
 
 export const searchAddress = query => `#/search/${encodeURIComponent(query)}`;
-/** Returns whether the page was loaded from a loopback address, which other devices cannot use. */
-export const isLocalOnly = () => /^(localhost|.*\.localhost|127\..*|\[::1\])$/.test(location.hostname);
-export const joinLink = code => `${location.origin}/#/join/${code}`;
-export const ticketLink = ticket => `${location.origin}/#/ticket/${ticket}`;
 
 export function go(address, { replace = false } = {}) {
   if (location.hash === address && hasMouse()) focusMessageBox(parseAddress(address).root ? REPLY_BOX : undefined);

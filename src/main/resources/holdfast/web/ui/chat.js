@@ -5,6 +5,7 @@ import { alertCount } from '../core/unread.js';
 import { html, useEffect, useLayoutEffect } from '/lib/preact.js';
 import { client, title, useChat } from './client.js';
 import { conversationAddress, go, threadAddress, WIDE } from './address.js';
+import { linkOrigin } from './links.js';
 import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
 import { Admin, Search } from './deferred.js';
@@ -28,7 +29,7 @@ function followLink(event) {
   const isOurs =
     link?.pathname === '/' &&
     link.hash.startsWith('#/') &&
-    [location.origin, ...client.state.servers.map(server => server.web)].includes(link.origin);
+    [location.origin, linkOrigin(), ...client.state.servers.map(server => server.web)].includes(link.origin);
   if (!isOurs) return;
   event.preventDefault();
   go(link.hash);

@@ -3,7 +3,8 @@
 /** @import { Open } from '../core/model.js' */
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, realName, errorMessage, useChat } from './client.js';
-import { conversationAddress, go, isLocalOnly, joinLink } from './address.js';
+import { conversationAddress, go } from './address.js';
+import { isLocalOnly, joinLink } from './links.js';
 import { openMenu, toast } from './layers.js';
 import { attempt } from './message.js';
 import { usePages } from './panel.js';

@@ -7,6 +7,7 @@ import { isIgnored, unreadReplies } from '../core/unread.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, ownRoomTitle, senderName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go, messageAddress, threadAddress } from './address.js';
+import { linkTo } from './links.js';
 import { EmojiPicker, QUICK } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { Attachments } from './files.js';
@@ -193,7 +194,7 @@ function askToRemove({ seq, sender, text }) {
 /** @param {{ message: MessageData, [other: string]: any }} props */
 function Toolbar({ message, conversation, role, own, me, actions, inThread, onPopup }) {
   const { seq, text } = message;
-  const link = `${location.origin}/${messageAddress(conversation, message)}`;
+  const link = linkTo(messageAddress(conversation, message));
   const copy = what => attempt(navigator.clipboard.writeText(what));
   const moderates = isRoom(conversation) && canModerate({ role });
   const openThread = () => go(threadAddress(conversation, message.root ?? seq));

@@ -2,15 +2,13 @@
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
-import { ticketLink } from './address.js';
+import { isLocalOnly, ticketLink } from './links.js';
 import { toast } from './layers.js';
 import { attempt } from './message.js';
 import { showUnconfirmed } from './sso.js';
 
 const VALID_MS = 60_000; // Must match the servers' ticket lifetime.
 const QUIET = 4; // Width of the blank border that scanners need around a QR code, in modules.
-
-const isLoopback = host => /^((.+\.)?localhost|127(\.\d+){3}|\[::1\])$/.test(host);
 
 export function Phone({ children }) {
   const isSso = useChat(state => state.isSso);
@@ -29,11 +27,10 @@ export function Phone({ children }) {
     }, showUnconfirmed);
   };
   const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('Link copied.')));
-  const isLocalOnly = isLoopback(location.hostname);
   return html`
     <section>
       <h3>Use on your phone</h3>
-      ${isLocalOnly && html`<p class="hint">Other devices cannot use the address of this page, ${location.host}. To get an address that they can use,
+      ${isLocalOnly() && html`<p class="hint">Other devices cannot use the address of this page, ${location.host}. To get an address that they can use,
         run “holdfast open” on the server, and open that address here too. Until then, the link only works in another browser on this
         machine.</p>`}
       ${!link ? html`<form class="form" onSubmit=${create}>
@@ -41,10 +38,10 @@ export function Phone({ children }) {
           ${!isSso && html`<div class="field"><label for="ticket-password">Your password</label><input id="ticket-password" class="input" type="password"
             autocomplete="current-password" required maxlength="256" value=${password}
             onInput=${event => setPassword(event.target.value)} /></div>`}
-          <div class="buttons"><button class="button">${isLocalOnly ? 'Show a link' : 'Show a code'}</button></div>
+          <div class="buttons"><button class="button">${isLocalOnly() ? 'Show a link' : 'Show a code'}</button></div>
         </form>` : html`
-        ${!isLocalOnly && html`<${Code} text=${link} />`}
-        <label class="field"><span class="label">${isLocalOnly ? 'Link' : 'Scan the code, or open this link'}</span>
+        ${!isLocalOnly() && html`<${Code} text=${link} />`}
+        <label class="field"><span class="label">${isLocalOnly() ? 'Link' : 'Scan the code, or open this link'}</span>
           <span class="with-button"><input class="input" readonly value=${link} onFocus=${event => event.target.select()} /><button
             type="button" class="button" onClick=${copy}>Copy</button></span>
           <span class="hint">It signs in one device as you and expires in a minute. Do not share it.</span></label>`}

@@ -24,7 +24,7 @@ function validationError(name, password) {
 function explanation(error, name, inviteCode) {
   switch (error.code) {
     case 'BAD_CREDENTIALS':
-      return 'The username or the password is wrong. New here? Choose “Create account”.';
+      return `The username or the password is wrong.${client.state.connection.isSsoRequired ? '' : ' New here? Choose “Create account”.'}`;
     case 'USERNAME_TAKEN':
       return `The username ${name} is taken. Choose another one, or sign in if it is yours.`;
     case 'PASSWORD_EXPIRED':
@@ -94,7 +94,8 @@ export function SignIn({ invitation, address }) {
   const [result, setResult] = useState({ error: null });
   const setError = error => setResult({ error });
   const [wantsAccount, setWantsAccount] = useState(false);
-  const isSignUp = wantsAccount || Boolean(invitation);
+  const isSsoRequired = useChat(state => state.connection.isSsoRequired);
+  const isSignUp = (wantsAccount || Boolean(invitation)) && !isSsoRequired;
   const [busy, setBusy] = useState(false);
   const [visible, setVisible] = useState(false);
   const allowsGuests = useChat(state => state.connection.allowsGuests);
@@ -162,13 +163,13 @@ export function SignIn({ invitation, address }) {
         <${Logo} size=${44} />
         <div>
           <h1>${invitation ? invited.text : 'Holdfast'}</h1>
-          <p class="lead">${invitation ? 'Choose a username and a password, and you are in. If you have an account, sign in.' :
+          <p class="lead">${invitation && isSignUp ? 'Choose a username and a password, and you are in. If you have an account, sign in.' :
             'Chat that keeps working when servers fail.'}</p>
         </div>
         ${provider && html`
           <div class="sign-in-buttons"><button type="button" class="button primary" disabled=${busy}
             onClick=${() => beginSso()}>Sign in with ${provider}</button></div>
-          <p class="hint">Or use a password:</p>`}
+          <p class="hint">${isSsoRequired ? 'Passwords work only for accounts that the operator has exempted:' : 'Or use a password:'}</p>`}
         ${isSignUp && html`<${RealName} form=${form} />`}
         <div class="field">
           <label for="name">${isSignUp ? 'Username' : 'Name'}</label>
@@ -197,7 +198,7 @@ export function SignIn({ invitation, address }) {
             <input id="invite-code" class="input" name="inviteCode" defaultValue=${invitation} autocomplete="off" autocapitalize="none"
               spellcheck=${false} maxlength="64" />
           </div>`}
-        <div class="sign-in-buttons">${isSignUp ? buttons.reverse() : buttons}</div>
+        <div class="sign-in-buttons">${isSsoRequired ? buttons[0] : isSignUp ? buttons.reverse() : buttons}</div>
         ${allowsGuests && !invitation && html`
           <button class="link-button" value="guest" disabled=${busy}>Look around as a guest, without a password</button>`}
         ${!invitation && html`

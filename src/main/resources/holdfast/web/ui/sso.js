@@ -9,7 +9,8 @@ import { go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
 const REDIRECT_URI = `${location.origin}/`;
-const LINK_REJECTED = 'The password is wrong, or your sign-in at the provider has expired.';
+const LINK_REJECTED = 'is wrong, or your sign-in at the provider has expired.';
+export const CLAIM_NOT_VALID = 'This link has already been used or has expired. Sign in, or ask for a new link.';
 
 const tabStorage = new Storage(() => sessionStorage);
 
@@ -17,8 +18,10 @@ const tabStorage = new Storage(() => sessionStorage);
  * Leaves the page for the provider.
  *
  * @param {object} [purpose]
- * @param {string} [purpose.username] for a new account
- * @param {boolean} [purpose.link] the account that is signed in switches to single sign-on
+ * @param {boolean} [purpose.create] the user has confirmed that they need a new account
+ * @param {string} [purpose.username] for the new account
+ * @param {boolean} [purpose.link] an account with a password switches to single sign-on
+ * @param {{ username: string, password: string }} [purpose.claim] the name and the code of a claim link
  * @param {boolean} [purpose.reauthenticate] the provider asks for credentials even if it has a session
  * @param {boolean} [purpose.isRetry]
  */
@@ -61,19 +64,48 @@ export async function finishSso() {
   if (purpose.link) return openDialog('Link your account', html`<${ConfirmLink} grant=${grant} purpose=${purpose} />`);
   toast('Signing in…');
   try {
-    await client.signInBySso({ ...grant, username: purpose.username });
+    if (purpose.claim) await claim(grant, purpose.claim);
+    else await client.signInBySso({ ...grant, username: purpose.username, existing: !purpose.create });
     toast(outcome(purpose));
   } catch (error) {
     // Start over once if the code is rejected, because a server may have redeemed it just before crashing. The user is
     // still signed in at the provider, so the second attempt usually needs no input.
-    if (error.code === 'BAD_CREDENTIALS' && !purpose.isRetry) await beginSso({ ...purpose, isRetry: true });
+    if (error.code === 'BAD_CREDENTIALS' && !purpose.isRetry)
+      await beginSso({ ...purpose, isRetry: true, reauthenticate: purpose.reauthenticate && !purpose.claim });
     else if (error.code === 'USERNAME_TAKEN') askName(errorMessage(error));
-    else showFailure(errorMessage(error));
+    else if (error.code !== 'NO_SUCH_USER') showFailure(errorMessage(error));
+    else if (purpose.claim) showFailure(CLAIM_NOT_VALID);
+    else askWhetherNew();
   }
 }
 
+// Links an imported account. If its claim link is no longer valid, an earlier attempt whose response was lost may have
+// used it, so this tries an ordinary sign-in. The server has not redeemed the code in that case.
+async function claim(grant, credentials) {
+  try {
+    await client.signInBySso({ ...grant, link: true, ...credentials });
+  } catch (error) {
+    if (error.code !== 'BAD_CREDENTIALS') throw error;
+    await client.signInBySso({ ...grant, existing: true });
+  }
+  go('#/', { replace: true });
+}
+
+// Asks before an account is created, because the identity could then no longer be linked to the user's real account.
+function askWhetherNew() {
+  openDialog(
+    'Do you already have an account here?',
+    html`
+    <p>No account is linked to your sign-in at ${client.state.connection.sso} yet.</p>
+    <p class="hint">If your team has moved here from another chat, your account and its messages are waiting for you. Open the link
+      that you were sent, or ask the operator for one.</p>
+    <div class="buttons"><button type="button" class="button" onClick=${() => beginSso({ link: true })}>Yes, link it</button><button
+      type="button" class="button" onClick=${() => beginSso({ create: true })}>No, create one</button></div>`,
+  );
+}
+
 // Asks for the current password to confirm linking the account. This step comes after the redirect to the provider, so
-// that the password does not have to be stored across the redirect.
+// that the password does not have to be stored across the redirect. A user who is signed out also names the account.
 function ConfirmLink({ grant, purpose }) {
   const me = useChat(state => state.me);
   const [error, setError] = useState(null);
@@ -82,30 +114,37 @@ function ConfirmLink({ grant, purpose }) {
     event.preventDefault();
     setBusy(true);
     try {
-      await client.signInBySso({ ...grant, link: true, password: event.target.elements.password.value });
+      const { username, password } = event.target.elements;
+      await client.signInBySso({ ...grant, link: true, username: username?.value.trim(), password: password.value });
       closeDialog();
       toast(outcome(purpose));
     } catch (failure) {
-      setError(failure.code === 'BAD_CREDENTIALS' ? LINK_REJECTED : errorMessage(failure));
+      setError(
+        failure.code === 'BAD_CREDENTIALS'
+          ? `${me ? 'The password' : 'The name or the password'} ${LINK_REJECTED}`
+          : errorMessage(failure),
+      );
       setBusy(false);
     }
   };
   return html`
     <form class="form" onSubmit=${submit}>
       ${error && html`<p class="notice bad" role="alert">${error}</p>`}
-      <p class="hint">From now on ${me} uses single sign-on. Your password stops working, and all other devices are signed out.</p>
-      <input type="text" autocomplete="username" value=${me} readonly hidden />
+      <p class="hint">From now on ${me ?? 'your account'} uses single sign-on. Your password stops working, and all other devices are signed out.</p>
+      ${me ? html`<input type="text" autocomplete="username" value=${me} readonly hidden />` : html`
+        <div class="field"><label for="link-name">Name of your account</label><input id="link-name" name="username" class="input"
+          autocomplete="username" autocapitalize="none" spellcheck=${false} required maxlength="32" autofocus /></div>`}
       <div class="field"><label for="link-password">Current password</label><input id="link-password" name="password" class="input"
-        type="password" autocomplete="current-password" required maxlength="256" autofocus /></div>
+        type="password" autocomplete="current-password" required maxlength="256" autofocus=${Boolean(me)} /></div>
       <div class="buttons"><button class="button primary" disabled=${isBusy}>Link</button>${error && html`<button type="button"
         class="button" onClick=${() => beginSso(purpose)}>Start again</button>`}<button type="button" class="button quiet"
         onClick=${closeDialog}>Cancel</button></div>
     </form>`;
 }
 
-function outcome({ link, reauthenticate }) {
-  if (link) return `${client.state.me} now uses single sign-on. All other devices are signed out.`;
-  return `You are signed in as ${client.state.me}.${reauthenticate ? ' You can now repeat the last step.' : ''}`;
+function outcome(purpose) {
+  if (purpose.link) return `${client.state.me} now uses single sign-on. All other devices are signed out.`;
+  return `You are signed in as ${client.state.me}.${purpose.reauthenticate && !purpose.claim ? ' You can now repeat the last step.' : ''}`;
 }
 
 const showFailure = text => openDialog('Single sign-on failed', html`<p role="alert">${text}</p>`);
@@ -113,18 +152,18 @@ const showFailure = text => openDialog('Single sign-on failed', html`<p role="al
 function askName(reason) {
   const submit = event => {
     event.preventDefault();
-    beginSso({ username: event.target.elements.username.value });
+    beginSso({ create: true, username: event.target.elements.username.value });
   };
   openDialog(
     'Choose a name',
     html`
     <form class="form" onSubmit=${submit}>
       <p role="alert">${reason}</p>
-      <p class="hint">If you already have an account, sign in with its password instead, and link it in the settings.</p>
       <div class="field"><label for="sso-name">Name of your new account</label><input id="sso-name" name="username" class="input"
         required pattern="[a-zA-Z0-9][a-zA-Z0-9_.\\-]*" title="Letters (a to z), digits, dots, hyphens or underscores" maxlength="32"
         autocapitalize="none" spellcheck=${false} autofocus /></div>
-      <div class="buttons"><button class="button primary">Continue</button></div>
+      <div class="buttons"><button class="button primary">Continue</button><button type="button" class="button quiet"
+        onClick=${() => beginSso({ link: true })}>That account is mine</button></div>
     </form>`,
   );
 }

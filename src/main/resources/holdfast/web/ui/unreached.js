@@ -4,6 +4,7 @@ import { own } from '../core/messages.js';
 import { html, useState } from '/lib/preact.js';
 import { canModerate, client, errorMessage, title, useChat } from './client.js';
 import { conversationAddress } from './address.js';
+import { linkTo } from './links.js';
 import { toast } from './layers.js';
 import { Name } from './parts.js';
 
@@ -27,7 +28,7 @@ function NonMember({ room, seq, username }) {
       error => toast(errorMessage(error)),
     );
   const sendLink = () => {
-    const text = `Please join ${title(room)}: ${location.origin}/${conversationAddress(room, seq)}`;
+    const text = `Please join ${title(room)}: ${linkTo(conversationAddress(room, seq))}`;
     return client.request('SEND', { to: `@${username}`, text }, { write: true }).then(
       () => setDone('Link sent.'),
       error => toast(errorMessage(error)),

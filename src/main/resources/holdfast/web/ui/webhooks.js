@@ -2,7 +2,7 @@
 
 import { html, useState } from '/lib/preact.js';
 import { client } from './client.js';
-import { isLocalOnly } from './address.js';
+import { isLocalOnly, linkOrigin } from './links.js';
 import { toast } from './layers.js';
 import { attempt } from './message.js';
 import { useRequest } from './panel.js';
@@ -16,18 +16,19 @@ const newSecret = () =>
   Array.from(crypto.getRandomValues(new Uint8Array(SECRET_BYTES)), byte => byte.toString(16).padStart(2, '0')).join('');
 
 /**
- * Returns the origin for a webhook's URL: the page's own origin, or the connected server's if the page's server is
- * down. `isUnverified` is true if senders will be unable to verify the certificate, because the cluster issued it
- * itself or because the origin is an IP address.
+ * Returns the origin for a webhook's URL: `web.url`, or else the page's own origin, or the connected server's if the
+ * page's server is down. `isUnverified` is true if senders will be unable to verify the certificate, because the
+ * cluster issued it itself or because the origin is an IP address.
  */
 async function reachableOrigin() {
   const isIpAddress = origin => /^https:\/\/([\d.]+|\[.*\])(:\d+)?$/.test(origin);
-  for (const origin of [location.origin, client.serverOrigin()]) {
+  const { webUrl } = client.state.connection;
+  for (const origin of webUrl ? [webUrl] : [location.origin, client.serverOrigin()]) {
     const options = { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) };
     const response = await fetch(`${origin}/readyz`, options).catch(() => null);
     if (response) return { origin, isUnverified: response.headers.has('Holdfast-Certificate') || isIpAddress(origin) };
   }
-  return { origin: location.origin, isUnverified: isIpAddress(location.origin) };
+  return { origin: linkOrigin(), isUnverified: isIpAddress(linkOrigin()) };
 }
 
 export function Webhooks({ room }) {

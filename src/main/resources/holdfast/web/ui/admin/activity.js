@@ -20,6 +20,10 @@ const MESSAGES = {
   remove_files: ({ detail }) => `deleted ${detail} ${detail === '1' ? 'file' : 'files'}`,
   stop_writes: () => 'stopped all writes',
   resume_writes: () => 'allowed writes again',
+  require_sso: () => 'required single sign-on',
+  lift_sso: () => 'made single sign-on optional',
+  exempt_from_sso: ({ username }) => `exempted ${username} from single sign-on`,
+  end_sso_exemption: ({ username }) => `ended the exemption of ${username} from single sign-on`,
 };
 
 /** Describes a log entry. An unknown action is described by its fields. */

@@ -1,7 +1,7 @@
 // Administration: who may sign up, and invitation links.
 
 import { html, useState } from '/lib/preact.js';
-import { isLocalOnly, joinLink } from '../address.js';
+import { isLocalOnly, joinLink } from '../links.js';
 import { newCode } from '../members.js';
 import { usePages, useRequest } from '../panel.js';
 import { count } from '../parts.js';
@@ -30,6 +30,7 @@ function Registration() {
   return html`
     <fieldset>
       <legend>Who may sign up</legend>
+      ${hello?.sso_required && html`<p class="hint">This has no effect while the operator requires single sign-on.</p>`}
       ${Object.entries(REGISTRATIONS).map(([value, [label, hint]]) => html`
         <label key=${value} class="switch"><input type="radio" name="registration" checked=${shown === value}
           onChange=${() => choose(value)} /><span>${label}<small>${hint}</small></span></label>`)}

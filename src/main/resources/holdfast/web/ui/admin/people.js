@@ -28,16 +28,26 @@ const OneTimePassword = ({ username, password }) =>
 
 function status(account) {
   if (account.disabled) return 'Disabled';
+  if (account.unclaimed) return 'Imported, not claimed yet';
   if (account.one_time_password) return 'Has a one-time password';
   const seen = account.online ? 'online' : `seen ${relativeTime(account.last_seen)}`;
   return `${account.administrator ? 'Administrator' : account.guest ? 'Guest' : 'Member'}, ${seen}`;
+}
+
+function signInMethod(account) {
+  if (account.guest) return 'no password';
+  if (account.username.endsWith('[bot]')) return 'webhook';
+  const method = account.sso ? 'single sign-on' : account.unclaimed ? 'claim link' : 'password';
+  return (
+    method + (account.exempt ? ', exempt from single sign-on' : account.suspended ? ', suspended until linked' : '')
+  );
 }
 
 const Summary = ({
   account,
 }) => html`
   <${Avatar} name=${account.username} />
-  <span class="choice-text"><b><${Names} name=${account.name} username=${account.username} /></b><small>${status(account)}</small></span>`;
+  <span class="choice-text"><b><${Names} name=${account.name} username=${account.username} /></b><small>${status(account)}</small><small>Sign-in: ${signInMethod(account)}</small></span>`;
 
 export const People = ({ item }) => (item ? html`<${Person} username=${item} />` : html`<${Accounts} />`);
 
@@ -96,7 +106,8 @@ function Person({ username }) {
     <div class="choice who"><${Summary} account=${account} /></div>
     ${account.administrator ? html`<p class="hint">Only an operator can manage an administrator’s account.</p>` : html`
       ${account.sso && html`<p class="hint">This account uses single sign-on. Its password is reset at the provider.</p>`}
-      ${!account.guest && !account.sso && html`<${Password} username=${account.username} onChanged=${reload} />`}
+      ${account.exempt && html`<p class="hint">Only an operator can reset the password of an exempt account.</p>`}
+      ${!account.guest && !account.sso && !account.exempt && html`<${Password} username=${account.username} onChanged=${reload} />`}
       <${Devices} account=${account} />
       <${Access} key=${account.disabled} account=${account} onChanged=${reload} />`}`;
 }
