@@ -136,6 +136,12 @@ public final class DirectClient implements Closeable {
         if (frame instanceof ServerFrame.Ok ok && ok.id().equals(id)) {
           return ok.payload();
         }
+        // A server that has too many connections sends BUSY without an id, and closes this one.
+        if (frame instanceof ServerFrame.Error error
+            && error.id().isEmpty()
+            && error.code().equals(Optional.of(ErrorCode.BUSY))) {
+          throw new ChatException.Rejected(error, true);
+        }
         if (frame instanceof ServerFrame.Error error && error.id().equals(id)) {
           throw new ChatException.Rejected(
               error, error.code().equals(Optional.of(ErrorCode.TIMEOUT)));

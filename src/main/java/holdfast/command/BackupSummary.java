@@ -2,6 +2,7 @@ package holdfast.command;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
+import holdfast.api.ServerStatus;
 import holdfast.config.ServerConfig;
 import holdfast.util.Disks;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Produces the lines that `status` prints about daily backups. The lines are advice, not warnings,
 /// so they trigger no alert.
@@ -23,6 +25,12 @@ final class BackupSummary {
         status.servers().stream().flatMap(server -> server.vitals().stream()).toList();
     Optional<Long> newest =
         stats.stream().flatMap(server -> server.lastBackup().stream()).max(Long::compare);
+    String holders =
+        status.servers().stream()
+            .filter(server -> server.vitals().flatMap(ServerStats::lastBackup).equals(newest))
+            .map(ServerStatus::host)
+            .distinct()
+            .collect(Collectors.joining(", "));
     List<String> lines = new ArrayList<>();
     if (newest.isEmpty() && status.servers().size() == 1 && !stats.isEmpty()) {
       lines.add(
@@ -32,7 +40,8 @@ final class BackupSummary {
         .filter(time -> time > 0)
         .map(time -> Math.max(0, Duration.between(Instant.ofEpochMilli(time), now).toHours()))
         .map(hours -> hours == 0 ? "less than an hour" : hours + " h")
-        .ifPresent(age -> lines.add("the last daily backup is %s old".formatted(age)));
+        .ifPresent(age ->
+            lines.add("the last daily backup is %s old, and is on %s".formatted(age, holders)));
     config
         .backups()
         .map(ServerConfig.BackupConfig::directory)

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     description = "Check whether server N can serve clients.",
     footer = {
       "",
-      "A server is healthy if it responds, knows the primary and is at most 10 s behind. Restart it only "
+      "A server is healthy if it responds, knows the primary and is at most 10 s behind, and the cluster commits writes. Restart it only "
           + "if --live fails: a restart does not help a server that is starting or waiting for a majority.",
       "Exit status: 0 healthy, 1 unhealthy.",
       "Examples: health 2        health 2 --live",
@@ -94,8 +94,13 @@ final class HealthCommand extends ConfiguredCommand {
           .map(cause -> new ServerHealth(false, health.message() + "; " + cause.sentence()))
           .orElse(health);
     }
-    if (waitTimeout.isEmpty() || live || !health.healthy()) {
+    if (live || !health.healthy()) {
       return health;
+    }
+    // `/readyz` omits this check: a stall affects all servers, and they can still serve reads.
+    Optional<String> stall = own.responses().getFirst().status().commitStall();
+    if (stall.isPresent() || waitTimeout.isEmpty()) {
+      return stall.map(why -> new ServerHealth(false, why)).orElse(health);
     }
     ClusterStatus all = ClusterStatus.queryCluster(config, RESPONSE_TIMEOUT);
     if (committed.isEmpty()) {

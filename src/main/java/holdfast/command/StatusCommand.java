@@ -14,15 +14,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/// The `status` command: prints the cluster's status. Exits with 0 if there is a primary, and with
-/// 1 otherwise.
+/// The `status` command: prints the cluster's status. Exits with 0 if there is a primary that
+/// commits writes, and with 1 otherwise.
 @Command(
     name = "status",
     description =
         "Show the servers, the primary, and how many more failures the cluster tolerates.",
     footer = {
       "",
-      "Exit status: 0 if there is a primary, otherwise 1. With --watch, the last update counts.",
+      "Exit status: 0 if there is a primary that commits writes, otherwise 1. With --watch, the last update counts.",
       "Columns: up is the uptime; applied is the index of the last applied log entry; lag is the "
           + "time since the server was last up to date; clients is the number of connections; free is the "
           + "space left on its disk. --json shows more.",
@@ -107,6 +107,6 @@ final class StatusCommand extends ConfiguredCommand {
   }
 
   private static int exitStatus(ClusterStatus status) {
-    return status.primary().isPresent() ? 0 : ExitStatus.FAILED;
+    return status.acceptsWrites() ? 0 : ExitStatus.FAILED;
   }
 }

@@ -3,6 +3,7 @@ package holdfast.command;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.chat.model.Registration;
 import holdfast.client.HostPort;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
@@ -57,7 +58,10 @@ final class StatusTable {
     Optional<ClusterStatus.Response> view = status.view();
     if (view.isEmpty()) {
       for (Member member : config.servers()) {
-        String state = status.mismatched().contains(member.id()) ? "NO LINK" : "DOWN";
+        String state =
+            status.busy().contains(member.id())
+                ? "BUSY"
+                : status.mismatched().contains(member.id()) ? "NO LINK" : "DOWN";
         text.append(downRow(member.id().toString(), member.host(), member.clientPort(), state));
       }
       return text.toString();
@@ -75,7 +79,9 @@ final class StatusTable {
       ServerConfig config, ClusterStatus status, List<UnreachableServers.Cause> causes) {
     Optional<ClusterStatus.Response> view = status.view();
     if (view.isEmpty()) {
-      return status.mismatched().isEmpty() ? List.of("no server answers") : List.of();
+      return status.mismatched().isEmpty() && status.busy().isEmpty()
+          ? List.of("no server answers")
+          : List.of();
     }
     List<String> lines = new ArrayList<>();
     lines.add(summary(view.get().status()));
@@ -86,6 +92,7 @@ final class StatusTable {
     webUrlLine(config, view.get().status()).ifPresent(lines::add);
     ircLine(view.get().status()).ifPresent(lines::add);
     roundTripLine(view.get().status()).ifPresent(lines::add);
+    signUpNote(config, view.get().status()).ifPresent(lines::add);
     BackupSummary.lines(config, view.get().status(), Instant.now()).forEach(lines::add);
     warnings(view.get().status()).forEach(warning -> lines.add("warning: " + warning));
     if (status.primary().isPresent()) {
@@ -143,11 +150,23 @@ final class StatusTable {
         .filter(server -> server.up() && server.web().isPresent())
         .findFirst()
         .map(server ->
-            config.web().isOpen()
-                    && (config.web().url().isPresent() || config.web().servers().isEmpty())
+            config.web().url().isPresent()
+                    || (config.web().isOpen() && config.web().servers().isEmpty())
                 ? OpenCommand.address(config, server.member())
                 : server.web().get())
         .map(address -> "chat in a browser: " + address);
+  }
+
+  /// Returns a note if anyone who can reach `web.url` can sign up. It is not a warning, because a
+  /// public community may want that.
+  private static Optional<String> signUpNote(ServerConfig config, OkPayload.Status view) {
+    return view.signUp()
+        .flatMap(Registration::of)
+        .filter(mode -> mode == Registration.OPEN || mode == Registration.GUESTS)
+        .filter(_ -> config.web().url().isPresent())
+        .map(mode ->
+            "note: %s, and read the public rooms; `registration invite` restricts that"
+                .formatted(mode.description()));
   }
 
   /// Returns a line with the IRC address of every running server.
@@ -178,6 +197,10 @@ final class StatusTable {
   /// they are omitted.
   private static String downRow(
       ServerStatus server, ClusterStatus status, List<UnreachableServers.Cause> causes) {
+    // Only the primary knows whether it has a link to a server.
+    if (status.primary().isEmpty() && status.busy().contains(server.member().id())) {
+      return downRow(server.serverId(), server.host(), server.clientPort(), "BUSY");
+    }
     boolean runs =
         status.of(server.member()).isPresent()
             || cause(server, causes).filter(UnreachableServers.Cause::runs).isPresent()
@@ -319,6 +342,9 @@ final class StatusTable {
           + ")";
     }
     int spare = status.failuresTolerated();
+    String tolerance =
+        (spare == 0 ? "no server" : spare + " more " + (spare == 1 ? "server" : "servers"))
+            + " may fail";
     return "server "
         + status.primary().get()
         + " is primary; quorum "
@@ -326,7 +352,6 @@ final class StatusTable {
         + " of "
         + voters
         + "; "
-        + (spare == 0 ? "no server" : spare + " more " + (spare == 1 ? "server" : "servers"))
-        + " may fail";
+        + (status.commitStall().isPresent() ? "no writes are committed" : tolerance);
   }
 }

@@ -1,6 +1,7 @@
 package holdfast.operate;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerStatus;
@@ -16,7 +17,6 @@ import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,11 +39,13 @@ import java.util.stream.Stream;
 /// @param responses the responses, in the order in which the members were listed in the query
 /// @param mismatched servers whose secret differs from the configured secret, or that run an
 ///   incompatible release
+/// @param busy servers that are running, but rejected the query with BUSY
 /// @param outdated servers that know only the old secret during a secret rotation
 /// @param key the fingerprint of the cluster's key, or empty if connections are not encrypted
 public record ClusterStatus(
     List<Response> responses,
     Set<ServerId> mismatched,
+    Set<ServerId> busy,
     Set<ServerId> outdated,
     Optional<String> key) {
   /// The STATUS response of one server.
@@ -76,13 +78,10 @@ public record ClusterStatus(
 
   private static final int RETRY_TIMEOUT_FACTOR = 3;
 
-  /// If a TLS query to a local server times out, the query is retried in plain text. The timeout of
-  /// the retry is the original timeout divided by this number.
-  private static final int PLAIN_TIMEOUT_DIVISOR = 5;
-
   public ClusterStatus {
     responses = List.copyOf(responses);
     mismatched = Set.copyOf(mismatched);
+    busy = Set.copyOf(busy);
     outdated = Set.copyOf(outdated);
   }
 
@@ -91,6 +90,7 @@ public record ClusterStatus(
     return new ClusterStatus(
         responses,
         failures.mismatched,
+        failures.busy,
         asked.stream()
             .filter(member -> access.trust().isOutdated(access.address(member).toString()))
             .map(Member::id)
@@ -116,6 +116,7 @@ public record ClusterStatus(
     private volatile boolean isConnectionRefused;
 
     private final Set<ServerId> mismatched = ConcurrentHashMap.newKeySet();
+    private final Set<ServerId> busy = ConcurrentHashMap.newKeySet();
   }
 
   /// Queries all members in parallel. Servers that do not respond within `timeout` are missing from
@@ -212,12 +213,16 @@ public record ClusterStatus(
     ServerTrust trust = access.trust();
     try (DirectClient socket = DirectClient.open(address.host(), address.port(), trust, timeout)) {
       byte[] json = socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), timeout);
+      failures.busy.remove(member.id());
       return Optional.of(
           new Response(
               member,
               ClientCodec.payload(OkPayload.Status.class, json),
               new String(json, StandardCharsets.UTF_8)));
     } catch (ChatException.Rejected e) {
+      if (e.code() == ErrorCode.BUSY) {
+        failures.busy.add(member.id());
+      }
       return Optional.empty();
     } catch (ServerTrust.OtherKeyException e) {
       failures.mismatched.add(member.id());
@@ -225,23 +230,21 @@ public record ClusterStatus(
     } catch (ConnectException e) {
       failures.isConnectionRefused = true;
       return Optional.empty();
-    } catch (IOException | FrameException e) {
-      boolean isAllowed = access.mayBePlain() && e instanceof ServerTrust.NotEncryptedException;
-      if (!trust.encrypts() || !(isAllowed || MemberReader.isLoopback(address.host()))) {
-        // Nothing listens there, or it is not a Holdfast server.
+    } catch (ServerTrust.NotEncryptedException e) {
+      // A server without a secret, which is always on this machine, rejects the TLS handshake as
+      // an invalid line. Ask in plain text whether it is a Holdfast server.
+      if (!trust.encrypts() || !(access.mayBePlain() || MemberReader.isLoopback(address.host()))) {
         return Optional.empty();
       }
-      // Retry in plain text, because a server without a configured secret mistakes the TLS
-      // handshake for a request line. A short timeout is enough: a server without a secret is
-      // always on this machine, so it responds quickly unless it is paused.
-      Duration plainTimeout =
-          e instanceof SocketTimeoutException ? timeout.dividedBy(PLAIN_TIMEOUT_DIVISOR) : timeout;
       Access unencrypted = new Access(ServerTrust.unencrypted(), false, access.dialed());
-      Optional<Response> plain = query(member, unencrypted, plainTimeout, failures);
-      if (!isAllowed && plain.isPresent()) {
+      Optional<Response> plain = query(member, unencrypted, timeout, failures);
+      if (!access.mayBePlain() && plain.isPresent()) {
         failures.mismatched.add(member.id());
       }
-      return isAllowed ? plain : Optional.empty();
+      return plain.filter(_ -> access.mayBePlain());
+    } catch (IOException | FrameException e) {
+      // A timeout or a broken connection says nothing about the server's secret.
+      return Optional.empty();
     }
   }
 
@@ -251,6 +254,18 @@ public record ClusterStatus(
     return responses.stream()
         .filter(Response::isPrimary)
         .max(Comparator.comparingLong(response -> response.status().term()));
+  }
+
+  /// Returns true if there is a primary, and it is not known to be unable to commit. If the primary
+  /// is too busy to respond, the other servers' reports count.
+  public boolean acceptsWrites() {
+    return view()
+        .filter(view ->
+            view.isPrimary()
+                || busy.stream()
+                    .anyMatch(id -> view.status().primary().equals(Optional.of(id.toString()))))
+        .filter(view -> view.status().commitStall().isEmpty())
+        .isPresent();
   }
 
   /// Returns the most reliable response: the primary's, or else the one with the highest term.

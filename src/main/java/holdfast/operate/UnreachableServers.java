@@ -68,11 +68,20 @@ public final class UnreachableServers {
       if (status.mismatched().contains(member.id()) || status.of(member).isPresent()) {
         continue;
       }
+      if (status.busy().contains(member.id())) {
+        causes.add(
+            new Cause(
+                List.of(member.id()),
+                true,
+                "server %s is running, but is too busy to answer: it has reached connections.max, or is short of memory"
+                    .formatted(member.id())));
+        continue;
+      }
       Path log = config.directory(member.id()).resolve("server.log");
       Optional<LockHolder> process = process(config, member);
       if (process.isPresent()) {
         String guess =
-            "is running (%s) but does not answer at %s yet: it is preparing its data or waiting for its disk%s"
+            "is running (%s) but does not answer at %s yet: it may be preparing its data, waiting for its disk, or overloaded%s"
                 .formatted(
                     process.get(),
                     new HostPort(member.host(), member.clientPort()),

@@ -164,6 +164,40 @@ final class SnapshotIT {
   }
 
   @Test
+  void statusAndHealthFailWhileTheOnlyBackupWaitsForASnapshot() throws Exception {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithProxies(3, KEEP, "election.timeout=3s-5s")) {
+      servers.startAll();
+      int primary = servers.awaitPrimary();
+      int lagging = primary % 3 + 1;
+      int other = lagging % 3 + 1;
+      servers.kill(lagging);
+      flood(servers, primary, 1_500, TEXT);
+      ServerProcesses.await("compaction", () -> logBytes(servers, primary) < LOG_BYTES_MAX);
+      servers.throttle(lagging, 20_000);
+      servers.start(lagging);
+      awaitArriving(servers, lagging, 1);
+      servers.kill(other);
+      try (RawClient client = RawClient.connect(servers.clientPort(primary))) {
+        client.send("REGISTER", "{'username':'late','password':'correct horse'}");
+        for (int number : List.of(primary, lagging)) {
+          ServerProcesses.await("a stall", () -> servers.status(number).has("commit_stall"));
+        }
+      }
+      for (Commands.Result result :
+          List.of(Commands.run(servers, "status"), Commands.run(servers, "health", "" + primary))) {
+        assertEquals(1, result.status(), result.text());
+        assertTrue(result.text().contains("writes time out"), result.text());
+      }
+      Commands.ok(servers, "health", "" + primary, "--live");
+
+      servers.start(other);
+      ServerProcesses.await("a commit", () -> Commands.run(servers, "status").status() == 0);
+      servers.passed();
+    }
+  }
+
+  @Test
   void laggingBackupCatchesUpBySnapshotUnderLoad() throws Exception {
     try (ServerProcesses servers =
         ServerProcesses.create(3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT)) {

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.FreePorts;
+import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +68,50 @@ final class MembersCommandTest {
       Files.writeString(file, Files.readString(file) + "\ncluster.secret=another one, mistyped\n");
       assertEquals(1, run("status"), printed::toString);
       assertMentions(printed.toString(), "server 1", "secret", file.toString(), "cluster.secret");
+    }
+  }
+
+  @Test
+  void moveToAnotherMachineNamesTheDataDirectoryAndTheFilesToCopy() throws Exception {
+    try (TestServers servers = TestServers.start(directory, 3, "cluster.secret=0123456789abcdef")) {
+      int moving = servers.backup();
+      servers.server(moving).close();
+      Path file = directory.resolve("servers.properties");
+      Files.writeString(
+          file,
+          Files.readString(file).replaceAll("data.dir=.*", "")
+              + "\ncluster.secret=0123456789abcdef"
+              + "\ndata.dir=/var/lib/holdfast\noidc.issuer=https://a\noidc.client=c\noidc.allow=any\noidc.secret.file=s\n");
+      assertEquals(0, run("move", "" + moving, "192.0.2.9:8091:8081"), printed::toString);
+      for (String expected : List.of("/var/lib/holdfast/server-" + moving, "oidc.secret.file")) {
+        assertTrue(printed.toString().contains(expected), printed::toString);
+      }
+    }
+  }
+
+  @Test
+  void claimLinkStartsWithWebUrlAndStatusNotesOpenRegistration() throws Exception {
+    try (TestServers servers =
+        TestServers.start(
+            directory,
+            1,
+            "web.address=127.0.0.1:0",
+            "web.url=https://chat.example.org",
+            "web.servers=https://s{N}.example.org")) {
+      Files.writeString(
+          directory.resolve("servers.properties"),
+          "\nweb.url=https://chat.example.org\n",
+          StandardOpenOption.APPEND);
+      try (RawClient operator = servers.operator(1)) {
+        operator.ok("IMPORT_ACCOUNT", "{'source':1,'item':1,'username':'anna'}");
+      }
+      assertEquals(0, run("user", "claim", "anna"), printed::toString);
+      assertTrue(printed.toString().startsWith("https://chat.example.org/#/claim/anna/"));
+
+      assertEquals(0, run("status"), printed::toString);
+      assertMentions(printed.toString(), "https://chat.example.org", "note: everybody can sign up");
+      assertEquals(0, run("registration", "invite"), printed::toString);
+      await().until(() -> run("status") == 0 && !printed.toString().contains("note:"));
     }
   }
 

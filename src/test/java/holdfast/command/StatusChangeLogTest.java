@@ -30,6 +30,7 @@ final class StatusChangeLogTest {
         Arrays.stream(up).map(id -> new ClusterStatus.Response(member(id), status, "")).toList(),
         Set.of(),
         Set.of(),
+        Set.of(),
         Optional.empty());
   }
 

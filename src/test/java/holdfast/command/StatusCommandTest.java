@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.OkPayload;
+import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.api.TestPayloads;
 import holdfast.storage.sqlite.DataDirectory;
@@ -17,6 +18,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -32,6 +35,11 @@ import picocli.CommandLine;
 final class StatusCommandTest {
   /// A start time in the future, which gives an uptime of 0 s whenever the test runs.
   private static final long FUTURE = 1L << 52;
+
+  /// What a server sends to a connection beyond its limit.
+  private static final byte[] BUSY =
+      "{\"type\":\"ERROR\",\"payload\":{\"code\":\"BUSY\",\"message\":\"full\",\"retry\":true}}\n"
+          .getBytes(StandardCharsets.UTF_8);
 
   @TempDir Path temp;
 
@@ -61,6 +69,10 @@ final class StatusCommandTest {
 
   /// Responds to one connection to server `id` with `status`.
   private void serve(int id, OkPayload.Status status) {
+    serve(id, ClientCodec.ok(Optional.of("1"), status));
+  }
+
+  private void serve(int id, byte[] response) {
     ServerSocket listener = listeners.get(id - 1);
     Thread.ofVirtual()
         .start(() -> {
@@ -69,7 +81,7 @@ final class StatusCommandTest {
             while (next >= 0 && next != '\n') {
               next = socket.getInputStream().read();
             }
-            socket.getOutputStream().write(ClientCodec.ok(Optional.of("1"), status));
+            socket.getOutputStream().write(response);
           } catch (IOException e) {
             // The test has closed the listener.
           }
@@ -138,6 +150,91 @@ final class StatusCommandTest {
     assertEquals(
         here.lines().map(warning -> "warning: " + warning).toList(),
         unwrapped().lines().filter(line -> line.contains("check")).toList());
+  }
+
+  @Test
+  void machineWithTheLastBackupIsNamed() {
+    List<ServerStatus> rows = new ArrayList<>();
+    for (int id = 1; id <= 2; id++) {
+      ServerStats stats = TestPayloads.stats(FUTURE, 1, 1, Optional.of(id * 1_000L));
+      rows.add(
+          new ServerStatus(
+              "" + id,
+              "127.0.0." + id,
+              port(id),
+              id,
+              "PRIMARY",
+              7,
+              true,
+              0,
+              0,
+              0,
+              true,
+              0,
+              0,
+              "",
+              Optional.of(stats),
+              Optional.empty(),
+              Optional.empty()));
+    }
+    serve(
+        1,
+        TestPayloads.status(
+            rows, Optional.of("1"), 7, 2, 0, false, Optional.empty(), Optional.empty()));
+    status();
+    assertTrue(unwrapped().contains(" old, and is on 127.0.0.2\n"), out::toString);
+  }
+
+  @Test
+  void primaryThatAnswersBusyIsNotDown() {
+    serve(1, BUSY);
+    List<ServerStatus> rows = List.of(row(1, "PRIMARY", true), row(2, "BACKUP", true));
+    serve(
+        2,
+        TestPayloads.status(
+            rows, Optional.of("1"), 7, 2, 0, false, Optional.empty(), Optional.empty()));
+    assertEquals(0, status(), out::toString);
+    assertTrue(unwrapped().contains("server 1 is running, but is too busy"), out::toString);
+  }
+
+  @Test
+  void serversThatAnswerBusyAreShownAsBusy() {
+    serve(1, BUSY);
+    serve(2, BUSY);
+    assertEquals(1, status());
+    assertEquals(2, out.toString().lines().filter(line -> line.contains(" BUSY ")).count());
+    assertFalse(unwrapped().contains("start the servers"), out::toString);
+  }
+
+  /// The server would answer in plain text, as it may on loopback.
+  @Tag("slow")
+  @Test
+  void tlsTimeoutIsNotReportedAsADifferentSecret() throws IOException {
+    Files.writeString(
+        temp.resolve("servers.properties"),
+        "cluster.secret=0123456789abcdef\nserver.1=127.0.0.1:%d:1\n".formatted(port(1)));
+    byte[] plain =
+        ClientCodec.ok(
+            Optional.of("1"),
+            TestPayloads.status(
+                List.of(), Optional.empty(), 7, 1, 0, false, Optional.empty(), Optional.empty()));
+    Thread.ofVirtual()
+        .start(() -> {
+          try {
+            while (true) {
+              try (Socket socket = listeners.getFirst().accept()) {
+                if (socket.getInputStream().read() == '{') {
+                  socket.getOutputStream().write(plain);
+                }
+                socket.getInputStream().readAllBytes();
+              }
+            }
+          } catch (IOException e) {
+            // The test has closed the listener.
+          }
+        });
+    assertEquals(1, status());
+    assertFalse(unwrapped().contains("secret"), out::toString);
   }
 
   @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Tests which server restarts next.
 final class RestartOrderTest {
   private static final ClusterStatus SILENT =
-      new ClusterStatus(List.of(), Set.of(), Set.of(), Optional.empty());
+      new ClusterStatus(List.of(), Set.of(), Set.of(), Set.of(), Optional.empty());
 
   private static Member member(int id) {
     return new Member(new ServerId(id), "127.0.0.1", id, 100 + id, true, Optional.empty());
@@ -69,6 +69,7 @@ final class RestartOrderTest {
             Optional.empty());
     return new ClusterStatus(
         List.of(new ClusterStatus.Response(member(1), status, "")),
+        Set.of(),
         Set.of(),
         Set.of(),
         Optional.empty());

@@ -23,7 +23,7 @@ final class UnreachableServersTest {
     Files.createDirectories(written.getParent());
     Files.writeString(written, log);
     ClusterStatus nobodyAnswers =
-        new ClusterStatus(List.of(), Set.of(), Set.of(), Optional.empty());
+        new ClusterStatus(List.of(), Set.of(), Set.of(), Set.of(), Optional.empty());
     return UnreachableServers.causes(config, config.servers(), nobodyAnswers).stream()
         .map(UnreachableServers.Cause::sentence)
         .toList();
