@@ -14,3 +14,28 @@ jobs:
     uses: ./.github/workflows/ci.yml
     with:
       tier: all
+
+  keycloak:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    container:
+      # Debian has Chromium as an ordinary package. The test relies on an init that reaps killed servers.
+      image: node:20-bookworm
+      options: --init --shm-size 2g
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: apt-get update -q && apt-get install -q -y --no-install-recommends maven chromium
+      - run: test-scripts/keycloak.sh
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: keycloak-logs
+          path: |
+            target/test-logs
+            /tmp/holdfast-it-*/*.log
