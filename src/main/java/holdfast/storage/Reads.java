@@ -253,7 +253,11 @@ public final class Reads {
 
   /// Returns whether single sign-on is required, and which accounts are exempt.
   public SsoPolicy ssoPolicy() {
-    return SsoPolicy.ofPreference(Optional.ofNullable(preferences(0).get(SsoPolicy.PREFERENCE)));
+    return SsoPolicy.ofPreference(
+        read(main ->
+            main.query("SELECT value FROM preference WHERE account = 0 AND name = ?")
+                .set(1, SsoPolicy.PREFERENCE)
+                .first(row -> row.getString(1))));
   }
 
   /// Returns the room with this id, whether it is open or closed.

@@ -394,8 +394,13 @@ public final class LoginHandler {
   /// Throws if the user must link the account or choose a password before signing in.
   /// `SessionRegistry.logIn` checks the suspension again, in log order.
   private void checkUsable(Account account) throws RequestRejectedException, InterruptedException {
-    if (consistency.confirmed(() -> reads.ssoPolicy().suspends(account), suspended -> suspended)) {
-      throw new RequestRejectedException(ErrorCode.FORBIDDEN, SsoPolicy.SUSPENDED);
+    Part<Boolean> isSuspended = () -> reads.ssoPolicy().suspends(account);
+    if (inSlot(isSuspended)) {
+      // This server may not yet have applied the command that ended the suspension.
+      consistency.confirmAbsence();
+      if (inSlot(isSuspended)) {
+        throw new RequestRejectedException(ErrorCode.FORBIDDEN, SsoPolicy.SUSPENDED);
+      }
     }
     if (account.isReset()) {
       throw new RequestRejectedException(
