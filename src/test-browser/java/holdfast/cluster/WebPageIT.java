@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.google.gson.JsonObject;
@@ -14,6 +15,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.FilePayload;
+import holdfast.protocol.FreePorts;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -688,6 +690,27 @@ final class WebPageIT {
 
   private static Page.GetByRoleOptions named(String pattern) {
     return new Page.GetByRoleOptions().setName(Pattern.compile(pattern));
+  }
+
+  @Test
+  void linksStartWithWebUrlEvenIfThePageHasAnotherAddress() throws Exception {
+    int port = FreePorts.take(1).getFirst();
+    try (ServerProcesses servers =
+        ServerProcesses.create(
+            1,
+            "web.address=127.0.0.1:" + port,
+            "web.url=http://chat.localhost:" + port,
+            "web.servers=http://s{N}.localhost:" + port)) {
+      servers.startAll();
+      servers.awaitPrimary();
+      ChatPage desk = enter(browsers.visitor(), "http://s1.localhost:" + port, "alice");
+      desk.button("Settings of alice").click();
+      desk.page().getByLabel("Your password").fill(ChatPage.PASSWORD);
+      desk.button("Show a link").click();
+      String link = desk.page().getByRole(AriaRole.TEXTBOX, named("^Link")).inputValue();
+      assertTrue(link.startsWith("http://chat.localhost:" + port + "/#/ticket/"), link);
+      servers.passed();
+    }
   }
 
   @Tag("nightly")
