@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,16 +53,21 @@ final class SnapshotIT {
   /// Writes `count` messages of `length` characters to the account's own conversation.
   private static void flood(ServerProcesses servers, int number, int count, int length)
       throws IOException, InterruptedException {
+    String text = "x".repeat(length);
+    flood(servers, number, count, () -> text);
+  }
+
+  private static void flood(ServerProcesses servers, int number, int count, Supplier<String> texts)
+      throws IOException, InterruptedException {
     try (RawClient client = RawClient.connect(servers.clientPort(number))) {
       client.setTimeoutMs(30_000);
       String credentials = json("{'username':'flood','password':'correct horse'}");
       client.ask("REGISTER", credentials);
       client.ok("LOGIN", credentials);
-      String text = "x".repeat(length);
       for (int sent = 0; sent < count; sent += IN_FLIGHT) {
         List<String> ids = new ArrayList<>();
         for (int i = 0; i < IN_FLIGHT; i++) {
-          ids.add(client.send("SEND", json("{'to':'@flood','text':'%s'}".formatted(text))));
+          ids.add(client.send("SEND", json("{'to':'@flood','text':'%s'}".formatted(texts.get()))));
         }
         for (String id : ids) {
           RawClient.okPayload(client.reply(id));
@@ -172,9 +179,19 @@ final class SnapshotIT {
       int lagging = primary % 3 + 1;
       int other = lagging % 3 + 1;
       servers.kill(lagging);
-      flood(servers, primary, 1_500, TEXT);
+      // The snapshot cannot be compressed, and takes minutes over the slow link.
+      Random random = new Random(1);
+      flood(
+          servers,
+          primary,
+          3_000,
+          () -> {
+            byte[] bytes = new byte[TEXT / 2];
+            random.nextBytes(bytes);
+            return HexFormat.of().formatHex(bytes);
+          });
       ServerProcesses.await("compaction", () -> logBytes(servers, primary) < LOG_BYTES_MAX);
-      servers.throttle(lagging, 20_000);
+      servers.throttle(lagging, 80_000);
       servers.start(lagging);
       awaitArriving(servers, lagging, 1);
       servers.kill(other);
@@ -184,10 +201,13 @@ final class SnapshotIT {
           ServerProcesses.await("a stall", () -> servers.status(number).has("commit_stall"));
         }
       }
-      for (Commands.Result result :
-          List.of(Commands.run(servers, "status"), Commands.run(servers, "health", "" + primary))) {
-        assertEquals(1, result.status(), result.text());
-        assertTrue(result.text().contains("writes time out"), result.text());
+      for (String command : List.of("status", "health " + primary)) {
+        ServerProcesses.await(
+            command + " fails",
+            () -> {
+              Commands.Result result = Commands.run(servers, command.split(" ", -1));
+              return result.status() == 1 && result.text().contains("writes time out");
+            });
       }
       Commands.ok(servers, "health", "" + primary, "--live");
 

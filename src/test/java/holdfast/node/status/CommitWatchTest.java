@@ -52,9 +52,11 @@ final class CommitWatchTest {
   }
 
   @Test
-  void newPrimaryGetsTenSecondsOfItsOwn() {
+  void electionPausesTheCountButDoesNotRestartIt() {
     assertFalse(isStalled(0, 1, 6, 5));
-    assertFalse(isStalled(20, 2, 7, 5));
-    assertTrue(isStalled(30, 2, 7, 5));
+    assertFalse(isStalled(6, 1, 6, 5));
+    assertFalse(watch.update(Optional.empty(), TimeUnit.SECONDS.toNanos(7)).isPresent());
+    assertFalse(isStalled(60, 2, 7, 5));
+    assertTrue(isStalled(64, 2, 7, 5));
   }
 }
