@@ -1,6 +1,8 @@
 package holdfast.cluster;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.FreePorts;
 import holdfast.util.Processes;
@@ -9,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 /// A real Keycloak in a process of its own, with the realm `company`. Its users are anna, ben and
@@ -16,6 +19,9 @@ import java.util.Map;
 final class Keycloak implements AutoCloseable {
   /// The password of all users, and of the administrator.
   static final String PASSWORD = "keycloak-password";
+
+  /// The first start builds the server and its database, which takes minutes on a busy machine.
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
   private static final String REALM =
       """
@@ -86,9 +92,12 @@ final class Keycloak implements AutoCloseable {
     return "http://127.0.0.1:" + port;
   }
 
-  void awaitReady() throws InterruptedException {
-    ServerProcesses.await(
-        "Keycloak starts; see " + log(), () -> Files.readString(log()).contains("Listening on"));
+  void awaitReady() throws IOException {
+    await()
+        .atMost(START_TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> !process.isAlive() || Files.readString(log()).contains("Listening on"));
+    assertTrue(process.isAlive(), Files.readString(log()));
   }
 
   /// Runs a shell script that can use `kcadm.sh`.
