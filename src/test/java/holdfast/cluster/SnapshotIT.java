@@ -19,9 +19,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,21 +51,16 @@ final class SnapshotIT {
   /// Writes `count` messages of `length` characters to the account's own conversation.
   private static void flood(ServerProcesses servers, int number, int count, int length)
       throws IOException, InterruptedException {
-    String text = "x".repeat(length);
-    flood(servers, number, count, () -> text);
-  }
-
-  private static void flood(ServerProcesses servers, int number, int count, Supplier<String> texts)
-      throws IOException, InterruptedException {
     try (RawClient client = RawClient.connect(servers.clientPort(number))) {
       client.setTimeoutMs(30_000);
       String credentials = json("{'username':'flood','password':'correct horse'}");
       client.ask("REGISTER", credentials);
       client.ok("LOGIN", credentials);
+      String text = "x".repeat(length);
       for (int sent = 0; sent < count; sent += IN_FLIGHT) {
         List<String> ids = new ArrayList<>();
         for (int i = 0; i < IN_FLIGHT; i++) {
-          ids.add(client.send("SEND", json("{'to':'@flood','text':'%s'}".formatted(texts.get()))));
+          ids.add(client.send("SEND", json("{'to':'@flood','text':'%s'}".formatted(text))));
         }
         for (String id : ids) {
           RawClient.okPayload(client.reply(id));
@@ -168,53 +161,6 @@ final class SnapshotIT {
             return true;
           }
         });
-  }
-
-  @Test
-  void statusAndHealthFailWhileTheOnlyBackupWaitsForASnapshot() throws Exception {
-    try (ServerProcesses servers =
-        ServerProcesses.createWithProxies(3, KEEP, "election.timeout=3s-5s")) {
-      servers.startAll();
-      int primary = servers.awaitPrimary();
-      int lagging = primary % 3 + 1;
-      int other = lagging % 3 + 1;
-      servers.kill(lagging);
-      // The snapshot cannot be compressed, and takes minutes over the slow link.
-      Random random = new Random(1);
-      flood(
-          servers,
-          primary,
-          3_000,
-          () -> {
-            byte[] bytes = new byte[TEXT / 2];
-            random.nextBytes(bytes);
-            return HexFormat.of().formatHex(bytes);
-          });
-      ServerProcesses.await("compaction", () -> logBytes(servers, primary) < LOG_BYTES_MAX);
-      servers.throttle(lagging, 80_000);
-      servers.start(lagging);
-      awaitArriving(servers, lagging, 1);
-      servers.kill(other);
-      try (RawClient client = RawClient.connect(servers.clientPort(primary))) {
-        client.send("REGISTER", "{'username':'late','password':'correct horse'}");
-        for (int number : List.of(primary, lagging)) {
-          ServerProcesses.await("a stall", () -> servers.status(number).has("commit_stall"));
-        }
-      }
-      for (String command : List.of("status", "health " + primary)) {
-        ServerProcesses.await(
-            command + " fails",
-            () -> {
-              Commands.Result result = Commands.run(servers, command.split(" ", -1));
-              return result.status() == 1 && result.text().contains("writes time out");
-            });
-      }
-      Commands.ok(servers, "health", "" + primary, "--live");
-
-      servers.start(other);
-      ServerProcesses.await("a commit", () -> Commands.run(servers, "status").status() == 0);
-      servers.passed();
-    }
   }
 
   @Test

@@ -186,6 +186,37 @@ final class StatusCommandTest {
   }
 
   @Test
+  void statusAndHealthFailWhileThePrimaryCannotCommit() throws IOException {
+    OkPayload.Status stalled =
+        new OkPayload.Status(
+            List.of(row(1, "PRIMARY", true), row(2, "BACKUP", true)),
+            Optional.of("1"),
+            7,
+            2,
+            0,
+            false,
+            Optional.empty(),
+            Optional.empty(),
+            false,
+            0,
+            Optional.empty(),
+            Optional.of("writes time out"),
+            Optional.empty());
+    serve(2, stalled);
+    String config = "--config=" + temp.resolve("servers.properties");
+    assertEquals(
+        1,
+        HoldfastCommand.commandLine()
+            .setOut(new PrintWriter(out, true))
+            .execute("health", "2", config));
+    assertTrue(out.toString().contains("writes time out"), out::toString);
+    serve(1, stalled);
+    serve(2, stalled);
+    assertEquals(1, status());
+    assertTrue(unwrapped().contains("no writes are committed"), out::toString);
+  }
+
+  @Test
   void primaryThatAnswersBusyIsNotDown() {
     serve(1, BUSY);
     List<ServerStatus> rows = List.of(row(1, "PRIMARY", true), row(2, "BACKUP", true));

@@ -81,6 +81,8 @@ final class AdministratorsTest {
       REPLACE_SERVER
       SET_ADMINISTRATOR
       SET_READ_ONLY
+      SET_SSO_REQUIRED
+      SET_SSO_EXEMPT
       SURVIVE
       TRANSFER_PRIMARY
       UNREPLAYABLE

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// When a primary counts as unable to commit. `SnapshotIT` tests `status` and `health`.
+/// When a primary counts as unable to commit. `StatusCommandTest` tests `status` and `health`.
 final class CommitWatchTest {
   private final CommitWatch watch = new CommitWatch();
 
