@@ -226,6 +226,7 @@ function RowContent({ conversation, isCurrent, me }) {
     unsent && 'waiting to be sent',
     muted && 'muted',
     online && 'online',
+    !isRoom(name) && name,
   ]
     .filter(Boolean)
     .join(', ');
