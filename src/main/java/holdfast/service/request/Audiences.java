@@ -6,6 +6,7 @@ import holdfast.chat.Mentions;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.Message;
 import holdfast.node.status.ClusterViews;
+import holdfast.quota.Quota;
 import holdfast.session.NameCache;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.ThreadReads;
@@ -75,9 +76,7 @@ public final class Audiences {
     Set<Long> mentioned = new LinkedHashSet<>();
     if (views.mayLog(Command.VERSION_1_2)) {
       involved.addAll(thread.subscribers());
-      Stream.concat(Stream.of(thread.root()), thread.replies().stream())
-          .filter(message -> !message.deleted() && Mentions.mayBeIn(message.text()))
-          .forEach(message -> mentioned.addAll(mentionedIn(message.text()).accounts()));
+      thread.mentioned().forEach(name -> names.accountId(name).ifPresent(mentioned::add));
     }
     Set<Long> listeners =
         reads.threadListeners(
@@ -91,7 +90,10 @@ public final class Audiences {
   private Audience mentionedIn(String text) {
     List<Long> accounts = new ArrayList<>();
     boolean all = false;
-    for (String name : Mentions.namesInProse(text)) {
+    long startNanos = System.nanoTime();
+    var found = Mentions.namesInProse(text);
+    Quota.current().ifPresent(quota -> quota.chargeSince(startNanos));
+    for (String name : found) {
       names.accountId(name).ifPresent(accounts::add);
       all |= NameSyntax.mentionsAll(name);
     }

@@ -1,5 +1,6 @@
 package holdfast.storage.chat;
 
+import holdfast.chat.Mentions;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
@@ -50,10 +51,10 @@ public final class ThreadReads {
   /// The state of a room's thread that decides who is notified of the next reply.
   ///
   /// @param participants the senders of the parent and of the root, and the most recent repliers
-  /// @param replies the newest replies, newest first
+  /// @param mentioned the names mentioned in the root, and then in the newest replies, newest first
   /// @param subscribers the members who want all messages of the room, and have not muted it
   public record Context(
-      Message root, List<Long> participants, List<Message> replies, List<Long> subscribers) {}
+      Message root, List<Long> participants, List<String> mentioned, List<Long> subscribers) {}
 
   /// A page of a thread.
   ///
@@ -135,7 +136,7 @@ public final class ThreadReads {
 
   /// Returns the state of the thread that a reply to `parent` continues.
   ///
-  /// @param repliesMax how many of the newest replies to return
+  /// @param repliesMax how many of the newest replies to search for mentions
   /// @param membersMax the largest room whose subscribers are returned
   public Context context(Message parent, int repliesMax, int membersMax) {
     Message root = root(parent).orElse(parent);
@@ -144,14 +145,20 @@ public final class ThreadReads {
             .map(Message::sender)
             .distinct()
             .toList();
-    List<Message> newest =
+    Stream<Message> newest =
         replies
             .before(root.conversation(), root.seq(), NO_ACCOUNT, Long.MAX_VALUE, repliesMax)
             .stream()
-            .flatMap(seq -> reply(root, seq).stream())
+            .flatMap(seq -> reply(root, seq).stream());
+    // Searching these texts can take tens of milliseconds, which is too long for a virtual thread.
+    List<String> mentioned =
+        Stream.concat(Stream.of(root), newest)
+            .filter(message -> !message.deleted() && Mentions.mayBeIn(message.text()))
+            .flatMap(message -> Mentions.namesInProse(message.text()).stream())
+            .distinct()
             .toList();
     return new Context(
-        root, participants, newest, subscribers(root.conversation().roomId(), membersMax));
+        root, participants, mentioned, subscribers(root.conversation().roomId(), membersMax));
   }
 
   private List<Long> subscribers(long room, int membersMax) {
