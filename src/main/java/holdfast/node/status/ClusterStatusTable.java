@@ -112,6 +112,10 @@ public final class ClusterStatusTable {
     return last != null && last.report().version().equals(version);
   }
 
+  ServerId self() {
+    return self;
+  }
+
   /// Returns the fsync latency of `server`, or 0 if it is unknown or below 1 ms.
   public long syncMs(ServerId server) {
     LastAck last = lastAcks.get(server);

@@ -67,7 +67,7 @@ public record ClusterView(
 
   /// Returns the view to show when the replica thread has been blocked for `ageNanos`: all servers
   /// are down, and there is no primary.
-  ClusterView stalled(long ageNanos) {
+  ClusterView stalled(ServerId self, long ageNanos) {
     return new ClusterView(
         Role.BACKUP,
         term,
@@ -81,8 +81,8 @@ public record ClusterView(
         0,
         solo,
         Optional.of(
-            "the replica thread of this server has been blocked for %d s; check its disk"
-                .formatted(TimeUnit.NANOSECONDS.toSeconds(ageNanos))),
+            "the replica thread of server %s has been blocked for %d s; check its disk"
+                .formatted(self, TimeUnit.NANOSECONDS.toSeconds(ageNanos))),
         fault,
         true,
         warnings,

@@ -112,7 +112,9 @@ public final class ClusterViews {
   /// Returns the view for HELLO and STATUS. This is normally `current`. If the replica thread is
   /// blocked, the view shows all servers as down and no primary.
   public ClusterView forClients() {
-    return heartbeat.isOverdue() ? current.stalled(heartbeat.ageNanos()) : current;
+    return heartbeat.isOverdue()
+        ? current.stalled(statusTable.self(), heartbeat.ageNanos())
+        : current;
   }
 
   public ReplicaHeartbeat heartbeat() {

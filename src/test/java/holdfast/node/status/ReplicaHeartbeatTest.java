@@ -74,11 +74,11 @@ final class ReplicaHeartbeatTest {
             Map.of(),
             Optional.empty(),
             Registration.OPEN);
-    ClusterView stalled = view.stalled(12_900_000_000L);
+    ClusterView stalled = view.stalled(new ServerId(7), 12_900_000_000L);
     assertEquals(Optional.empty(), stalled.primary());
     assertEquals(List.of(own.asUnreachable()), stalled.servers());
     assertFalse(stalled.servers().getFirst().up());
     assertEquals(0, stalled.failuresTolerated());
-    assertTrue(stalled.why().orElseThrow().contains("blocked for 12 s"));
+    assertTrue(stalled.why().orElseThrow().contains("server 7 has been blocked for 12 s"));
   }
 }
