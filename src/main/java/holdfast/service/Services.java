@@ -31,6 +31,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -46,6 +47,7 @@ public final class Services {
   private final Optional<OidcProvider> provider;
   private final RequestDispatcher dispatcher;
   private final KnownAddresses known;
+  private final BooleanSupplier isSsoRequired;
   private final List<Workers.Worker> workers = new ArrayList<>();
 
   /// The server's configuration, plus the parameters that tests override.
@@ -115,6 +117,7 @@ public final class Services {
         new PushSender(
             node, clients, webPush, settings.push().unreadDelay(), config.tokenLifetime());
     provider = config.oidc().map(oidc -> new OidcProvider(oidc, settings.wallClock()));
+    isSsoRequired = node.views()::isSsoRequired;
     ServerInfo info =
         new ServerInfo(config.clusterName(), config.web().url(), provider, node, status);
     dispatcher = new RequestDispatcher(info, node, clients, logins, admin, files, webPush);
@@ -143,10 +146,18 @@ public final class Services {
   /// Returns the services' warnings for STATUS.
   public List<Condition> warnings(ServerId self) {
     Stream<Condition> external =
-        Stream.of(push.warning(), provider.flatMap(OidcProvider::warning))
+        Stream.of(push.warning(), provider.flatMap(OidcProvider::warning), missingProvider(self))
             .flatMap(Optional::stream)
             .map(text -> new Condition.ExternalProblem(self, text));
     return Stream.concat(external, files.warnings().stream()).toList();
+  }
+
+  private Optional<String> missingProvider(ServerId self) {
+    return provider.isEmpty() && isSsoRequired.getAsBoolean()
+        ? Optional.of(
+            "single sign-on is required, but server %s has no oidc.issuer, so users cannot sign in there: configure it, or run `sso optional`"
+                .formatted(self))
+        : Optional.empty();
   }
 
   /// Starts the background work. Call this only if the server has a database.

@@ -4,6 +4,7 @@ import static holdfast.protocol.TestServers.PASSWORD;
 import static holdfast.protocol.TestServers.PASSWORD_ONLY;
 import static holdfast.protocol.TestServers.credentials;
 import static holdfast.protocol.TestServers.freshName;
+import static holdfast.util.Facts.assertMentions;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -225,6 +226,19 @@ final class RequiredSsoTest {
       operator.ok("RESET_PASSWORD", reset);
       client.error("FORBIDDEN", "LOGIN", reset);
       assertEquals(user.name(), signOn("moved", link.formatted(user.name(), "one-time")).name());
+    }
+  }
+
+  @Test
+  void userWhoLinksWithAnAdministratorsOneTimePasswordIsToldOfTheReset() throws Exception {
+    TestUser administrator = servers.newUser("administrator");
+    TestUser user = servers.newUser("reset");
+    operator.ok("SET_ADMINISTRATOR", "{'username':'%s'}".formatted(administrator.name()));
+    try (RawClient client = servers.as(administrator, 1)) {
+      client.ok("RESET_PASSWORD", "{'username':'%s','password':'one-time'}".formatted(user.name()));
+      String link = ",'link':true,'username':'%s','password':'one-time'".formatted(user.name());
+      JsonNode ok = client.ok("LOGIN", token(signOn("told", link)));
+      assertMentions(ok.path("announcements").toString(), administrator.name());
     }
   }
 }

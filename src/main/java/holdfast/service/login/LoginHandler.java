@@ -255,7 +255,11 @@ public final class LoginHandler {
         new ArrayList<>(resumed.isPresent() ? List.of() : announcements(account, now));
     if (request.password().isPresent()) {
       resetNotice(account, resumed.isPresent()).ifPresent(announcements::add);
+    } else if (account.isSso() && resumed.isEmpty()) {
+      // This account never signs in with a password, but may have been linked with a one-time one.
+      resetNotice(account, true).ifPresent(announcements::add);
     }
+
     OkPayload ok =
         new OkPayload.LoggedIn(
             /* username= */ account.username(),
@@ -293,10 +297,10 @@ public final class LoginHandler {
   /// never happened. The notice is repeated at every sign-in with a password. If it were shown only
   /// once, the administrator could hide it by signing in before the user. Clients that resume from
   /// a cursor, as IRC clients always do, get the notice only while the reset is recent.
-  private Optional<OkPayload.Announcement> resetNotice(Account account, boolean isResumed) {
+  private Optional<OkPayload.Announcement> resetNotice(Account account, boolean onlyIfRecent) {
     List<AdminAction> resets = reads.admin(admin -> admin.resets(account.id()));
     if (resets.isEmpty()
-        || (isResumed && views.time() - resets.getFirst().time() > ANNOUNCED_MS_MAX)) {
+        || (onlyIfRecent && views.time() - resets.getFirst().time() > ANNOUNCED_MS_MAX)) {
       return Optional.empty();
     }
     String listed =
