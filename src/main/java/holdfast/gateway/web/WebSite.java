@@ -90,12 +90,18 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   private void get(Exchange exchange, String path) throws IOException, InterruptedException {
     if (path.startsWith(FileLinks.PREFIX) && downloads.isPresent()) {
       downloads.get().serve(exchange);
-    } else if (path.equals("/readyz")) {
-      health(exchange);
-    } else if (path.equals("/trusted")) {
-      exchange.respondText(200, "This browser trusts the server now. Close this tab to continue.");
-    } else {
-      file(exchange, path);
+      return;
+    }
+    // These requests never wait for the address's debt, but must leave the carriers to others.
+    var client = exchange.connection().memory();
+    try (var _ = client.addressQuota().beginWork(client.lifeCycle())) {
+      switch (path) {
+        case "/readyz" -> health(exchange);
+        case "/trusted" ->
+            exchange.respondText(
+                200, "This browser trusts the server now. Close this tab to continue.");
+        default -> file(exchange, path);
+      }
     }
   }
 
