@@ -127,6 +127,8 @@ test('with many unread messages reading begins at the first of them', async () =
   assert.ok(alice.state.open.hasNewer);
   await within(alice.send('hello'));
   await clock.advance(100);
+  assert.equal(texts(alice)[0], 'm1');
+  await within(alice.showNewest());
   assert.deepEqual(texts(alice).slice(-2), ['m400', 'hello']);
   assert.ok(!alice.state.open.hasNewer);
 });

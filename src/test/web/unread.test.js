@@ -153,12 +153,13 @@ async function run(seed) {
       message.isDeleted = true;
       write(message.sender, 'DELETE', asSender(name, message));
     },
+    // Sending must not mark the timeline as read, although servers move the read position.
     ownPost: async (name, device) => {
       await within(device.send('mine', { to: name }));
-      model.post(name, 'alice', {});
-      model.readThrough(name, Infinity);
+      const mine = model.post(name, 'alice', {});
+      passThread(name, []);
+      mine.isPassed = model.messages[name].every(one => one.isPassed);
     },
-    // Replying in a thread must not mark the timeline as read, although servers move the read position.
     ownReply: async (name, device, parent) => {
       if (!parent) return;
       await within(device.send('my reply', { to: name, replyTo: parent.seq, inThread: true }));
@@ -223,6 +224,16 @@ test('jumping past unread messages does not mark them as read', async () => {
   assert.deepEqual(unreadOf(alice.state, ROOM).timeline, [1, 2, 3, 4]);
   alice.markShown([1, 2]);
   assert.deepEqual(unreadOf(alice.state, ROOM).timeline, [3, 4]);
+});
+
+test('the end on the screen marks the messages above as read only if the user skipped them', async () => {
+  const { clock, alice, bob } = await twoPeople();
+  for (const text of ['one', 'two', 'three', 'four']) bob.send(text);
+  await clock.advance(500);
+  alice.markShown([3, 4], { isAtEnd: true });
+  assert.deepEqual(unreadOf(alice.state, ROOM).timeline, [1, 2, 3, 4]);
+  alice.markShown([3, 4], { isAtEnd: true, hasSkipped: true });
+  assert.deepEqual(unreadOf(alice.state, ROOM).timeline, []);
 });
 
 test('a truncated unread list is read from the first unread message', async () => {

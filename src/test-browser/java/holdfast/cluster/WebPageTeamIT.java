@@ -164,9 +164,11 @@ final class WebPageTeamIT {
     }
     bob.say("the end");
     link(alice, "#town, 6 unread, 1 mentioning you").waitFor();
-    // A link to the last message skips the mention.
+    // A link to the last message, and then a jump to the end, skip the mention.
     alice.page().evaluate("() => { location.hash = '#/town/12'; }");
-    alice.sees("the end");
+    assertThat(alice.log().getByText("the end")).isInViewport();
+    alice.log().evaluate("it => it.scrollBy(0, -60)");
+    alice.button("6 new messages").tap();
     awaitRead(alice, 12);
     link(alice, "Back to the list").tap();
     link(alice, "#town, 1 unread, 1 mentioning you").waitFor();

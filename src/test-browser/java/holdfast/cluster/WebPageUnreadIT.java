@@ -34,6 +34,37 @@ final class WebPageUnreadIT {
       WebSocket.prototype.send = function (frame) { if (!window.isCut) send.call(this, frame); };
       """;
 
+  /// Lets a test hold back the frames that the web client receives, from `hold()` to `release()`.
+  private static final String HOLDABLE_SOCKETS =
+      """
+      let held = null;
+      window.hold = () => { held = []; };
+      window.heldCount = text => held.filter(([, data]) => data.includes(text)).length;
+      window.release = () => {
+        const frames = held;
+        held = null;
+        frames.forEach(([socket, data]) => socket.dispatchEvent(new MessageEvent('message', { data })));
+      };
+      window.WebSocket = class extends WebSocket {
+        constructor(...parameters) {
+          super(...parameters);
+          this.addEventListener('message', event => {
+            if (!held) return;
+            event.stopImmediatePropagation();
+            held.push([this, event.data]);
+          });
+        }
+      };
+      """;
+
+  private static final String SET_VISIBILITY =
+      """
+      value => {
+        Object.defineProperty(document, 'visibilityState', { value, configurable: true });
+        document.dispatchEvent(new Event('visibilitychange'));
+      }
+      """;
+
   private final List<RawClient> clients = new ArrayList<>();
   private ServerProcesses servers;
   private Browsers browsers;
@@ -136,9 +167,9 @@ final class WebPageUnreadIT {
     page.button("Close").tap();
     assertThat(page.log().getByText("who has the key?")).isInViewport();
     // Reading on must advance through the unread messages, not drop them.
-    page.log().getByText("news 15").evaluate("it => it.scrollIntoView({ block: 'end' })");
+    page.log().getByText("news 17").evaluate("it => it.scrollIntoView({ block: 'end' })");
     ServerProcesses.await("news 14 is read", () -> unread(cat, "#news") < 45);
-    assertTrue(unread(cat, "#news") >= 42);
+    assertTrue(unread(cat, "#news") >= 42, "news 17 is under the button");
     page.page().reload();
     assertThat(page.log().getByText("news 18")).isInViewport();
     assertTrue(unread(cat, "#news") > 0);
@@ -146,6 +177,86 @@ final class WebPageUnreadIT {
     ServerProcesses.await(
         "the unread mark is removed",
         () -> cat.ok("PREFERENCES", "{}").path("preferences").isEmpty());
+  }
+
+  @Test
+  void theViewStopsAtTheFirstMessageThatArrivedUnseen() throws Exception {
+    RawClient jan = user("jan", "#away");
+    RawClient joe = user("joe", "#away");
+    send(jan, "#away", "a root");
+    reply(jan, "#away", 1, "a reply");
+    BrowserContext phone = browsers.phone();
+    phone.addInitScript(HOLDABLE_SOCKETS);
+    ChatPage page = signIn(phone, servers, "joe");
+    link(page, "#away").tap();
+    ServerProcesses.await("the root is read", () -> unread(joe, "#away") == 0);
+
+    link(page, "1 reply").tap();
+    page.page().locator(".thread").getByText("a reply").waitFor();
+    sendMany(jan, "#away", "covered", 40);
+    assertThat(page.page().locator("main [data-seq]")).hasCount(41);
+    page.button("Close").tap();
+    catchesUpFrom(page, joe, "covered 0");
+
+    page.page().evaluate(SET_VISIBILITY, "hidden");
+    sendMany(jan, "#away", "hidden", 40);
+    page.seesConfirmed("hidden 39");
+    page.page().evaluate(SET_VISIBILITY, "visible");
+    catchesUpFrom(page, joe, "hidden 0");
+
+    page.page().evaluate("() => hold()");
+    sendMany(jan, "#away", "delayed", 40);
+    page.page().waitForCondition(() -> (int) page.page().evaluate("heldCount('delayed 39')") > 0);
+    page.page().evaluate("() => release()");
+    catchesUpFrom(page, joe, "delayed 0");
+
+    send(jan, "#away", "watched");
+    assertThat(page.log().getByText("watched")).isInViewport();
+    ServerProcesses.await("the watched message is read", () -> unread(joe, "#away") == 0);
+  }
+
+  /// Checks that only the first screen of 40 new messages is read, and then jumps to the end.
+  private static void catchesUpFrom(ChatPage page, RawClient reader, String first)
+      throws Exception {
+    ServerProcesses.await("the first screen is read", () -> unread(reader, "#away") < 40);
+    assertThat(page.log().getByText(first)).isInViewport();
+    assertTrue(unread(reader, "#away") > 0);
+    page.page().locator(".to-newest").getByText("new messages").tap();
+    ServerProcesses.await("the rest is read", () -> unread(reader, "#away") == 0);
+  }
+
+  @Test
+  void openingAMentionNearTheEndLeavesTheMessagesAboveUnread() throws Exception {
+    RawClient kay = user("kay", "#long");
+    RawClient kim = user("kim", "#long");
+    sendMany(kay, "#long", "news", 68);
+    send(kay, "#long", "@kim look");
+    send(kay, "#long", "the last one");
+    ChatPage page = signIn(browsers.phone(), servers, "kim");
+    link(page, "Mentions and replies, 1 unread").tap();
+    page.page().locator(".mentions .card").tap();
+    assertThat(page.log().getByText("the last one")).isInViewport();
+    // The mention is marked as seen in the same step that moves the read position.
+    assertThat(page.page()).hasTitle(Pattern.compile("^[^(]"));
+    page.page().evaluate("() => { location.hash = '#/'; }");
+    link(page, "#long, 70 unread").waitFor();
+    assertEquals(70, unread(kim, "#long"));
+  }
+
+  @Test
+  void writingWhileCatchingUpKeepsThePlaceAndTheUnreadMessages() throws Exception {
+    RawClient lea = user("lea", "#busy");
+    RawClient lou = user("lou", "#busy");
+    sendMany(lea, "#busy", "news", 60);
+    ChatPage page = signIn(browsers.phone(), servers, "lou");
+    link(page, "#busy, 60 unread").tap();
+    ServerProcesses.await("the first screen is read", () -> unread(lou, "#busy") < 60);
+    page.textbox("Message").fill("good morning");
+    page.button("Send").tap();
+    page.seesConfirmed("good morning");
+    assertThat(page.log().getByText("news 0")).isInViewport();
+    assertThat(page.page().locator(".to-newest")).containsText("new messages");
+    ServerProcesses.await("the rest stays unread", () -> unread(lou, "#busy") > 20);
   }
 
   @Test
@@ -333,6 +444,13 @@ final class WebPageUnreadIT {
 
   private static void send(RawClient sender, String to, String text) throws IOException {
     sender.ok("SEND", "{'to':'%s','text':'%s'}".formatted(to, text));
+  }
+
+  private static void sendMany(RawClient sender, String to, String prefix, int count)
+      throws IOException {
+    for (int i = 0; i < count; i++) {
+      send(sender, to, prefix + " " + i);
+    }
   }
 
   private static void reply(RawClient sender, String to, int parent, String text)

@@ -73,8 +73,8 @@ class Client {
   // Whether the account's state has been requested since it signed in.
   #isLoaded = false;
 
-  // The request ids of this tab's replies whose MESSAGE event has not arrived yet.
-  #replies = new Set();
+  // The request ids of this tab's messages whose MESSAGE event has not arrived yet.
+  #sending = new Set();
 
   // The number of unconfirmed changes of each preference.
   #preferenceWrites = new Map();
@@ -299,7 +299,7 @@ class Client {
     this.#mentions.clear();
     this.#alerts.clear();
     this.#readMarks.clear();
-    this.#replies.clear();
+    this.#sending.clear();
     this.#isLoaded = false;
     this.#files.clearLinks();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
@@ -431,8 +431,8 @@ class Client {
     if (type === 'PROFILE') return this.#profiles.refresh([event.username]);
     // An unconfirmed change is newer than the value in the event.
     if (type === 'PREFERENCE' && this.#preferenceWrites.has(event.name)) return;
-    // Other messages may have arrived while a reply was on its way, or was waiting for a connection.
-    if (type === 'MESSAGE' && this.#replies.delete(event.request_id)) this.#keepUnread(event.conversation);
+    // Other messages may have arrived while the user's own was on its way, or was waiting for a connection.
+    if (type === 'MESSAGE' && this.#sending.delete(event.request_id)) this.#keepUnread(event.conversation);
     // The user has read on another device. Servers on release 1.1 do not report which mentions were seen there.
     const isOwnRead = type === 'READ' && event.username === this.state.me;
     if (isOwnRead && event.seq !== this.#readMarks.get(event.conversation)) this.#mentions.refreshIfUnread();
@@ -509,11 +509,12 @@ class Client {
     return this.#mentions.loadMore();
   }
 
-  // Records that the user has seen these messages (ascending seqs) of the open conversation or its thread.
-  markShown(seqs, { inThread = false, isAtEnd = false } = {}) {
+  // Records that the user has seen these messages (ascending seqs) of the open conversation or its thread. For the
+  // options, see `positionAfter`.
+  markShown(seqs, options = {}) {
     const { open } = this.state;
     if (!open) return;
-    const position = positionAfter(this.state, seqs, { inThread, isAtEnd });
+    const position = positionAfter(this.state, seqs, options);
     this.#mentions.onShown(open.name, seqs);
     if (position === null) return;
     this.markRead(position);
@@ -605,21 +606,20 @@ class Client {
     text,
     { replyTo = null, isBroadcast = false, attachments = [], inThread = false, to = this.state.open.name } = {},
   ) {
-    // A user who answers a message while catching up stays at that message.
-    const isAnswer = inThread || replyTo !== null;
-    const keepsPlace =
-      isAnswer && (!isInTimeline(to, { replyTo, isBroadcast }) || firstUnreadSeq(this.state, to) !== null);
-    if (isAnswer) this.#keepUnread(to);
-    else this.clearUnreadMark(to);
+    // A user who writes while catching up stays in place.
+    const isCatchingUp = firstUnreadSeq(this.state, to) !== null;
+    const keepsPlace = isCatchingUp || !isInTimeline(to, { replyTo, isBroadcast });
+    if (isCatchingUp) this.#keepUnread(to);
+    else if (replyTo === null) this.clearUnreadMark(to);
     const requestId = this.#writes.send(to, text, { replyTo, isBroadcast, attachments });
-    if (isAnswer) this.#replies.add(requestId);
+    this.#sending.add(requestId);
     this.#typedAt = -Infinity;
     if (to !== this.state.open?.name) return;
     if (inThread) await this.#thread.showNewest();
     else if (!keepsPlace) await this.#timeline.showNewest();
   }
 
-  // Keeps the timeline's unread messages unread when the user replies. Every SEND moves the sender's read position to
+  // Keeps the timeline's unread messages unread when the user writes. Every SEND moves the sender's read position to
   // the end of the conversation, so this method sets the unread mark on the first of them.
   #keepUnread(name) {
     const from = firstUnreadSeq(this.state, name);

@@ -43,7 +43,7 @@ export function needsUnreadReload({ conversations, preferences: before, isListCo
 }
 
 // Returns the read position. If the conversation has an unread mark, the position is before the marked message. The
-// servers' position never moves back, so "Mark as unread" and replies set that mark, and reading advances it.
+// servers' position never moves back, so "Mark as unread" and sending set that mark, and reading advances it.
 /** @param {Conversation} conversation */
 export const positionOf = ({ name, readSeq }, preferences) =>
   Math.min(readSeq, (markedUnread(preferences, name) ?? Infinity) - 1);
@@ -121,14 +121,14 @@ function compute({ conversations, mentions: { items }, preferences }) {
 
 /**
  * Computes the read position after the user has seen the messages `shown` (ascending seqs) of the open conversation.
- * Returns null if advancing the position would skip unread messages. However, if the user has scrolled to the end,
- * the whole timeline counts as read. The position also advances past messages that the timeline does not display, such
- * as thread replies.
+ * Returns null if advancing the position would skip unread messages, unless the user has skipped them by scrolling or
+ * jumping to the end (`hasSkipped`). That the end is on the screen (`isAtEnd`) is not enough. The position also advances
+ * past messages that the timeline does not display, such as thread replies.
  *
  * @param {State} state
  * @param {number[]} shown
  */
-export function positionAfter(state, shown, { inThread = false, isAtEnd = false } = {}) {
+export function positionAfter(state, shown, { inThread = false, isAtEnd = false, hasSkipped = false } = {}) {
   const { open, preferences } = state;
   const conversation = state.conversations.find(one => one.name === open.name);
   if (!conversation || open.status !== 'ready') return null;
@@ -138,10 +138,11 @@ export function positionAfter(state, shown, { inThread = false, isAtEnd = false 
 
   const rendered = open.messages.filter(one => one.seq && !isIgnored(preferences, one.sender)).map(one => one.seq);
   const last = shown.at(-1) ?? 0;
+  const above = rendered.findLast(seq => seq < shown[0]) ?? (open.hasOlder ? (shown[0] ?? 1) - 1 : 0);
+  const isUnreadAbove = (firstUnreadSeq(state, open.name) ?? Infinity) <= above;
+  if (isUnreadAbove && (!hasSkipped || open.hasNewer)) return null;
   if (isAtEnd && !open.hasNewer)
     return before((conversation.isEstimated ? rendered : unread.timeline).find(seq => seq > last));
   if (shown.length === 0) return null;
-  const above = rendered.findLast(seq => seq < shown[0]) ?? (open.hasOlder ? shown[0] - 1 : 0);
-  if ((firstUnreadSeq(state, open.name) ?? Infinity) <= above) return null;
   return unread.isTruncated ? last : before(unread.timeline.find(seq => seq > last));
 }

@@ -1,8 +1,12 @@
 // The message list of a conversation or thread. It manages the scroll position, paging, and marking messages as read.
+//
+// Only the user skips messages. The list never scrolls past an unseen message by itself (`follow`), and messages above
+// the screen are marked as read only after the user has scrolled or jumped to the end (`hasSkipped`).
 
 /** @import { Open } from '../core/model.js' */
 import { isInTimeline, withoutIgnored } from '../core/messages.js';
-import { firstUnreadSeq, unreadOf } from '../core/unread.js';
+import { conversationOf } from '../core/state.js';
+import { firstUnreadSeq, positionOf, unreadOf } from '../core/unread.js';
 import { Component, html } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { conversationAddress, go, hidesConversation } from './address.js';
@@ -26,6 +30,10 @@ const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUn
 export class Log extends Component {
   // The first frame has only the messages that fit on the screen, because a hundred take too long to render.
   isPartial = document.visibilityState === 'visible';
+  // The list may scroll past the messages up to this seq by itself.
+  passedSeq = 0;
+  // Whether the user has gone to the end since messages were last marked as read.
+  hasSkipped = false;
 
   renderRest = () => {
     if (!this.isPartial || !this.box) return;
@@ -37,7 +45,7 @@ export class Log extends Component {
   componentDidMount() {
     this.place();
     requestAnimationFrame(() => setTimeout(this.renderRest));
-    this.observer = new ResizeObserver(() => (this.atEnd ? this.scrollToEnd() : this.onScroll()));
+    this.observer = new ResizeObserver(() => (this.atEnd ? this.follow() : this.onScroll()));
     this.observer.observe(this.box);
     this.observer.observe(this.list);
     // Check which messages are read whenever the conversations or mentions change. Such a change may let the read
@@ -82,16 +90,15 @@ export class Log extends Component {
     const before = previous.open.messages;
     if (before === open.messages && previous.address === address) return;
     const last = open.messages.at(-1);
-    // A reply does not move the timeline if it was written in the thread, or if unread messages would be skipped.
+    // Sending does not move the timeline if unread messages would be skipped, or for a reply written in the thread.
     const keepsPlace =
       !this.props.root &&
-      last?.replyTo &&
-      (address.panel === 'thread' ||
-        !isInTimeline(open.name, last) ||
-        firstUnreadSeq(client.state, open.name) !== null);
+      (firstUnreadSeq(client.state, open.name) !== null ||
+        (last?.replyTo && (address.panel === 'thread' || !isInTimeline(open.name, last))));
     const wrote = last?.status === 'sending' && last.key !== before.at(-1)?.key && !keepsPlace;
     if (previous.address !== address && address.seq) this.place();
-    else if (wrote || (this.atEnd && !previous.open.hasNewer)) this.scrollToEnd();
+    else if (wrote) this.scrollToEnd();
+    else if (this.atEnd && !previous.open.hasNewer) this.follow();
     else if (anchor) this.restore(anchor);
     if (!previous.open.hasNewer) this.announce(before);
     this.scheduleCheck();
@@ -99,7 +106,27 @@ export class Log extends Component {
 
   restore({ key, offset }) {
     const row = [...this.list.children].find(one => one.dataset.key === key);
-    if (row) this.box.scrollTop = row.offsetTop - offset;
+    if (row) this.scrollTo(row.offsetTop - offset);
+  }
+
+  /** Scrolls in such a way that `onScroll` does not take it for the user's movement. */
+  scrollTo(top) {
+    const before = this.box.scrollTop;
+    this.box.scrollTop = top;
+    this.top += this.box.scrollTop - before;
+  }
+
+  get sentRows() {
+    return [...this.list.children].filter(row => row.dataset.seq);
+  }
+
+  get isNearEnd() {
+    return this.box.scrollHeight - this.box.scrollTop - this.box.clientHeight < AT_END;
+  }
+
+  /** Lets `follow` scroll past this row, if there is one. */
+  pass(row) {
+    this.passedSeq = Math.max(this.passedSeq, Number(row?.dataset.seq ?? 0));
   }
 
   /** Scrolls to the message in the address if there is one, otherwise to the first unread message or to the end. */
@@ -107,6 +134,7 @@ export class Log extends Component {
     const { open, address } = this.props;
     const target = address.seq && this.list.querySelector(`[data-seq="${address.seq}"]`);
     this.scrollToEnd();
+    if (open.firstUnread) this.passedSeq = open.firstUnread - 1;
     if (target) {
       this.box.scrollTop = target.offsetTop - (this.box.clientHeight - target.offsetHeight) / 2;
       // On a desktop, a thread's reply box has the focus.
@@ -115,6 +143,8 @@ export class Log extends Component {
       const line = this.list.querySelector('.new-line');
       if (line && line.offsetTop < this.box.scrollTop) this.box.scrollTop = line.offsetTop - AT_END;
     }
+    this.top = this.box.scrollTop;
+    this.atEnd = this.hasSkipped = false;
     this.onScroll();
   }
 
@@ -122,23 +152,48 @@ export class Log extends Component {
     this.box.scrollTop = this.box.scrollHeight;
     this.top = this.box.scrollTop;
     this.atEnd = !this.props.open.hasNewer;
+    this.pass(this.sentRows.at(-1));
+  }
+
+  /**
+   * Scrolls towards the end, but stops following it when the first unseen message reaches the top. That happens if the
+   * user is away, if the list is covered, or if more than a screen of messages arrives at once.
+   */
+  follow() {
+    const { open, root } = this.props;
+    const conversation = !root && conversationOf(client.state, open.name);
+    // The user may be reading on another device.
+    const passed = Math.max(this.passedSeq, conversation ? positionOf(conversation, client.state.preferences) : 0);
+    const unseen = this.sentRows.find(row => Number(row.dataset.seq) > passed);
+    this.box.scrollTop = unseen ? unseen.offsetTop - AT_END : this.box.scrollHeight;
+    this.top = this.box.scrollTop;
+    this.atEnd = this.isNearEnd && !open.hasNewer;
+    this.onScroll();
   }
 
   toNewest = async () => {
     await (this.props.root ? client.showNewestReplies() : client.showNewest());
-    if (this.box) this.scrollToEnd();
+    if (!this.box) return;
+    this.scrollToEnd();
+    this.hasSkipped = true;
+    this.onScroll();
   };
 
   /**
-   * Updates `atEnd`. While that flag is set, the list scrolls to each new message. The flag is cleared only when the
+   * Updates `atEnd`. While that flag is set, the list follows new messages. Here, the flag is cleared only when the
    * user scrolls up. The distance from the end is not enough to clear it, because an incoming message also increases
    * that distance.
    */
   onScroll = () => {
     if (!this.box) return; // Browsers can fire a scroll event after the component has unmounted.
-    const { scrollTop, scrollHeight, clientHeight } = this.box;
-    if (scrollHeight - scrollTop - clientHeight < AT_END) this.atEnd = !this.props.open.hasNewer;
-    else if (scrollTop < this.top) this.atEnd = false;
+    const { scrollTop } = this.box;
+    if (this.isNearEnd && !this.props.open.hasNewer) {
+      if (scrollTop > this.top) {
+        this.hasSkipped = true;
+        this.pass(this.sentRows.at(-1));
+      } else if (!this.atEnd) this.pass(this.sentRows.findLast(row => row.offsetTop - AT_END < scrollTop));
+      this.atEnd = true;
+    } else if (this.isNearEnd || scrollTop < this.top) this.atEnd = this.hasSkipped = false;
     this.top = scrollTop;
     this.box.parentElement.classList.toggle('at-end', this.atEnd);
     this.scheduleCheck();
@@ -164,16 +219,22 @@ export class Log extends Component {
       root ? client.loadNewerReplies() : client.loadNewer();
   }
 
-  /** Tells the client which messages the user has seen. A message counts as seen if its bottom edge is on screen. */
+  /**
+   * Tells the client which messages the user has seen. A message counts as seen if its bottom edge is on screen, and
+   * above the button that leads to the newest messages.
+   */
   markRead() {
     const top = this.box.scrollTop;
-    const end = top + this.box.clientHeight + 1;
-    const seen = [...this.list.children]
-      .filter(
-        row => row.dataset.seq && row.offsetTop + row.offsetHeight > top && row.offsetTop + row.offsetHeight <= end,
-      )
-      .map(row => Number(row.dataset.seq));
-    client.markShown(seen, { inThread: Boolean(this.props.root), isAtEnd: this.atEnd });
+    const height = this.atEnd ? this.box.clientHeight : this.box.parentElement.querySelector('.to-newest').offsetTop;
+    const bottom = row => row.offsetTop + row.offsetHeight - top;
+    const seen = this.sentRows.filter(row => bottom(row) > 0 && bottom(row) <= height + 1);
+    const seqs = seen.map(row => Number(row.dataset.seq));
+    client.markShown(seqs, { inThread: Boolean(this.props.root), isAtEnd: this.atEnd, hasSkipped: this.hasSkipped });
+    this.hasSkipped = false;
+    if (seqs.at(-1) > this.passedSeq) {
+      this.pass(seen.at(-1));
+      if (this.atEnd) this.follow(); // It may have stopped just short of the end.
+    }
   }
 
   /** Announces the sender and text of other users' new messages to screen readers. */

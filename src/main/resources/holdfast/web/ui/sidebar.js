@@ -110,13 +110,20 @@ export function Sidebar({ current, page, children }) {
     </div>`;
 }
 
-/** Returns the unread rows that are more than half hidden on one side of the scrolled list, nearest first. */
+const OUT_OF_VIEW_BUTTON_PX = 40; // How far the button of `OutOfView` reaches into the list.
+
+/**
+ * Returns the unread rows that are more than half hidden on one side of the scrolled list, nearest first. If there are
+ * any, a button appears, and the rows under it count too.
+ */
 function hiddenRows(list, side) {
   const rows = [...list.querySelectorAll('li.unread')];
   const middle = row => row.offsetTop + row.offsetHeight / 2 - list.scrollTop;
-  return side === 'above'
-    ? rows.filter(row => middle(row) < 0).reverse()
-    : rows.filter(row => middle(row) > list.clientHeight);
+  const beyond = inset =>
+    side === 'above'
+      ? rows.filter(row => middle(row) < inset).reverse()
+      : rows.filter(row => middle(row) > list.clientHeight - inset);
+  return beyond(0).length > 0 ? beyond(OUT_OF_VIEW_BUTTON_PX) : [];
 }
 
 /** Counts the unread rows that are scrolled out of view, and scrolls to the nearest, preferring those that notify. */
