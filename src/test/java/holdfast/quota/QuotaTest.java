@@ -134,7 +134,7 @@ final class QuotaTest {
   @Test
   void writesBeyondTheSlotsAreRejectedOnceNothingIsApplied() {
     WritePool pool = quotas.writePool();
-    quota.beginWrite(connection, Quota.REQUESTS_MAX * Quota.WRITE_SLOT_BYTES).orElseThrow();
+    var _ = quota.beginWrite(connection, Quota.REQUESTS_MAX * Quota.WRITE_SLOT_BYTES).orElseThrow();
     long now = System.nanoTime();
     pool.onApplied(0, now);
     assertFalse(pool.isStalled(now));
@@ -150,7 +150,7 @@ final class QuotaTest {
     }
     neverStall();
     for (int i = 0; i < 4; i++) {
-      quota.beginWrite(connection, 0).orElseThrow();
+      var _ = quota.beginWrite(connection, 0).orElseThrow();
     }
     assertFalse(quotas.writePool().hasSlot(System.nanoTime()));
   }
