@@ -298,10 +298,11 @@ final class LineChannelTest {
       for (int i = 0; i < 16; i++) {
         assertTrue(healthy.send(frame.clone()), "frame " + i);
       }
-      assertTrue(budget.used() < 2_000_000, "the stalled client was not evicted");
+      assertTrue(stalled.isClosed(), "the stalled client was not evicted");
+      // Its memory stays charged until another thread has discarded its queue.
+      await().until(() -> budget.used() < 2_000_000);
       healthy.closeAfterFlush(NOTHING, LONG);
       assertEquals(16 * frame.length, readAll(far).length);
-      await().until(stalled::isClosed);
     }
     far.close();
     await().until(() -> budget.used() == 0);
