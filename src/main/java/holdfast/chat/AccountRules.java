@@ -17,12 +17,18 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The rules for accounts, their profiles and preferences, and the accounts they block.
 final class AccountRules {
   /// The maximum number of sessions that are listed per account. Beyond that, the least recently
   /// used one is dropped from the list, but its token stays valid.
   private static final int SESSIONS_MAX = 64;
+
+  /// How many of them may have signed in with a ticket, from command version 3 on. Such a session
+  /// is never dropped, because its row is the only record of its parent, and that its ticket is
+  /// used. Beyond this number, the least recently used one is ended instead.
+  private static final int TICKET_SESSIONS_MAX = SESSIONS_MAX / 2;
 
   /// The maximum number of ended sessions per account. An ended session is never evicted, because
   /// its row is the only record that its token has been revoked.
@@ -83,8 +89,11 @@ final class AccountRules {
       return;
     }
     if (state.loginSessionCount(seen.account(), false) >= SESSIONS_MAX) {
-      LoginSession oldest = state.validLoginSessions(seen.account(), 1).getFirst();
-      state.removeLoginSession(oldest.account(), oldest.id());
+      Stream<Long> droppable =
+          state.commandVersion() < Command.VERSION_1_2
+              ? state.validLoginSessions(seen.account(), 1).stream().map(LoginSession::id)
+              : state.validLoginSessionIds(seen.account(), false).stream();
+      droppable.findFirst().ifPresent(oldest -> state.removeLoginSession(seen.account(), oldest));
     }
     state.putLoginSession(
         new LoginSession(
@@ -115,6 +124,10 @@ final class AccountRules {
     Set<Long> ending = id == own ? Set.of(id) : withDescendants(id, account, own);
     List<LoginSession> valid =
         validSessions(account).stream().filter(found -> ending.contains(found.id())).toList();
+    return end(change, account, valid);
+  }
+
+  private Outcome end(ChatChange change, long account, List<LoginSession> valid) {
     if (!valid.isEmpty()
         && state.loginSessionCount(account, true) + valid.size() > ENDED_SESSIONS_MAX) {
       return change.reject(
@@ -146,9 +159,8 @@ final class AccountRules {
   }
 
   /// Signs in with a one-time ticket. Each ticket contains the id of the session that it will
-  /// start, so a ticket is treated as used if that session already has a row. The row normally
-  /// exists until after the ticket has expired. It is evicted earlier only if the account uses
-  /// `SESSIONS_MAX` other sessions in the meantime.
+  /// start, so a ticket is treated as used if that session already has a row. Before command
+  /// version 3, that row can be dropped before the ticket has expired.
   Outcome useTicket(ChatChange change, long account, Command.UseTicket use) {
     boolean isValid =
         state.account(account).orElseThrow().generation() == use.generation()
@@ -159,6 +171,13 @@ final class AccountRules {
       return change.reject(
           RejectionCode.BAD_CREDENTIALS,
           "this ticket has already been used or has expired; ask for a new one");
+    }
+    List<Long> earlier = state.validLoginSessionIds(account, true);
+    if (state.commandVersion() >= Command.VERSION_1_2 && earlier.size() >= TICKET_SESSIONS_MAX) {
+      LoginSession oldest = state.loginSession(account, earlier.getFirst()).orElseThrow();
+      if (end(change, account, List.of(oldest)) instanceof Outcome.Rejected rejected) {
+        return rejected;
+      }
     }
     seen(
         new Command.SeenSession(

@@ -118,6 +118,10 @@ public interface ChatState {
   /// first. Ties are ordered by id.
   List<LoginSession> validLoginSessions(long account, int limit);
 
+  /// Returns the ids of the valid sessions that have signed in with a ticket, or of those that have
+  /// not, in the order of [#validLoginSessions].
+  List<Long> validLoginSessionIds(long account, boolean byTicket);
+
   /// Returns the number of the account's login sessions that have ended, or that have not.
   int loginSessionCount(long account, boolean ended);
 

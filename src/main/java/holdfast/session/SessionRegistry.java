@@ -306,6 +306,7 @@ public final class SessionRegistry implements LocalClients {
       switch (entry.command()) {
         case Command.EndSession end -> onSessionEnded(end.request().account());
         case Command.EndAccountSession end -> onSessionEnded(end.account());
+        case Command.UseTicket use -> onSessionEnded(use.request().account());
         case Command.SsoPolicyWrite _ -> endSuspendedLogins();
         case Command.SetProfile set -> notifier.changedProfile(set.request().account());
         case Command.MarkSeen mark ->

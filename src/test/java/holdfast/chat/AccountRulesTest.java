@@ -401,6 +401,18 @@ final class AccountRulesTest {
     assertEquals(List.of(8L), validSessions(), "signing out oneself ends nothing else");
   }
 
+  @Test
+  void signInsWithAPasswordNeitherDropNorEndASessionFromATicket() {
+    chat.apply(new Command.Members(chat.now(), false, Command.VERSION_1_2));
+    useTicket("phone", 0, 7, 6, chat.now() + 1);
+    for (int other = 100; other < 300; other++) {
+      chat.pass(1);
+      seen(alice, 0, other);
+    }
+    assertEquals(64, validSessions().size());
+    assertEquals(7, validSessions().getFirst());
+  }
+
   private List<Long> validSessions() {
     return chat.state.loginSessions(alice).stream()
         .filter(session -> !session.ended())

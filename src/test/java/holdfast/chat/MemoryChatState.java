@@ -1173,6 +1173,14 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public List<Long> validLoginSessionIds(long account, boolean byTicket) {
+    return validLoginSessions(account, Integer.MAX_VALUE).stream()
+        .filter(session -> (session.asker() != 0) == byTicket)
+        .map(LoginSession::id)
+        .toList();
+  }
+
+  @Override
   public int loginSessionCount(long account, boolean ended) {
     return (int) loginSessions(account).stream().filter(one -> one.ended() == ended).count();
   }

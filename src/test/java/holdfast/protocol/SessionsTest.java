@@ -139,8 +139,7 @@ final class SessionsTest {
       String token = "{'token':'%s'}".formatted(signIn(laptop, alice, "laptop/5"));
       session(laptop, "SESSIONS", "{}", "laptop/5");
       for (int i = 0; i < 64; i++) {
-        String ticket = laptop.ok("TICKET", TestServers.PASSWORD_ONLY).path("ticket").asString();
-        script.ok("LOGIN", "{'ticket':'%s'}".formatted(ticket));
+        script.ok("LOGIN", TestServers.credentials(alice.name()));
       }
       // The last login reaches the log shortly after its response.
       await().until(() -> !laptop.ok("SESSIONS", "{}").toString().contains("laptop/5"));

@@ -9,8 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
@@ -181,6 +183,34 @@ final class TicketTest {
       }
       thief.error("RATE_LIMITED", "LOGIN", ticket);
       thief.error("RATE_LIMITED", "LOGIN", TestServers.credentials(alice.name()));
+    }
+  }
+
+  @Test
+  void manyTicketsHideNoSessionFromItsRevocation() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    try (RawClient stolen = servers.client(1);
+        RawClient first = servers.client(2);
+        RawClient owner = servers.client(3)) {
+      stolen.ok("LOGIN", TestServers.credentials(alice.name()));
+      long root = currentSession(stolen);
+      String ticket = ticket(stolen);
+      List<String> tokens = new ArrayList<>();
+      tokens.add(first.ok("LOGIN", ticket).path("token").asString());
+      for (int i = 0; i < 70; i++) {
+        try (RawClient other = servers.client(1)) {
+          tokens.add(other.ok("LOGIN", ticket(stolen)).path("token").asString());
+        }
+      }
+      await().until(() -> RawClient.isError(first.ask("SESSIONS", "{}")));
+      first.error("BAD_CREDENTIALS", "LOGIN", ticket);
+
+      owner.ok("LOGIN", TestServers.credentials(alice.name()));
+      owner.ok("SET_PROFILE", "{'name':'A'}"); // Server 3 has now applied all of the above.
+      owner.ok("END_SESSION", "{'session':%d}".formatted(root));
+      for (String token : tokens) {
+        owner.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(token));
+      }
     }
   }
 }

@@ -162,11 +162,11 @@ final class WorstState {
   }
 
   /// Creates the longest chain of sessions in which each has signed in with a ticket of the one
-  /// before. As many as possible have ended.
+  /// before. All but the last 32 have ended, and those can still be ended.
   private void addSessions() throws IOException {
     RawClient parent = servers.client(1);
     parent.ok("LOGIN", TestServers.credentials("eve"));
-    for (int i = 0; i < 1_024 + 64; i++) {
+    for (int i = 0; i < 1_023; i++) {
       RawClient child = servers.client(1);
       child.ok("HELLO", "{'client':'%s'}".formatted(EXPANDING.repeat(128)));
       String ticket = parent.ok("TICKET", PASSWORD_ONLY).path("ticket").asString();
@@ -178,7 +178,7 @@ final class WorstState {
           }
         }
       }
-      if (i < 1_024) {
+      if (i < 1_024 - 32) {
         parent.ok("LOGOUT", "{'end':true}");
       }
       parent.close();

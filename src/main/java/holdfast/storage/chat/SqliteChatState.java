@@ -300,6 +300,15 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public List<Long> validLoginSessionIds(long account, boolean byTicket) {
+    return main.query(
+            "SELECT id FROM login_session WHERE account = ? AND ended = 0 AND (asker <> 0) = ?"
+                + " ORDER BY last_seen, id")
+        .with(account, byTicket ? 1 : 0)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
   public int loginSessionCount(long account, boolean ended) {
     return count(
         "SELECT count(*) FROM login_session WHERE account = ? AND ended = ?",
