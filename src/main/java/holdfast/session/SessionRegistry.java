@@ -50,6 +50,13 @@ public final class SessionRegistry implements LocalClients {
   /// Minimum interval between two proposals of last-seen times.
   private static final long SEEN_INTERVAL_NANOS = 1_000_000_000L;
 
+  /// Interval at which the connections of throttled accounts are probed. It takes two writes to
+  /// notice a client that has closed its socket, and one after a reset.
+  private static final long PROBE_INTERVAL_NANOS = 10_000_000_000L;
+
+  /// The `Quota.usage` above which an account's connections may be waiting for it.
+  private static final double THROTTLED_USAGE_MIN = 0.9;
+
   private final ServerId self;
   private final ChatState state;
   private final EventPublisher publisher;
@@ -81,6 +88,7 @@ public final class SessionRegistry implements LocalClients {
 
   private long seenLoggedNanos = System.nanoTime();
   private long sessionsLoggedNanos = System.nanoTime();
+  private long probedNanos = System.nanoTime();
   private Optional<ServerEvent.Cluster> lastClusterEvent = Optional.empty();
 
   /// @param replicaThread runs tasks on the replica thread; must never drop one
@@ -432,6 +440,17 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
+  /// Writes to the connections that wait for their quota. They are not read, so the requests of
+  /// clients that have gone would otherwise still be served, which can take many minutes.
+  private void probeThrottled(SharedEvent cluster) {
+    for (LocalClient client : publisher.loggedIn()) {
+      ClientConnection connection = client.connection();
+      if (connection.quota().usage() > THROTTLED_USAGE_MIN) {
+        connection.pushEvent(connection.protocol().probe(cluster));
+      }
+    }
+  }
+
   // ---- presence
 
   @Override
@@ -544,6 +563,10 @@ public final class SessionRegistry implements LocalClients {
       endExpiredLogins();
       quotas.removeIdle();
       sessionsLoggedNanos = nowNanos;
+    }
+    if (nowNanos - probedNanos >= PROBE_INTERVAL_NANOS) {
+      lastClusterEvent.map(SharedEvent::new).ifPresent(this::probeThrottled);
+      probedNanos = nowNanos;
     }
   }
 

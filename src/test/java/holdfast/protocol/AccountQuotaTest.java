@@ -266,4 +266,50 @@ final class AccountQuotaTest {
       }
     }
   }
+
+  /// At this quota, serving the requests that were left behind would take many minutes.
+  @Test
+  void clientsThatLeaveWhileTheyWaitForTheQuotaAreNoticed(@TempDir Path directory)
+      throws Exception {
+    int port = FreePorts.take(1).getFirst();
+    try (TestServers alone =
+        TestServers.start(
+            directory,
+            1,
+            "quota.time=10ms",
+            "http.address=127.0.0.1:0",
+            "web.address=127.0.0.1:0",
+            "irc.port=" + port)) {
+      TestUser user = alone.newUser("ghost");
+      List<RawClient> clients = new ArrayList<>();
+      List<IrcSocket> chatters = new ArrayList<>();
+      for (int i = 0; i < 40; i++) {
+        clients.add(
+            i % 2 == 0
+                ? alone.client(1)
+                : RawClient.connectByWeb(alone.server(1).web().orElseThrow(), 0));
+        clients.getLast().ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+      }
+      for (int i = 0; i < 5; i++) {
+        chatters.add(IrcSocket.signIn(port, user.name(), ""));
+      }
+      // Each of these queries puts the account into debt for seconds.
+      for (RawClient client : clients) {
+        for (int i = 0; i < 2; i++) {
+          client.send("QR_CODE", "{'text':'%s'}".formatted("x".repeat(1_000)));
+        }
+      }
+      await().until(() -> throttled(alone, 1, label(user)) > 0);
+      for (IrcSocket chatter : chatters) {
+        chatter.send("LIST");
+        chatter.close();
+      }
+      for (RawClient client : clients) {
+        client.close();
+      }
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> alone.server(1).clientResources().get("connections") == 0);
+    }
+  }
 }

@@ -31,4 +31,12 @@ public interface ClientProtocol {
   default boolean keepsToken() {
     return true;
   }
+
+  /// Encodes a frame that tells the client nothing new. Writing it reveals whether the client has
+  /// gone, while its connection is not being read.
+  ///
+  /// @param cluster the current CLUSTER event
+  default byte[] probe(SharedEvent cluster) {
+    return event(cluster);
+  }
 }

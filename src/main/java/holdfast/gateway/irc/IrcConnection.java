@@ -47,6 +47,8 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   private static final Set<String> WITH_PARAMETER =
       Set.of("AUTHENTICATE", "PING", "JOIN", "PART", "TOPIC", "MODE", "INVITE", "TAGMSG");
 
+  private static final ServerLine PING = new ServerLine("", "PING", "alive");
+
   private final ClientChannel channel;
   private final ChatSession session;
   private final IrcClient client;
@@ -183,10 +185,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
     long pingEveryMs = silenceMax.toMillis() / 3;
     return ForkJoinPool.commonPool()
         .scheduleWithFixedDelay(
-            () -> client.send(new ServerLine("", "PING", "alive")),
-            pingEveryMs,
-            pingEveryMs,
-            TimeUnit.MILLISECONDS);
+            () -> client.send(PING), pingEveryMs, pingEveryMs, TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -232,6 +231,11 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   @Override
   public byte[] event(SharedEvent event) {
     return events.event(event);
+  }
+
+  @Override
+  public byte[] probe(SharedEvent cluster) {
+    return PING.encode(Set.of());
   }
 
   /// Encodes a server notice as an ERROR line, and closes the connection shortly afterwards. IRC
