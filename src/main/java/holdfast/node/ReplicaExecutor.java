@@ -77,15 +77,7 @@ public final class ReplicaExecutor {
   /// and never will.
   public <T> T call(BiFunction<ReplicaDriver, SessionRegistry, T> task)
       throws RequestRejectedException, InterruptedException {
-    Optional<Quota> quota = Quota.current();
-    return tasks.call(
-        () -> {
-          long startNanos = System.nanoTime();
-          T result = task.apply(driver, sessions);
-          quota.ifPresent(payer -> payer.chargeSince(startNanos));
-          return result;
-        },
-        RESPONSE_GRACE);
+    return tasks.call(Quota.charged(() -> task.apply(driver, sessions)), RESPONSE_GRACE);
   }
 
   /// Queues a task that must not be lost. The task is accepted even if the queue is full, so the

@@ -116,6 +116,20 @@ public final class Quota {
     return Optional.ofNullable(BOUND.get());
   }
 
+  /// Returns `work`, but timed and charged to the [#current] quota, on whichever thread it runs
+  /// later. The work must not wait for anything.
+  public static <T> Supplier<T> charged(Supplier<T> work) {
+    Optional<Quota> payer = current();
+    return () -> {
+      long startNanos = System.nanoTime();
+      try {
+        return work.get();
+      } finally {
+        payer.ifPresent(quota -> quota.chargeSince(startNanos));
+      }
+    };
+  }
+
   /// Makes this the calling thread's [#current] quota, until the scope is closed.
   public Scope bind() {
     Quota previous = BOUND.get();

@@ -189,12 +189,7 @@ final class RequestDispatcher implements ChatService {
 
   /// Responds from memory, without blocking.
   private void respond(Responder responder, Supplier<OkPayload> payload) {
-    responder.handle(() -> {
-      long startNanos = System.nanoTime();
-      OkPayload result = payload.get();
-      Quota.current().orElseThrow().chargeSince(startNanos);
-      responder.ok(result);
-    });
+    responder.handle(() -> responder.ok(Quota.charged(payload).get()));
   }
 
   private void login(Responder responder, ClientRequest.Login request)

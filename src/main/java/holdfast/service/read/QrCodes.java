@@ -3,7 +3,6 @@ package holdfast.service.read;
 import holdfast.api.OkPayload;
 import holdfast.quota.Quota;
 import io.nayuki.qrcodegen.QrCode;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -22,16 +21,7 @@ final class QrCodes {
 
   /// Blocks until the text is encoded.
   static OkPayload.QrCode of(String text) {
-    Optional<Quota> quota = Quota.current();
-    return CompletableFuture.supplyAsync(
-            () -> {
-              long startNanos = System.nanoTime();
-              OkPayload.QrCode code = encode(text);
-              quota.ifPresent(payer -> payer.chargeSince(startNanos));
-              return code;
-            },
-            ENCODER)
-        .join();
+    return CompletableFuture.supplyAsync(Quota.charged(() -> encode(text)), ENCODER).join();
   }
 
   private static OkPayload.QrCode encode(String text) {

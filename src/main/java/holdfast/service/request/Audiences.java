@@ -90,10 +90,7 @@ public final class Audiences {
   private Audience mentionedIn(String text) {
     List<Long> accounts = new ArrayList<>();
     boolean all = false;
-    long startNanos = System.nanoTime();
-    var found = Mentions.namesInProse(text);
-    Quota.current().ifPresent(quota -> quota.chargeSince(startNanos));
-    for (String name : found) {
+    for (String name : Quota.charged(() -> Mentions.namesInProse(text)).get()) {
       names.accountId(name).ifPresent(accounts::add);
       all |= NameSyntax.mentionsAll(name);
     }
