@@ -36,6 +36,7 @@ import holdfast.replication.member.MemberChange;
 import holdfast.session.AppliedEntry;
 import holdfast.session.LocalClients;
 import holdfast.storage.Store;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -46,7 +47,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 
 /// Connects the replication core to the components around it: request routing, membership, repair,
 /// survivor take-over and status. Turns frames into events for the core, dispatches the core's
@@ -68,7 +68,7 @@ public final class ReplicaDriver {
   private final Peers peers;
   private final LocalClients clients;
   private final Host host;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
 
   private final Replica replica;
   private final Applier applier;
@@ -119,12 +119,12 @@ public final class ReplicaDriver {
     this.peers = peers;
     this.clients = clients;
     this.host = host;
-    nanoTime = host.nanoTime();
+    monotonic = host.monotonicClock();
     replica = newCore();
     rescuedIndex = store.savedCommitIndex();
-    applier = new Applier(store, settings.limits(), nanoTime);
-    clock = new ClusterClock(self, host.wallClock(), nanoTime);
-    statusTable = new ClusterStatusTable(self, settings.version(), nanoTime, settings.tickNanos());
+    applier = new Applier(store, settings.limits(), monotonic);
+    clock = new ClusterClock(self, host.wallClock(), monotonic);
+    statusTable = new ClusterStatusTable(self, settings.version(), monotonic, settings.tickNanos());
     views =
         new ClusterViews(
             statusTable, settings.version(), settings.commandVersion(), host, store, replica);
@@ -138,7 +138,7 @@ public final class ReplicaDriver {
             settings.survivorTakeover(),
             members::isRejected,
             clock::stamp,
-            nanoTime);
+            monotonic);
     route =
         new PrimaryRoute(
             replica,
@@ -153,8 +153,8 @@ public final class ReplicaDriver {
             replica, applier, peers, host, route, settings.requestTimeout(), events::add);
     rescueReplayer =
         new RescuedWriteReplayer(
-            store.rescuedWrites(), requests.writes(), applier::machine, nanoTime);
-    electionLog = new ElectionLog(self, nanoTime, views.elections());
+            store.rescuedWrites(), requests.writes(), applier::machine, monotonic);
+    electionLog = new ElectionLog(self, monotonic, views.elections());
     transfers =
         new PrimaryTransfers(replica, settings.preference(), this::syncMs, snapshots::suspects);
     status = new StatusPublisher(settings, store, peers, clients, host, this);
@@ -192,14 +192,14 @@ public final class ReplicaDriver {
             () -> store.chat().commandVersion(),
             replica::membership);
     return new MembershipManager(
-        replica, peers, clock, freeze, versions, nanoTime, host::onRejected);
+        replica, peers, clock, freeze, versions, monotonic, host::onRejected);
   }
 
   private ClusterBootstrap newBootstrap() {
     BootstrapEntry entry =
         new BootstrapEntry(self, store, host, members.peerKeys(), members.versions()::common);
     return new ClusterBootstrap(
-        self, store, replica, entry, peerConditions(), settings.oldData(), nanoTime);
+        self, store, replica, entry, peerConditions(), settings.oldData(), monotonic);
   }
 
   private boolean isTakeoverEnabled() {
@@ -421,14 +421,14 @@ public final class ReplicaDriver {
     }
     if (periodTicks <= 0) {
       periodTicks = isIdle ? IDLE_PERIOD_TICKS : PERIOD_TICKS;
-      onTime(nanoTime.getAsLong());
+      onTime(monotonic.nanos());
     }
     requests.writes().sendHeld();
     clients.flushPresence();
     boolean mayReplay =
         applier.appliedIndex() >= rescuedIndex && replica.higherTimelinePrimary().isEmpty();
     if (rescueReplayer.isIdle() && route.isOpen() && mayReplay) {
-      rescueReplayer.submitNext(nanoTime.getAsLong());
+      rescueReplayer.submitNext(monotonic.nanos());
     }
   }
 
@@ -566,7 +566,7 @@ public final class ReplicaDriver {
       case PeerFrame.Change change -> members.onChange(from, change).ifPresent(events::add);
       case PeerFrame.ChangeReply reply -> members.onReply(reply);
       case PeerFrame.Warnings warnings ->
-          peerConditions().onWarnings(from, warnings, nanoTime.getAsLong());
+          peerConditions().onWarnings(from, warnings, monotonic.nanos());
       case PeerFrame.DiskFull disk -> statusTable.onDisk(from, disk.full());
       case PeerFrame.Presence presence -> clients.onPresence(from, presence);
       case PeerFrame.Obsolete _ -> {}
@@ -589,7 +589,7 @@ public final class ReplicaDriver {
     if (!route.isOwnTimeline(ack.message().term())) {
       return;
     }
-    statusTable.onAck(from, ack.message(), ack.report(), nanoTime.getAsLong());
+    statusTable.onAck(from, ack.message(), ack.report(), monotonic.nanos());
     if (replica.role() == Role.PRIMARY) {
       snapshots.onReport(from, ack.report());
     }

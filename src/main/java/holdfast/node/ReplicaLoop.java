@@ -18,6 +18,7 @@ import holdfast.storage.sqlite.DiskFullException;
 import holdfast.util.Check;
 import holdfast.util.Durations;
 import holdfast.util.Latencies;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.Peers;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.snapshots.Unit;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +72,7 @@ public final class ReplicaLoop {
   private final RequestRouter requests;
   private final CoreMessageSender messages;
   private final LocalClients clients;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final long tickNanos;
   private final long startNanos;
   private final Histogram applyTimes =
@@ -100,7 +100,8 @@ public final class ReplicaLoop {
 
   /// Creates the loop and everything that it owns.
   ///
-  /// @param input processes input from peers and clients until the given `Host.nanoTime` deadline
+  /// @param input processes input from peers and clients until the given `Host.monotonicClock`
+  ///   deadline
   public ReplicaLoop(
       NodeSettings settings,
       Store store,
@@ -117,9 +118,9 @@ public final class ReplicaLoop {
     this.requests = driver.requests();
     this.messages =
         new CoreMessageSender(peers, driver.clock(), driver.status()::report, driver.views());
-    this.nanoTime = host.nanoTime();
+    this.monotonic = host.monotonicClock();
     this.tickNanos = settings.tickNanos();
-    this.startNanos = nanoTime.getAsLong();
+    this.startNanos = monotonic.nanos();
   }
 
   public ReplicaDriver driver() {
@@ -131,7 +132,7 @@ public final class ReplicaLoop {
     if (hasWork()) {
       return 0;
     }
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     if (now - tickTime(1) >= 0) {
       return 0;
     }
@@ -147,7 +148,7 @@ public final class ReplicaLoop {
 
   /// Runs one pass, which is one iteration of the event loop.
   public void pass() {
-    long deadline = nanoTime.getAsLong() + PASS_NANOS_MAX;
+    long deadline = monotonic.nanos() + PASS_NANOS_MAX;
     boolean isFirst = ticks == 0;
     int elapsed = elapsedTicks();
     if (elapsed > 0) {
@@ -163,9 +164,9 @@ public final class ReplicaLoop {
     input.accept(deadline);
     do {
       step(driver.takeEvents());
-    } while (hasWork() && nanoTime.getAsLong() - deadline < 0);
+    } while (hasWork() && monotonic.nanos() - deadline < 0);
     driver.afterPass();
-    while (driver.hasEvents() && nanoTime.getAsLong() - deadline < 0) {
+    while (driver.hasEvents() && monotonic.nanos() - deadline < 0) {
       step(driver.takeEvents());
     }
     messages.sendCommits();
@@ -219,7 +220,7 @@ public final class ReplicaLoop {
   }
 
   private int elapsedTicks() {
-    long due = (nanoTime.getAsLong() - startNanos) / tickNanos;
+    long due = (monotonic.nanos() - startNanos) / tickNanos;
     int elapsed = (int) Math.min(due - ticks, Integer.MAX_VALUE);
     ticks = due;
     return elapsed;
@@ -309,7 +310,7 @@ public final class ReplicaLoop {
   }
 
   private void apply(List<AppliedEntry> applied) {
-    long startedNanos = nanoTime.getAsLong();
+    long startedNanos = monotonic.nanos();
     try {
       applier.apply(
           replica,
@@ -323,7 +324,7 @@ public final class ReplicaLoop {
       clients.flush();
     }
     if (!applied.isEmpty()) {
-      applyTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - startedNanos));
+      applyTimes.observe(Unit.nanosToSeconds(monotonic.nanos() - startedNanos));
     }
   }
 
@@ -357,7 +358,7 @@ public final class ReplicaLoop {
     store.rollback();
     applier.rolledBack();
     clients.setVisible(store.appliedId());
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     if (now - diskTriedNanos > DISK_RETRY_RESET_NANOS) {
       diskRetryNanos = DISK_FULL_RETRY_NANOS;
     }
@@ -369,7 +370,7 @@ public final class ReplicaLoop {
   /// Retries saving the state that did not fit on the disk, if the retry delay has passed. Returns
   /// true if the state is now saved.
   private boolean retrySaving() {
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     if (now - diskTriedNanos < diskRetryNanos) {
       return false;
     }

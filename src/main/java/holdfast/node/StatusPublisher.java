@@ -70,7 +70,7 @@ final class StatusPublisher {
 
   /// Publishes a new [ClusterView], and sends this server's warnings to the other members.
   void publish() {
-    long now = host.nanoTime().getAsLong();
+    long now = host.monotonicClock().nanos();
     if (replica.role() == Role.PRIMARY) {
       views.onTime(driver.clock().now());
     }

@@ -8,6 +8,7 @@ import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ public final class OfflineLogReplay {
         throw StoreException.rejected(
             "the directory with the newest log has a corrupt database; retry without that directory");
       }
-      Applier applier = new Applier(store, ChatLimits.defaults(), System::nanoTime);
+      Applier applier = new Applier(store, ChatLimits.defaults(), MonotonicClock.SYSTEM);
       applier.applyRemaining();
       if (applier.stopped().isPresent()) {
         throw StoreException.rejected(applier.stopped().get().text());

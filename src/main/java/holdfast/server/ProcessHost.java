@@ -11,13 +11,13 @@ import holdfast.replication.log.ServerId;
 import holdfast.session.ClientConnections;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
+import holdfast.util.MonotonicClock;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -83,8 +83,8 @@ final class ProcessHost implements Host {
   }
 
   @Override
-  public LongSupplier nanoTime() {
-    return System::nanoTime;
+  public MonotonicClock monotonicClock() {
+    return MonotonicClock.SYSTEM;
   }
 
   @Override

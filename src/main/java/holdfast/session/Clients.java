@@ -6,6 +6,7 @@ import holdfast.quota.Quotas;
 import holdfast.session.limits.DiskBudget;
 import holdfast.session.limits.RateLimits;
 import holdfast.storage.SqliteStore;
+import holdfast.util.ClusterTime;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -21,16 +22,15 @@ public final class Clients {
   private final NameCache names;
   private final DiskBudget diskBudget;
   private final Quotas quotas;
-  private final LongSupplier time;
+  private final ClusterTime time;
   private final Duration tokenLifetime;
 
-  /// @param time the cluster time, in ms since the epoch
   /// @param diskFree free bytes on the fullest disk of any server, or 0 if unknown
   /// @param tokenLifetime the setting `token.lifetime`
   /// @param quotaTime the setting `quota.time`
   public Clients(
       SqliteStore store,
-      LongSupplier time,
+      ClusterTime time,
       LongSupplier diskFree,
       Duration tokenLifetime,
       Duration quotaTime) {
@@ -50,8 +50,7 @@ public final class Clients {
     return connections.open(channel, protocol, limits.allowance(channel.origin()), onClosing);
   }
 
-  /// Returns the clock for the cluster time, in ms since the epoch.
-  LongSupplier time() {
+  ClusterTime time() {
     return time;
   }
 

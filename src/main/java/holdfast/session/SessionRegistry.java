@@ -17,6 +17,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.session.limits.DiskBudget;
 import holdfast.storage.Reads;
 import holdfast.storage.SqliteStore;
+import holdfast.util.ClusterTime;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// Logs connections in and out on this server, and maintains the state that depends on logins:
@@ -69,7 +69,7 @@ public final class SessionRegistry implements LocalClients {
   private final DiskBudget diskBudget;
   private final Quotas quotas;
   private final GuestRegistry guests;
-  private final LongSupplier time;
+  private final ClusterTime time;
   private final long tokenLifetimeMs;
   private final Map<ClientConnection, LocalClient> localClients = new HashMap<>();
   private final UnappliedWrites unapplied = new UnappliedWrites();
@@ -573,7 +573,7 @@ public final class SessionRegistry implements LocalClients {
   /// Logs out connections whose token has expired, so that a client cannot extend its login by
   /// staying connected.
   private void endExpiredLogins() {
-    long now = time.getAsLong();
+    long now = time.millis();
     long shortestMs = Math.min(tokenLifetimeMs, Account.SSO_TOKEN_LIFETIME_MS_MAX);
     for (LocalClient client : publisher.loggedIn()) {
       Login login = client.login().orElseThrow();

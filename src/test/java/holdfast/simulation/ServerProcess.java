@@ -20,6 +20,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.session.AppliedEntry;
 import holdfast.session.LocalClients;
 import holdfast.transport.PeerLinks;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
@@ -36,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -379,7 +379,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   }
 
   @Override
-  public LongSupplier nanoTime() {
+  public MonotonicClock monotonicClock() {
     return server::nanos;
   }
 

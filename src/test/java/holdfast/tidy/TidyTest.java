@@ -1,6 +1,8 @@
 package holdfast.tidy;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -354,6 +357,25 @@ class TidyTest {
             .callMethod(System.class, "nanoTime")
             .orShould()
             .callMethod(System.class, "currentTimeMillis"));
+  }
+
+  /// The compiler cannot tell two clocks of the same type apart. Use `MonotonicClock`,
+  /// `ClusterTime` or `InstantSource`.
+  @Test
+  void noClockIsALongSupplier() {
+    String clock = "(?i).*(clock|time|stamp|monotonic|now).*|nanos|millis";
+    noFields()
+        .that()
+        .haveNameMatching(clock)
+        .should()
+        .haveRawType(LongSupplier.class)
+        .check(classes);
+    noMethods()
+        .that()
+        .haveNameMatching(clock)
+        .should()
+        .haveRawReturnType(LongSupplier.class)
+        .check(classes);
   }
 
   /// The main class sets the locale, so that numbers are formatted the same on every machine.

@@ -10,6 +10,7 @@ import holdfast.replication.Replica;
 import holdfast.replication.log.LogEntry;
 import holdfast.session.AppliedEntry;
 import holdfast.storage.Store;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.CommandCodec.UnreadableCommandException;
 import holdfast.wire.peer.PeerCodec.DecodedEntry;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /// Applies committed entries to the chat state machine, in log order, inside the store's open
 /// transaction. Also computes the running digest that replicas use to detect divergence. Owned by
@@ -71,7 +71,7 @@ public final class Applier {
 
   private final Store store;
   private final ChatLimits limits;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final Map<Long, byte[]> digests = new LinkedHashMap<>();
 
   /// A ring buffer, indexed by log index modulo its length.
@@ -91,8 +91,8 @@ public final class Applier {
   /// No entry after this index is applied.
   private long stopIndex = Long.MAX_VALUE;
 
-  public Applier(Store store, ChatLimits limits, LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  public Applier(Store store, ChatLimits limits, MonotonicClock monotonic) {
+    this.monotonic = monotonic;
     this.store = store;
     this.limits = limits;
     this.machine = new ChatMachine(store.chat(), limits);
@@ -188,7 +188,7 @@ public final class Applier {
 
   /// Applies at least one of `entries`, and more until the time limit is reached.
   void apply(List<LogEntry> entries, Consumer<AppliedEntry> onApplied) {
-    long deadline = nanoTime.getAsLong() + BATCH_NANOS_MAX;
+    long deadline = monotonic.nanos() + BATCH_NANOS_MAX;
     store.begin();
     for (LogEntry entry : entries) {
       long startNanos = System.nanoTime();
@@ -216,7 +216,7 @@ public final class Applier {
               result,
               entry.command().length,
               System.nanoTime() - startNanos));
-      if (nanoTime.getAsLong() - deadline >= 0) {
+      if (monotonic.nanos() - deadline >= 0) {
         break;
       }
     }

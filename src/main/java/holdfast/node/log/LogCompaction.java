@@ -4,6 +4,7 @@ import holdfast.replication.Replica;
 import holdfast.replication.log.LogPosition;
 import holdfast.storage.Store;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.CommandCodec;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -26,7 +27,7 @@ public final class LogCompaction {
   private final long keepBytes;
   private final LongSupplier appliedByAll;
   private final LongSupplier heldByVoters;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final CatchUpGracePeriod gracePeriod = new CatchUpGracePeriod();
   private long pinnedIndex = Long.MAX_VALUE;
 
@@ -37,19 +38,18 @@ public final class LogCompaction {
 
   /// @param appliedByAll the last log index that every member is known to have applied
   /// @param heldByVoters the last log index held by every voter that follows the primary
-  /// @param nanoTime the monotonic clock
   public LogCompaction(
       Store store,
       long keepBytes,
       LongSupplier appliedByAll,
       LongSupplier heldByVoters,
-      LongSupplier nanoTime) {
+      MonotonicClock monotonic) {
     this.store = store;
     this.keepBytes = keepBytes;
     this.appliedByAll = appliedByAll;
     this.heldByVoters = heldByVoters;
-    this.nanoTime = nanoTime;
-    this.lengthCheckNanos = nanoTime.getAsLong();
+    this.monotonic = monotonic;
+    this.lengthCheckNanos = monotonic.nanos();
     this.ageCheckNanos = lengthCheckNanos;
   }
 
@@ -79,7 +79,7 @@ public final class LogCompaction {
   /// stay slightly longer than `log.keep` indefinitely.
   public void run(Replica replica) {
     store.corruptUpTo().ifPresent(last -> dropCorrupt(replica, last));
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     if (store.logBytes() > keepBytes && now - lengthCheckNanos >= 0) {
       lengthCheckNanos = now + LENGTH_CHECK_NANOS;
       store

@@ -13,6 +13,7 @@ import holdfast.replication.log.StoredLog;
 import holdfast.storage.Store;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.PeerLinks;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerIdentity;
 import java.util.Arrays;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -52,7 +52,7 @@ public final class ClusterBootstrap {
   private final BootstrapEntry entry;
   private final PeerConditions conditions;
   private final Optional<String> oldData;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final Map<ServerId, PeerIdentity> linked = new TreeMap<>();
 
   /// The servers that have reported, at any time since this process started, that they belong to a
@@ -77,14 +77,14 @@ public final class ClusterBootstrap {
       BootstrapEntry entry,
       PeerConditions conditions,
       Optional<String> oldData,
-      LongSupplier nanoTime) {
+      MonotonicClock monotonic) {
     this.self = self;
     this.store = store;
     this.replica = replica;
     this.entry = entry;
     this.conditions = conditions;
     this.oldData = oldData;
-    this.nanoTime = nanoTime;
+    this.monotonic = monotonic;
   }
 
   /// Returns true if the data of server `self` belongs to an unused single-server cluster, while
@@ -202,8 +202,7 @@ public final class ClusterBootstrap {
       return;
     }
     log.warn("an operator asked server {} to bootstrap a cluster", self);
-    request =
-        Optional.of(new OperatorRequest(result, nanoTime.getAsLong() + REQUEST_TIMEOUT_NANOS));
+    request = Optional.of(new OperatorRequest(result, monotonic.nanos() + REQUEST_TIMEOUT_NANOS));
   }
 
   private Optional<String> rejection() {

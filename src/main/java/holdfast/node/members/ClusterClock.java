@@ -2,6 +2,7 @@ package holdfast.node.members;
 
 import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
+import holdfast.util.MonotonicClock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /// The cluster time, which the primary writes into log entries (DESIGN, "Determinism and time").
 /// Owned by the replica thread.
@@ -46,7 +46,7 @@ public final class ClusterClock {
 
   private final ServerId self;
   private final InstantSource wallClock;
-  private final LongSupplier monotonicNanos;
+  private final MonotonicClock monotonic;
   private final Map<ServerId, Reading> others = new ConcurrentSkipListMap<>();
 
   /// The cluster time was `timeMs` when the monotonic clock read `timeNanos`. Since then it has
@@ -74,12 +74,11 @@ public final class ClusterClock {
   }
 
   /// @param wallClock this server's wall clock
-  /// @param monotonicNanos a monotonic clock such as `System.nanoTime`
-  public ClusterClock(ServerId self, InstantSource wallClock, LongSupplier monotonicNanos) {
+  public ClusterClock(ServerId self, InstantSource wallClock, MonotonicClock monotonic) {
     this.self = self;
     this.wallClock = wallClock;
-    this.monotonicNanos = monotonicNanos;
-    this.timeNanos = monotonicNanos.getAsLong();
+    this.monotonic = monotonic;
+    this.timeNanos = monotonic.nanos();
   }
 
   /// Returns this server's wall clock as it is sent to peers: ms since the epoch, never negative.
@@ -89,7 +88,7 @@ public final class ClusterClock {
 
   /// Records another server's wall clock, received with a vote or a heartbeat ack.
   public void onPeerClock(ServerId server, long wallMs) {
-    others.put(server, new Reading(wallMs, monotonicNanos.getAsLong()));
+    others.put(server, new Reading(wallMs, monotonic.nanos()));
   }
 
   /// Sets the cluster time to the timestamp of the newest log entry. Does nothing if this server
@@ -98,7 +97,7 @@ public final class ClusterClock {
     if (newestMs != entryMs) {
       entryMs = newestMs;
       timeMs = newestMs;
-      timeNanos = monotonicNanos.getAsLong();
+      timeNanos = monotonic.nanos();
       slowdown = 1;
     }
   }
@@ -109,7 +108,7 @@ public final class ClusterClock {
   /// @param alone whether this server continues alone as the only voter
   /// @param frozen whether expiry of deduplication entries is frozen (`DedupFreeze.outside`)
   public void follow(List<ServerId> voters, boolean alone, boolean frozen) {
-    long now = monotonicNanos.getAsLong();
+    long now = monotonic.nanos();
     long elapsed = elapsedMs(now);
     timeMs += elapsed;
     timeNanos += elapsed * slowdown * NANOS_PER_MS;
@@ -132,7 +131,7 @@ public final class ClusterClock {
 
   /// Returns the timestamp that an entry would get now.
   public long now() {
-    return timeMs + elapsedMs(monotonicNanos.getAsLong());
+    return timeMs + elapsedMs(monotonic.nanos());
   }
 
   /// Returns the time for the next entry.
@@ -181,7 +180,7 @@ public final class ClusterClock {
   /// Returns how far a voter's clock is ahead of the median, or empty if that is unknown. May be
   /// called from any thread. The result is meaningful only on the primary.
   public Optional<Long> offsetMs(ServerId voter) {
-    return clockOf(voter, monotonicNanos.getAsLong()).map(clock -> clock - medianMs);
+    return clockOf(voter, monotonic.nanos()).map(clock -> clock - medianMs);
   }
 
   /// Returns warnings about clocks that are off by more than `skewMax`. Called on the primary.

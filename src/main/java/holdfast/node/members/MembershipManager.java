@@ -10,6 +10,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
 import holdfast.replication.member.MemberRules.ChangeStep;
 import holdfast.transport.PeerLinks.Rejection;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -26,7 +27,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +56,7 @@ public final class MembershipManager {
   private final Peers peers;
   private final ClusterClock clock;
   private final DedupFreezePolicy freeze;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final Consumer<Rejection> onRejected;
   private final Map<Long, PendingChange> pendingChanges = new LinkedHashMap<>();
   private final Map<ServerId, String> peerKeys = new TreeMap<>();
@@ -106,9 +106,9 @@ public final class MembershipManager {
       ClusterClock clock,
       DedupFreezePolicy freeze,
       CommandVersions versions,
-      LongSupplier nanoTime,
+      MonotonicClock monotonic,
       Consumer<Rejection> onRejected) {
-    this.nanoTime = nanoTime;
+    this.monotonic = monotonic;
     this.self = replica.self();
     this.replica = replica;
     this.peers = peers;
@@ -175,7 +175,7 @@ public final class MembershipManager {
           new ChangeResult.Rejected("too many membership changes are pending at server " + self));
       return;
     }
-    pendingChanges.put(++lastChangeId, new PendingChange(change, result, nanoTime.getAsLong()));
+    pendingChanges.put(++lastChangeId, new PendingChange(change, result, monotonic.nanos()));
   }
 
   public boolean hasPendingChanges() {
@@ -407,7 +407,7 @@ public final class MembershipManager {
 
   /// Records a warning about a server that belongs to another cluster.
   public void onForeignServer(Condition condition) {
-    foreignServers.put(condition.server(), new ForeignServer(nanoTime.getAsLong(), condition));
+    foreignServers.put(condition.server(), new ForeignServer(monotonic.nanos(), condition));
   }
 
   /// Returns the warnings about servers of other clusters.
@@ -419,7 +419,7 @@ public final class MembershipManager {
   /// Records that `peer` rejects this server permanently, because this server was removed or its
   /// data directory is not the one it joined with.
   public void onRejectedBy(ServerId peer, Rejection rejection) {
-    rejections.add(peer, rejection, nanoTime.getAsLong());
+    rejections.add(peer, rejection, monotonic.nanos());
   }
 
   /// Returns true if another server has rejected this server permanently.

@@ -11,6 +11,7 @@ import holdfast.session.PendingWrite;
 import holdfast.session.WriteReply;
 import holdfast.session.WriteSession;
 import holdfast.util.Latencies;
+import holdfast.util.MonotonicClock;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.ArrayDeque;
@@ -26,7 +27,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// The pending writes of this server's clients. Sends them to the primary in each connection's
@@ -48,7 +48,7 @@ public final class PendingWrites {
   private final Channel channel;
   private final Function<byte[], Optional<RequestRejectedException>> versionRejection;
   private final long timeoutNanos;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
 
   /// Sessions with pending writes, in the order in which they became active.
   private final Set<WriteSession> active = new LinkedHashSet<>();
@@ -119,7 +119,7 @@ public final class PendingWrites {
       Function<byte[], Optional<RequestRejectedException>> versionRejection,
       Channel channel,
       long timeoutNanos,
-      LongSupplier nanoTime,
+      MonotonicClock monotonic,
       long firstSessionId) {
     this.nextSessionId = firstSessionId;
     this.machine = machine;
@@ -127,7 +127,7 @@ public final class PendingWrites {
     this.channel = channel;
     this.versionRejection = versionRejection;
     this.timeoutNanos = timeoutNanos;
-    this.nanoTime = nanoTime;
+    this.monotonic = monotonic;
   }
 
   /// Accepts a client's write. The write is ordered after all earlier writes of its session.
@@ -174,7 +174,7 @@ public final class PendingWrites {
     VersionCheck check = new VersionCheck(session, write, new CompletableFuture<>());
     write.onVersionCheckBegun();
     versionChecks.addLast(check);
-    channel.confirmReadIndex(check.readIndex(), nanoTime.getAsLong() + VERSION_CHECK_NANOS);
+    channel.confirmReadIndex(check.readIndex(), monotonic.nanos() + VERSION_CHECK_NANOS);
   }
 
   /// Finishes the command version checks for which this server has caught up or timed out. Each
@@ -247,7 +247,7 @@ public final class PendingWrites {
     if (!channel.send(session, write)) {
       return false;
     }
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     if (!write.mayBeLogged()) {
       queueTimes.observe(Unit.nanosToSeconds(now - write.arrivedNanos()));
     }
@@ -389,7 +389,7 @@ public final class PendingWrites {
   /// Tells flow control that the primary has handled the most recent attempt to forward this write.
   private void onResponse(PendingWrite write) {
     if (write.forwardId() > 0) {
-      forwards.onResponse(write.forwardId(), nanoTime.getAsLong());
+      forwards.onResponse(write.forwardId(), monotonic.nanos());
       write.onForwardHandled();
     }
   }
@@ -419,7 +419,7 @@ public final class PendingWrites {
         continue;
       }
       if (write.forwardId() > 0 && !write.wasResent()) {
-        forwards.onRoundTrip(nanoTime.getAsLong() - write.sentNanos());
+        forwards.onRoundTrip(monotonic.nanos() - write.sentNanos());
       }
       onResponse(write);
       if (write.applied().isEmpty() && !write.key().payload().equals(key.payload())) {
@@ -472,7 +472,7 @@ public final class PendingWrites {
   /// Removes a pending write, and returns its reply, to which the caller must pass the result.
   @CheckReturnValue
   private WriteReply finish(WriteSession session, PendingWrite write) {
-    writeTimes.observe(Unit.nanosToSeconds(nanoTime.getAsLong() - write.arrivedNanos()));
+    writeTimes.observe(Unit.nanosToSeconds(monotonic.nanos() - write.arrivedNanos()));
     session.remove(write);
 
     if (session.isEmpty()) {

@@ -2,6 +2,7 @@ package holdfast.node.pending;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.util.MonotonicClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 
 /// Holds reads until the primary has confirmed a read index (thesis §6.4) and this server has
 /// applied the log up to that index. Also holds reads that only wait for a given index to be
@@ -24,7 +24,7 @@ public final class ReadIndexWaiters {
   private static final long RETRY_NANOS_MAX = 1_000_000_000L;
 
   private final Channel channel;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private List<Waiting> next = new ArrayList<>();
   private final Map<Long, List<Waiting>> requested = new HashMap<>();
   private final PriorityQueue<AwaitingApply> awaitingApply =
@@ -45,8 +45,8 @@ public final class ReadIndexWaiters {
     boolean request(long readId);
   }
 
-  ReadIndexWaiters(Channel channel, LongSupplier nanoTime, long appliedIndex) {
-    this.nanoTime = nanoTime;
+  ReadIndexWaiters(Channel channel, MonotonicClock monotonic, long appliedIndex) {
+    this.monotonic = monotonic;
     this.channel = channel;
     this.appliedIndex = appliedIndex;
   }
@@ -80,7 +80,7 @@ public final class ReadIndexWaiters {
       if (channel.request(readId)) {
         requested.put(readId, next);
         next = new ArrayList<>();
-        requestedNanos = nanoTime.getAsLong();
+        requestedNanos = monotonic.nanos();
       }
     }
   }

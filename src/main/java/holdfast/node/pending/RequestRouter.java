@@ -12,13 +12,13 @@ import holdfast.replication.ReplicaResponse;
 import holdfast.replication.log.ServerId;
 import holdfast.session.PendingWrite;
 import holdfast.session.WriteSession;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /// Routes writes and read index requests to the primary, and routes its responses back. On the
 /// primary, requests become events for the core; on a backup, they become frames. Owned by the
@@ -54,16 +54,16 @@ public final class RequestRouter {
     this.peers = peers;
     this.route = route;
     this.core = core;
-    LongSupplier nanoTime = host.nanoTime();
+    MonotonicClock monotonic = host.monotonicClock();
     writes =
         new PendingWrites(
             applier::machine,
             route::versionRejection,
             new WriteChannel(),
             timeout.toNanos(),
-            nanoTime,
+            monotonic,
             host.random().nextLong(1, FIRST_SESSION_ID_MAX));
-    readIndexes = new ReadIndexWaiters(this::requestReadIndex, nanoTime, applier.appliedIndex());
+    readIndexes = new ReadIndexWaiters(this::requestReadIndex, monotonic, applier.appliedIndex());
     proposals =
         new Proposals(
             replica,
@@ -74,7 +74,7 @@ public final class RequestRouter {
             route::isDiskFull,
             () -> route.rejection().map(RequestRejectedException::code),
             index -> applier.appliedIndex() >= index && !applier.machine().isReadOnly());
-    slowWrites = new SlowWriteLog(nanoTime);
+    slowWrites = new SlowWriteLog(monotonic);
   }
 
   /// Returns the pending writes of this server's clients.

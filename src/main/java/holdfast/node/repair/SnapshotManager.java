@@ -18,6 +18,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.Store;
 import holdfast.storage.snapshot.SnapshotCursor;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerFrame.SnapshotAck.State;
 import holdfast.wire.peer.Peers;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /// Coordinates snapshots. On the primary, decides which member gets one and which log entries are
 /// retained for it. On a backup, decides whether to accept one. Also owns log compaction and
@@ -58,7 +58,7 @@ public final class SnapshotManager {
   private final Applier applier;
   private final Peers peers;
   private final Workers workers;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final ClusterStatusTable statusTable;
 
   /// Whether snapshots include the log. This is true if `survivor.takeover` is on. A server that
@@ -133,7 +133,7 @@ public final class SnapshotManager {
     this.applier = applier;
     this.peers = peers;
     this.workers = host;
-    this.nanoTime = host.nanoTime();
+    this.monotonic = host.monotonicClock();
     this.statusTable = statusTable;
     this.includesLog = settings.survivorTakeover().isPresent();
     this.compaction =
@@ -142,7 +142,7 @@ public final class SnapshotManager {
             settings.logKeepBytes(),
             () -> statusTable.appliedByAll(replica),
             () -> statusTable.heldByVoters(replica),
-            nanoTime);
+            monotonic);
     this.digests = new DigestComparison(self);
     this.receiver = new SnapshotReceiver(store.snapshots(), peers, workers, host::restart);
   }
@@ -324,7 +324,7 @@ public final class SnapshotManager {
     PeerFrame.SnapshotOffer offer =
         new PeerFrame.SnapshotOffer(replica.term(), logTerm, logIndex, replaces);
     SnapshotTransfer transfer =
-        new SnapshotTransfer(peer, offer, includesLog, store.snapshots(), peers, nanoTime);
+        new SnapshotTransfer(peer, offer, includesLog, store.snapshots(), peers, monotonic);
     sending =
         Optional.of(new Sending(transfer, workers.start("snapshot-send", transfer), nowNanos));
   }
@@ -353,7 +353,7 @@ public final class SnapshotManager {
   }
 
   private void follow(ServerId peer) {
-    catchingUp = Optional.of(new CatchingUp(peer, replica.matchIndex(peer), nanoTime.getAsLong()));
+    catchingUp = Optional.of(new CatchingUp(peer, replica.matchIndex(peer), monotonic.nanos()));
   }
 
   private void endSending() {
@@ -399,7 +399,7 @@ public final class SnapshotManager {
       return Optional.empty();
     }
     Sending current = sending.orElseThrow();
-    sending = Optional.of(current.withResponseAt(nanoTime.getAsLong()));
+    sending = Optional.of(current.withResponseAt(monotonic.nanos()));
     switch (ack.state()) {
       case RECEIVING -> requestNextPart(current, ack.reached());
       case PREPARING, INSTALLING -> {}
@@ -428,9 +428,9 @@ public final class SnapshotManager {
     if (!cursor.isAheadOf(applied, replica.term())) {
       stall = Optional.empty();
     } else if (stall.filter(s -> s.appliedIndex() == applied).isEmpty()) {
-      stall = Optional.of(new Stall(applied, nanoTime.getAsLong()));
+      stall = Optional.of(new Stall(applied, monotonic.nanos()));
     }
-    if (stall.filter(s -> nanoTime.getAsLong() - s.sinceNanos() < STALL_TIMEOUT_NANOS).isEmpty()) {
+    if (stall.filter(s -> monotonic.nanos() - s.sinceNanos() < STALL_TIMEOUT_NANOS).isEmpty()) {
       boolean continues =
           cursor.canBeResumedBy(store.memberKey(), replica.term(), applier::digestAt)
               && !isFromCorruptServer(cursor);

@@ -10,13 +10,13 @@ import holdfast.storage.snapshot.SnapshotCursor;
 import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +41,7 @@ final class SnapshotTransfer implements Workers.Work {
   private final boolean withLog;
   private final SnapshotStore snapshots;
   private final Peers peers;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
 
   /// The receiver's latest request for snapshot parts. It is held here until the worker thread
   /// takes it.
@@ -83,14 +83,14 @@ final class SnapshotTransfer implements Workers.Work {
       boolean withLog,
       SnapshotStore snapshots,
       Peers peers,
-      LongSupplier nanoTime) {
+      MonotonicClock monotonic) {
     this.to = to;
     this.offer = offer;
     this.withLog = withLog;
     this.snapshots = snapshots;
     this.peers = peers;
-    this.nanoTime = nanoTime;
-    this.offerDueNanos = nanoTime.getAsLong();
+    this.monotonic = monotonic;
+    this.offerDueNanos = monotonic.nanos();
   }
 
   ServerId to() {
@@ -136,7 +136,7 @@ final class SnapshotTransfer implements Workers.Work {
   @Override
   public long step() {
     try {
-      long now = nanoTime.getAsLong();
+      long now = monotonic.nanos();
       request.getAndSet(Optional.empty()).ifPresent(requested -> onReached(requested, now));
       if (next.isPresent() && window.available() > 0) {
         sendNext(next.get());
@@ -193,13 +193,13 @@ final class SnapshotTransfer implements Workers.Work {
     next = part.filter(read -> !read.last()).map(read -> new Request(read.to(), true));
     part.ifPresent(read -> {
       sent.add(new Sent(++lastNumber, read.to()));
-      window.onSent(lastNumber, read.rows().length, nanoTime.getAsLong());
+      window.onSent(lastNumber, read.rows().length, monotonic.nanos());
       send(new PeerFrame.SnapshotRows(offer.term(), read));
     });
   }
 
   private void send(PeerFrame frame) {
-    offerDueNanos = nanoTime.getAsLong() + OFFER_NANOS;
+    offerDueNanos = monotonic.nanos() + OFFER_NANOS;
     peers.send(to, frame);
     peers.flush();
   }

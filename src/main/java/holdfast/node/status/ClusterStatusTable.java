@@ -9,6 +9,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.PeerLinks;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +22,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /// The table of servers that STATUS shows. The primary builds it from the backups' heartbeat acks,
@@ -50,7 +50,7 @@ public final class ClusterStatusTable {
 
   private final PeerConditions conditions;
 
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final long startNanos;
   private final long tickNanos;
 
@@ -69,10 +69,11 @@ public final class ClusterStatusTable {
       ServerStats stats) {}
 
   /// @param tickNanos duration of one tick of the core
-  public ClusterStatusTable(ServerId self, String version, LongSupplier nanoTime, long tickNanos) {
+  public ClusterStatusTable(
+      ServerId self, String version, MonotonicClock monotonic, long tickNanos) {
     this.tickNanos = tickNanos;
-    this.nanoTime = nanoTime;
-    this.startNanos = nanoTime.getAsLong();
+    this.monotonic = monotonic;
+    this.startNanos = monotonic.nanos();
     this.self = self;
     this.version = version;
     this.conditions = new PeerConditions(self);
@@ -224,7 +225,7 @@ public final class ClusterStatusTable {
 
   public void linkUp(ServerId peer) {
     linked.add(peer);
-    linkedNanos.put(peer, nanoTime.getAsLong());
+    linkedNanos.put(peer, monotonic.nanos());
     conditions.onLinkUp(peer);
   }
 
@@ -479,7 +480,7 @@ public final class ClusterStatusTable {
   /// Detects one-way connectivity: this server reaches the other voters, but they cannot reach it,
   /// so no votes arrive.
   private Optional<Condition> oneWayLinks(Membership membership, int reachable) {
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     List<ServerId> oneWay =
         membership.voters().stream()
             .filter(voter -> now - linkedNanos.getOrDefault(voter, now) >= INBOUND_TIMEOUT_NANOS)

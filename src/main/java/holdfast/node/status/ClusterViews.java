@@ -10,6 +10,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.Store;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /// Publishes the cluster state as immutable values. Written by the replica thread; readable from
@@ -38,7 +38,7 @@ public final class ClusterViews {
   private volatile ClusterView current;
   private volatile Optional<byte[]> tokenKey;
   private volatile Optional<String> keySalt;
-  private final ClusterTime time;
+  private final ClusterTimeEstimate time;
   private volatile Versions commandVersions;
   private volatile Registration registration = Registration.OPEN;
   private volatile boolean isSsoRequired;
@@ -46,7 +46,7 @@ public final class ClusterViews {
   private volatile boolean isLagging;
   private volatile boolean hasRescuedWrites = true;
   private volatile Optional<PeerFrame.PushProgress> pushProgress = Optional.empty();
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final ElectionHistory elections;
   private final FileCoverage files;
   private final WarningLog warningLog = new WarningLog();
@@ -73,14 +73,14 @@ public final class ClusterViews {
     this.version = version;
     this.commandVersionMax = commandVersionMax;
     this.host = host;
-    this.nanoTime = host.nanoTime();
-    this.heartbeat = new ReplicaHeartbeat(nanoTime);
+    this.monotonic = host.monotonicClock();
+    this.heartbeat = new ReplicaHeartbeat(monotonic);
     this.elections = new ElectionHistory(host.wallClock());
-    this.caughtUpNanos = nanoTime.getAsLong();
-    this.files = new FileCoverage(replica.commitIndex(), nanoTime.getAsLong());
+    this.caughtUpNanos = monotonic.nanos();
+    this.files = new FileCoverage(replica.commitIndex(), monotonic.nanos());
     this.tokenKey = store.tokenKey();
     this.keySalt = store.keySalt();
-    this.time = new ClusterTime(store.chat().time(), nanoTime);
+    this.time = new ClusterTimeEstimate(store.chat().time(), monotonic);
     this.lastIndex = replica.last().index();
     this.commandVersions = new Versions(store.chat().commandVersion(), commandVersionMax);
     this.current =
@@ -266,8 +266,8 @@ public final class ClusterViews {
                 statusTable
                     .why(replica)
                     .map(reason -> new Condition.NoPrimary(reason, diagnosis.advice())));
-    List<ServerStatus> rows = statusTable.rows(replica, own, nanoTime.getAsLong());
-    Optional<Condition> stall = commitWatch.update(primaryRow(replica, rows), nanoTime.getAsLong());
+    List<ServerStatus> rows = statusTable.rows(replica, own, monotonic.nanos());
+    Optional<Condition> stall = commitWatch.update(primaryRow(replica, rows), monotonic.nanos());
     stall.filter(_ -> replica.role() == Role.PRIMARY).ifPresent(all::addFirst);
     current =
         new ClusterView(
@@ -289,7 +289,7 @@ public final class ClusterViews {
             diagnosis.avoided(),
             Stream.concat(
                     all.stream().map(Condition::text),
-                    statusTable.conditions().warnings(nanoTime.getAsLong()).stream())
+                    statusTable.conditions().warnings(monotonic.nanos()).stream())
                 .toList(),
             web(current.web(), replica.membership(), rows),
             stall.map(Condition::text),
@@ -310,7 +310,7 @@ public final class ClusterViews {
   /// uploaded files survive (see `FileCoverage.withheld`). If the result is positive, the primary
   /// adds a warning that lists the members with missing files.
   private int awaitingFiles(Replica replica, int tolerated, List<Condition> warnings) {
-    files.onTime(replica.commitIndex(), nanoTime.getAsLong());
+    files.onTime(replica.commitIndex(), monotonic.nanos());
     if (replica.role() != Role.PRIMARY) {
       return Math.min(tolerated, statusTable.reportedAwaitingFiles());
     }
@@ -346,7 +346,7 @@ public final class ClusterViews {
   }
 
   private void log(List<Condition> warnings, Optional<Condition> why) {
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     // If this server has no cluster yet, ClusterBootstrap logs why there is no primary.
     if (current.primary().isPresent() || current.clusterId().isEmpty()) {
       lostNanos = Optional.empty();
@@ -380,7 +380,7 @@ public final class ClusterViews {
   /// Returns how long this server has been behind, or 0 if it is up to date. It is up to date if it
   /// knows a primary and has applied every entry known to be committed.
   private long lagMs(Replica replica, Applier applier) {
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     boolean caughtUp =
         replica
             .primary()

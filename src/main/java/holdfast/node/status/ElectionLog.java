@@ -7,6 +7,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.util.Durations;
+import holdfast.util.MonotonicClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ public final class ElectionLog {
   private static final Logger log = LoggerFactory.getLogger(ElectionLog.class);
 
   private final ServerId self;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final ElectionHistory history;
 
   /// The primary that was last logged, or empty if no primary is known. `term` is the term in which
@@ -64,23 +64,23 @@ public final class ElectionLog {
   /// When each voter last acknowledged a heartbeat from this server.
   private final Map<ServerId, Long> lastAckNanos = new TreeMap<>();
 
-  public ElectionLog(ServerId self, LongSupplier nanoTime, ElectionHistory history) {
+  public ElectionLog(ServerId self, MonotonicClock monotonic, ElectionHistory history) {
     this.history = history;
     this.self = self;
-    this.nanoTime = nanoTime;
+    this.monotonic = monotonic;
   }
 
   // ---- messages, seen before the core handles them
 
   public void onHeartbeat(ServerId from) {
     if (primary.equals(Optional.of(from))) {
-      lastContactNanos = nanoTime.getAsLong();
+      lastContactNanos = monotonic.nanos();
     }
   }
 
   /// Records a heartbeat ack. This server may have stepped down since it sent the heartbeat.
   public void onHeartbeatAck(ServerId from) {
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     lastAckNanos.put(from, now);
     if (steppedDownNanos.isPresent()) {
       log.info(
@@ -142,7 +142,7 @@ public final class ElectionLog {
   }
 
   private void onLost(Replica replica, ServerId lost) {
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     boolean isSelf = lost.equals(self);
     lostNanos = Optional.of(isSelf ? now : lastContactNanos);
     Membership membership = replica.membership();
@@ -195,7 +195,7 @@ public final class ElectionLog {
   }
 
   private void onElected(Replica replica, ServerId elected) {
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     boolean isSelf = elected.equals(self);
     Optional<Long> gapNanos = lostNanos.map(since -> now - since);
     String gap = gapNanos.map(nanos -> "; no primary for " + Durations.format(nanos)).orElse("");

@@ -1,7 +1,7 @@
 package holdfast.node.status;
 
+import holdfast.util.MonotonicClock;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /// Records when the replica thread last started a pass. It runs several passes per second even when
 /// idle, so other threads can detect that it is blocked. Thread-safe.
@@ -10,18 +10,17 @@ public final class ReplicaHeartbeat {
   /// server's view of the cluster may be outdated, and the other servers consider it down.
   static final long PASS_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private volatile long passedNanos;
 
-  /// @param nanoTime a monotonic clock such as `System.nanoTime`
-  public ReplicaHeartbeat(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  public ReplicaHeartbeat(MonotonicClock monotonic) {
+    this.monotonic = monotonic;
     passed();
   }
 
   /// Called by the replica thread at the start of each pass.
   public void passed() {
-    passedNanos = nanoTime.getAsLong();
+    passedNanos = monotonic.nanos();
   }
 
   /// Returns the start time of the last pass, which changes with every pass.
@@ -31,7 +30,7 @@ public final class ReplicaHeartbeat {
 
   /// Returns the time since the last pass began.
   long ageNanos() {
-    return nanoTime.getAsLong() - passedNanos;
+    return monotonic.nanos() - passedNanos;
   }
 
   boolean isOverdue() {

@@ -7,6 +7,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.util.Durations;
 import holdfast.util.Latencies;
 import holdfast.util.LogThrottle;
+import holdfast.util.MonotonicClock;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +36,7 @@ public final class SlowWriteLog {
 
   private static final Logger log = LoggerFactory.getLogger(SlowWriteLog.class);
 
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final LogThrottle throttle = new LogThrottle(LOG_INTERVAL);
   private final Histogram commitTimes =
       Latencies.histogram(
@@ -79,8 +79,8 @@ public final class SlowWriteLog {
     }
   }
 
-  public SlowWriteLog(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  public SlowWriteLog(MonotonicClock monotonic) {
+    this.monotonic = monotonic;
   }
 
   /// Called when this primary proposes a write from a local client.
@@ -101,7 +101,7 @@ public final class SlowWriteLog {
     if (effects.entries().isEmpty() && uncommitted.isEmpty()) {
       return;
     }
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     while (!uncommitted.isEmpty() && uncommitted.getFirst().lastIndex <= effects.commitIndex()) {
       Step step = uncommitted.removeFirst();
       step.committedNanos = now;
@@ -125,7 +125,7 @@ public final class SlowWriteLog {
     if (effects.entries().isEmpty() && committed.isEmpty()) {
       return;
     }
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     if (!effects.entries().isEmpty() && !uncommitted.isEmpty()) {
       uncommitted.getLast().syncedNanos = now;
     }

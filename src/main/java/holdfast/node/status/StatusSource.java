@@ -2,17 +2,16 @@ package holdfast.node.status;
 
 import holdfast.api.ServerStats;
 import holdfast.replication.log.Member;
+import holdfast.util.MonotonicClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /// Supplies the clocks and the process information that are needed to publish this server's status.
 public interface StatusSource {
   InstantSource wallClock();
 
-  /// Returns a monotonic clock such as `System.nanoTime`.
-  LongSupplier nanoTime();
+  MonotonicClock monotonicClock();
 
   /// Returns the number of connected clients.
   int connections();

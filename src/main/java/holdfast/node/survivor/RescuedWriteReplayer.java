@@ -16,6 +16,7 @@ import holdfast.storage.snapshot.RescuedWrites;
 import holdfast.storage.snapshot.RescuedWrites.RescuedCommand;
 import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +41,7 @@ public final class RescuedWriteReplayer {
   private final RescuedWrites rescue;
   private final PendingWrites pendingWrites;
   private final Supplier<ChatMachine> machine;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final WriteSession session = new WriteSession();
 
   /// The write being replayed.
@@ -65,9 +65,9 @@ public final class RescuedWriteReplayer {
       RescuedWrites rescue,
       PendingWrites pendingWrites,
       Supplier<ChatMachine> machine,
-      LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
-    this.notBeforeNanos = nanoTime.getAsLong();
+      MonotonicClock monotonic) {
+    this.monotonic = monotonic;
+    this.notBeforeNanos = monotonic.nanos();
     this.rescue = rescue;
     this.pendingWrites = pendingWrites;
     this.machine = machine;
@@ -119,7 +119,7 @@ public final class RescuedWriteReplayer {
             AckLevel.MAJORITY,
             repeatable,
             new Reply(row),
-            nanoTime.getAsLong()));
+            monotonic.nanos()));
   }
 
   private void finish(RescuedCommand row, Optional<String> rejection) {
@@ -156,7 +156,7 @@ public final class RescuedWriteReplayer {
       // told that this write succeeded, so keep retrying until that member is upgraded.
       if (rejection.code().retry() || rejection.code() == ErrorCode.UNKNOWN_TYPE) {
         current = Optional.empty();
-        notBeforeNanos = nanoTime.getAsLong() + RETRY_NANOS;
+        notBeforeNanos = monotonic.nanos() + RETRY_NANOS;
       } else {
         finish(row, Optional.of(rejection.getMessage()));
       }

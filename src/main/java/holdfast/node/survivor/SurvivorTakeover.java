@@ -9,13 +9,14 @@ import holdfast.replication.Role;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
+import holdfast.util.ClusterTime;
+import holdfast.util.MonotonicClock;
 import holdfast.wire.CommandCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +33,8 @@ public final class SurvivorTakeover {
   private final Replica replica;
   private final Optional<Duration> takeover;
   private final BooleanSupplier rejected;
-  private final LongSupplier stamp;
-  private final LongSupplier nanoTime;
+  private final ClusterTime stamp;
+  private final MonotonicClock monotonic;
   private Optional<OperatorRequest> operatorRequest = Optional.empty();
 
   private record OperatorRequest(CompletableFuture<ChangeResult> result, long deadlineNanos) {}
@@ -48,9 +49,9 @@ public final class SurvivorTakeover {
       Replica replica,
       Optional<Duration> takeover,
       BooleanSupplier rejected,
-      LongSupplier stamp,
-      LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+      ClusterTime stamp,
+      MonotonicClock monotonic) {
+    this.monotonic = monotonic;
     this.self = self;
     this.replica = replica;
     this.takeover = takeover;
@@ -105,7 +106,7 @@ public final class SurvivorTakeover {
 
   private Event createTimeline(Membership membership, boolean isForced) {
     return new Event.TimelineProposed(
-        CommandCodec.members(stamp.getAsLong(), membership, true), isForced);
+        CommandCodec.members(stamp.millis(), membership, true), isForced);
   }
 
   // ---- requests of operators
@@ -120,7 +121,7 @@ public final class SurvivorTakeover {
       result.complete(new ChangeResult.Rejected(rejection.get()));
     } else {
       operatorRequest =
-          Optional.of(new OperatorRequest(result, nanoTime.getAsLong() + REQUEST_TIMEOUT_NANOS));
+          Optional.of(new OperatorRequest(result, monotonic.nanos() + REQUEST_TIMEOUT_NANOS));
     }
   }
 

@@ -23,6 +23,7 @@ import holdfast.session.ResultCounts;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.ConversationReads.Unread;
 import holdfast.storage.chat.MissedEvents;
+import holdfast.util.MonotonicClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -93,7 +94,7 @@ public final class LoginHandler {
     this.consistency = node.consistency();
     this.views = node.views();
     this.quotas = clients.quotas();
-    this.throttle = new LoginThrottle(known, System::nanoTime);
+    this.throttle = new LoginThrottle(known, MonotonicClock.SYSTEM);
     this.passwords = new PasswordVerifier(reads, hasher, throttle, views::time);
     this.registrations = new RegistrationGate(reads, consistency, throttle, views::time);
     this.tokens = new LoginTokens(tokenKeys);

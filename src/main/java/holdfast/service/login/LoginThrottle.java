@@ -3,6 +3,7 @@ package holdfast.service.login;
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.util.LogThrottle;
+import holdfast.util.MonotonicClock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ final class LoginThrottle {
 
   private final LogThrottle rejectionLog = new LogThrottle(LOG_INTERVAL);
   private final KnownAddresses known;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition attemptEnded = lock.newCondition();
 
@@ -124,10 +124,10 @@ final class LoginThrottle {
     }
   }
 
-  LoginThrottle(KnownAddresses known, LongSupplier nanoTime) {
+  LoginThrottle(KnownAddresses known, MonotonicClock monotonic) {
     this.known = known;
-    this.nanoTime = nanoTime;
-    this.sweptNanos = nanoTime.getAsLong();
+    this.monotonic = monotonic;
+    this.sweptNanos = monotonic.nanos();
   }
 
   /// A login attempt in flight. If it is closed without a call to `failed` or `succeeded`, it
@@ -145,7 +145,7 @@ final class LoginThrottle {
     void failed() {
       lock.lock();
       try {
-        long now = nanoTime.getAsLong();
+        long now = monotonic.nanos();
         sources.forEach(source -> counts.get(source).fail(now));
       } finally {
         lock.unlock();
@@ -212,8 +212,8 @@ final class LoginThrottle {
     long left = WAIT_TIMEOUT_NANOS;
     lock.lockInterruptibly();
     try {
-      removeExpired(nanoTime.getAsLong());
-      while (!mayBegin(sources, isKnown, nanoTime.getAsLong())) {
+      removeExpired(monotonic.nanos());
+      while (!mayBegin(sources, isKnown, monotonic.nanos())) {
         if (left <= 0) {
           throw new RequestRejectedException(
               ErrorCode.BUSY, "too many logins for this name at once; try again in a few seconds");
@@ -268,7 +268,7 @@ final class LoginThrottle {
 
   private RequestRejectedException rejection(Source source, int failures, long leftNanos) {
     rejectionLog
-        .next(nanoTime.getAsLong())
+        .next(monotonic.nanos())
         .ifPresent(more ->
             log.warn(
                 "logins from {} are rejected for up to a minute after {} failed attempts{}",

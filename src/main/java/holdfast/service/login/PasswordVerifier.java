@@ -7,8 +7,8 @@ import holdfast.chat.model.Digest;
 import holdfast.session.Login;
 import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
+import holdfast.util.ClusterTime;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /// Verifies the passwords of accounts, and counts failures in `LoginThrottle`. Thread-safe; blocks
 /// the calling virtual thread.
@@ -16,10 +16,9 @@ public final class PasswordVerifier {
   private final Reads reads;
   private final PasswordHasher hasher;
   private final LoginThrottle throttle;
-  private final LongSupplier time;
+  private final ClusterTime time;
 
-  /// @param time the cluster time, in ms since the epoch
-  PasswordVerifier(Reads reads, PasswordHasher hasher, LoginThrottle throttle, LongSupplier time) {
+  PasswordVerifier(Reads reads, PasswordHasher hasher, LoginThrottle throttle, ClusterTime time) {
     this.time = time;
     this.reads = reads;
     this.hasher = hasher;
@@ -106,7 +105,7 @@ public final class PasswordVerifier {
     return login -> {
       Optional<Account> sso = reads.account(login.account()).filter(Account::isSso);
       if (sso.isPresent()) {
-        RequestGate.requireRecent(login, time.getAsLong());
+        RequestGate.requireRecent(login, time.millis());
         return sso.get();
       }
       return attempt

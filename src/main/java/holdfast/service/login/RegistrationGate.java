@@ -10,8 +10,8 @@ import holdfast.chat.model.Room;
 import holdfast.chat.model.SsoPolicy;
 import holdfast.node.ReadConsistency;
 import holdfast.storage.Reads;
+import holdfast.util.ClusterTime;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /// Checks registrations before their passwords are hashed, so that no hash is computed for a
 /// registration that the state machine would reject. The state machine checks again when the
@@ -24,11 +24,10 @@ public final class RegistrationGate {
   private final Reads reads;
   private final ReadConsistency consistency;
   private final LoginThrottle throttle;
-  private final LongSupplier time;
+  private final ClusterTime time;
 
-  /// @param time the cluster time, in ms since the epoch
   RegistrationGate(
-      Reads reads, ReadConsistency consistency, LoginThrottle throttle, LongSupplier time) {
+      Reads reads, ReadConsistency consistency, LoginThrottle throttle, ClusterTime time) {
     this.reads = reads;
     this.consistency = consistency;
     this.throttle = throttle;
@@ -107,7 +106,7 @@ public final class RegistrationGate {
   private boolean isValid(String inviteCode) {
     return reads
         .inviteCode(InviteCode.digest(inviteCode))
-        .filter(code -> code.until() > time.getAsLong())
+        .filter(code -> code.until() > time.millis())
         .isPresent();
   }
 }

@@ -26,6 +26,7 @@ import holdfast.session.Presence;
 import holdfast.session.limits.DiskBudget;
 import holdfast.session.limits.RateLimits;
 import holdfast.storage.Reads;
+import holdfast.util.ClusterTime;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -34,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -78,7 +78,7 @@ public final class WebhookPosts {
   private final NameCache names;
   private final DiskBudget diskBudget;
   private final Presence presence;
-  private final LongSupplier time;
+  private final ClusterTime time;
   private final String process;
 
   // Guarded by this object's lock.
@@ -166,7 +166,7 @@ public final class WebhookPosts {
   /// have received a response. A response is assumed to be lost if the server that handled the
   /// message has since restarted or become unreachable.
   private List<String> orphans(Webhook webhook, Digest content) {
-    long since = time.getAsLong() - RETRY_WINDOW_MS;
+    long since = time.millis() - RETRY_WINDOW_MS;
     if (webhook.used() < since) {
       return List.of();
     }
@@ -199,7 +199,7 @@ public final class WebhookPosts {
   /// earlier attempt, unless another retry is already using that id.
   private synchronized String begin(
       ClientConnection connection, Digest content, List<String> orphans) {
-    long now = time.getAsLong();
+    long now = time.millis();
     while (!attempts.isEmpty()
         && (attempts.size() >= ATTEMPTS_MAX
             || now - attempts.firstEntry().getValue().time() > RETRY_WINDOW_MS)) {

@@ -5,6 +5,7 @@ import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
 import holdfast.quota.RateLimiter;
 import holdfast.quota.TokenBucket;
+import holdfast.util.ClusterTime;
 import holdfast.util.LogThrottle;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class DiskBudget {
 
   private static final Logger log = LoggerFactory.getLogger(DiskBudget.class);
 
-  private final LongSupplier time;
+  private final ClusterTime time;
   private final LongSupplier diskFree;
   private final Shared guests =
       new Shared(
@@ -84,9 +85,8 @@ public final class DiskBudget {
   private record Shared(
       String who, String remedy, TokenBucket bucket, RateLimiter<Long> own, LogThrottle log) {}
 
-  /// @param time the cluster time, in ms since the epoch
   /// @param diskFree free bytes on the fullest disk of any server, or 0 if unknown
-  public DiskBudget(LongSupplier time, LongSupplier diskFree) {
+  public DiskBudget(ClusterTime time, LongSupplier diskFree) {
     this.time = time;
     this.diskFree = diskFree;
   }
@@ -170,7 +170,7 @@ public final class DiskBudget {
   /// have then already been charged at the later time, and checking them at an earlier time would
   /// make the budget look used up.
   private long nowNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(Math.max(time.getAsLong(), countedMs));
+    return TimeUnit.MILLISECONDS.toNanos(Math.max(time.millis(), countedMs));
   }
 
   private void rejectIfWaiting(Shared shared, long waitMs) throws RequestRejectedException {

@@ -1,5 +1,6 @@
 package holdfast.storage.index;
 
+import holdfast.util.MonotonicClock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -43,7 +44,7 @@ final class BackgroundThrottle {
   private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final LongSupplier rowCounter;
-  private final LongSupplier nanoTime;
+  private final MonotonicClock monotonic;
   private final LongConsumer sleep;
   private int factor = IDLE_FACTOR;
   private long rows;
@@ -51,34 +52,33 @@ final class BackgroundThrottle {
   private long sliceStartNanos;
 
   /// @param rowCounter a counter that increases by one with each new row
-  /// @param nanoTime the clock
   /// @param sleep sleeps for the given number of nanoseconds
-  BackgroundThrottle(LongSupplier rowCounter, LongSupplier nanoTime, LongConsumer sleep) {
+  BackgroundThrottle(LongSupplier rowCounter, MonotonicClock monotonic, LongConsumer sleep) {
     this.rowCounter = rowCounter;
-    this.nanoTime = nanoTime;
+    this.monotonic = monotonic;
     this.sleep = sleep;
     rows = rowCounter.getAsLong();
-    sampledAtNanos = nanoTime.getAsLong();
+    sampledAtNanos = monotonic.nanos();
     sliceStartNanos = sampledAtNanos;
   }
 
   /// Begins a time slice now. Any time before this call does not count as work, so it does not
   /// lengthen the next pause.
   void begin() {
-    sliceStartNanos = nanoTime.getAsLong();
+    sliceStartNanos = monotonic.nanos();
   }
 
   /// Pauses if the time slice is used up. Call it wherever the work can be interrupted.
   void pauseIfDue() {
-    if (nanoTime.getAsLong() - sliceStartNanos >= SLICE_NANOS) {
+    if (monotonic.nanos() - sliceStartNanos >= SLICE_NANOS) {
       sleep.accept(pauseNanos());
-      sliceStartNanos = nanoTime.getAsLong();
+      sliceStartNanos = monotonic.nanos();
     }
   }
 
   /// Returns how long to pause after the time slice that has just ended.
   long pauseNanos() {
-    long now = nanoTime.getAsLong();
+    long now = monotonic.nanos();
     if (now - sampledAtNanos >= SAMPLE_INTERVAL_NANOS) {
       sampleRate(now);
     }

@@ -8,6 +8,7 @@ import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.Threads;
 import holdfast.util.LogThrottle;
+import holdfast.util.MonotonicClock;
 import holdfast.util.ProcessEnd;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -80,7 +81,7 @@ public final class SearchIndexer implements AutoCloseable {
   public SearchIndexer(Sqlite main, SearchFile index, LongSupplier newestId) {
     this.main = main;
     this.index = index;
-    throttle = new BackgroundThrottle(newestId, System::nanoTime, LockSupport::parkNanos);
+    throttle = new BackgroundThrottle(newestId, MonotonicClock.SYSTEM, LockSupport::parkNanos);
     thread = ProcessEnd.criticalThread("search-index").daemon().unstarted(this::run);
   }
 

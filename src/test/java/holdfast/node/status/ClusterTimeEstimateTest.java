@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-final class ClusterTimeTest {
+final class ClusterTimeEstimateTest {
   private long nanos;
-  private final ClusterTime time = new ClusterTime(1_000, () -> nanos);
+  private final ClusterTimeEstimate time = new ClusterTimeEstimate(1_000, () -> nanos);
 
   private void pass(long ms) {
     nanos += TimeUnit.MILLISECONDS.toNanos(ms);

@@ -1,29 +1,29 @@
 package holdfast.node.status;
 
+import holdfast.util.MonotonicClock;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /// This server's estimate of the cluster time. It starts from the time that the primary last
 /// reported, or from the timestamp of the last applied command if that is later. The time elapsed
 /// since then is added, so the estimate advances even without writes. Written by the replica
 /// thread; readable from any thread.
-final class ClusterTime {
-  private final LongSupplier nanoTime;
+final class ClusterTimeEstimate {
+  private final MonotonicClock monotonic;
   private volatile Reading last;
 
   /// The time was `ms` when `System.nanoTime` was `nanos`.
   private record Reading(long ms, long nanos) {}
 
   /// @param appliedMs time of the last applied command, ms since the epoch
-  ClusterTime(long appliedMs, LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
-    this.last = new Reading(appliedMs, nanoTime.getAsLong());
+  ClusterTimeEstimate(long appliedMs, MonotonicClock monotonic) {
+    this.monotonic = monotonic;
+    this.last = new Reading(appliedMs, monotonic.nanos());
   }
 
   /// Returns the time in milliseconds since the epoch.
   long now() {
     Reading reading = last;
-    return reading.ms() + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - reading.nanos());
+    return reading.ms() + TimeUnit.NANOSECONDS.toMillis(monotonic.nanos() - reading.nanos());
   }
 
   void onApplied(long ms) {
@@ -36,6 +36,6 @@ final class ClusterTime {
   /// result. That happens because the estimate always advances at normal speed, whereas the primary
   /// slows the cluster time down while it is ahead of the servers' wall clocks.
   void onReported(long ms) {
-    last = new Reading(ms, nanoTime.getAsLong());
+    last = new Reading(ms, monotonic.nanos());
   }
 }
