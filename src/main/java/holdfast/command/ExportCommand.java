@@ -1,6 +1,6 @@
 package holdfast.command;
 
-import holdfast.migration.MattermostWriter;
+import holdfast.importexport.MattermostWriter;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.io.PrintWriter;

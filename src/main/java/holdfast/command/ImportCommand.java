@@ -2,9 +2,9 @@ package holdfast.command;
 
 import holdfast.chat.model.ChatLimits;
 import holdfast.console.TerminalWriter;
-import holdfast.migration.Cluster;
-import holdfast.migration.ImportException;
-import holdfast.migration.Importer;
+import holdfast.importexport.Cluster;
+import holdfast.importexport.ImportException;
+import holdfast.importexport.Importer;
 import holdfast.operate.OperatorClient;
 import holdfast.util.StandardOutput;
 import java.io.IOException;

@@ -31,6 +31,7 @@ import holdfast.storage.chat.ListReads.InviteCodeRow;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.ProfileRow;
 import holdfast.storage.chat.ListReads.RoomRow;
+import holdfast.storage.chat.MainViewReads;
 import holdfast.storage.chat.MentionReads;
 import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.MissedEventsScan;
@@ -39,7 +40,6 @@ import holdfast.storage.chat.PushReads;
 import holdfast.storage.chat.SearchReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.chat.ThreadReads;
-import holdfast.storage.chat.TimelineReads;
 import holdfast.storage.chat.VerifiedMessages;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexRows;
@@ -417,7 +417,7 @@ public final class Reads {
   /// Returns a page of messages like `history`. In a room, thread replies are omitted unless they
   /// were also broadcast to the room. A call scans a limited number of messages, so a page may be
   /// short or empty and still have `more`.
-  public ConversationReads.TimelinePage timeline(
+  public ConversationReads.MainViewPage mainView(
       long account,
       ConversationId conversation,
       OptionalLong before,
@@ -425,10 +425,10 @@ public final class Reads {
       int limit) {
     Check.that(
         before.isEmpty() || after.isEmpty(),
-        "a timeline query must not specify both `before` and `after`");
+        "a main view query must not specify both `before` and `after`");
     checkLimit(limit);
     return indexed((main, rows) ->
-        new ConversationReads(main, rows).timeline(account, conversation, before, after, limit));
+        new ConversationReads(main, rows).mainView(account, conversation, before, after, limit));
   }
 
   /// Returns a page of the thread that contains the message `seq`, or empty if there is no such
@@ -515,13 +515,13 @@ public final class Reads {
   }
 
   /// Returns the conversations of `account`. If `filter` is present, each row's last message and
-  /// unread messages are taken from the conversation's main view (see `TimelineReads`). The page
+  /// unread messages are taken from the conversation's main view (see `MainViewReads`). The page
   /// may then be shorter than `limit`.
   public Page<ConversationRow> conversations(
       long account,
       Optional<ConversationId> after,
       int limit,
-      Optional<TimelineReads.Filter> filter) {
+      Optional<MainViewReads.Filter> filter) {
     checkLimit(limit);
     return indexed((main, rows) ->
         new ConversationReads(main, rows).conversations(account, after, limit, filter));

@@ -13,7 +13,7 @@ import holdfast.chat.SearchQuery;
 import holdfast.chat.SearchWords;
 import holdfast.gateway.irc.IrcLineFuzzing;
 import holdfast.gateway.web.WebhookPost;
-import holdfast.migration.ImportFuzzing;
+import holdfast.importexport.ImportFuzzing;
 import holdfast.service.files.ImageHeaderFuzzing;
 import holdfast.service.webhook.format.WebhookBody;
 import holdfast.service.webhook.format.WebhookHeaders;

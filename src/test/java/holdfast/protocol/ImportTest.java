@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import holdfast.chat.model.ChatLimits;
 import holdfast.command.HoldfastCommand;
-import holdfast.migration.Cluster;
-import holdfast.migration.Importer;
+import holdfast.importexport.Cluster;
+import holdfast.importexport.Importer;
 import holdfast.operate.OperatorClient;
 import holdfast.protocol.TestServers.TestUser;
 import holdfast.tools.GeneratedExport;
@@ -44,7 +44,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Tests `import` and `export` against in-process servers.
 final class ImportTest {
-  private static final Path INPUTS = Path.of("src/test/resources/holdfast/migration");
+  private static final Path INPUTS = Path.of("src/test/resources/holdfast/importexport");
   private static final String LINEARIZABLE = "'read':'linearizable'";
 
   @TempDir private Path tempDir;

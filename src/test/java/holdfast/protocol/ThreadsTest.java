@@ -154,12 +154,12 @@ final class ThreadsTest {
     assertEquals(List.of(3, 6), seqs(cat.read("REPLIES", at(1, ",'after':0"))));
   }
 
-  private JsonNode timelineOf(Member reader) throws IOException {
+  private JsonNode mainViewOf(Member reader) throws IOException {
     return reader.read("CONVERSATIONS", "{'timeline':true}").at("/conversations/0");
   }
 
   @Test
-  void timelineIncludesOnlyBroadcastReplies() throws IOException {
+  void mainViewIncludesOnlyBroadcastReplies() throws IOException {
     say(ann, "question");
     assertFalse(reply(bob, 1, "answer").has("broadcast"));
     assertTrue(say(bob, "for all", ",'reply_to':1,'broadcast':true").path("broadcast").asBoolean());
@@ -172,7 +172,7 @@ final class ThreadsTest {
     JsonNode thread = cat.read("REPLIES", at(1, ""));
     assertEquals(List.of(2, 3, 4), seqs(thread));
     assertTrue(thread.path("can_broadcast").asBoolean());
-    JsonNode conversation = timelineOf(cat);
+    JsonNode conversation = mainViewOf(cat);
     assertEquals("[1,3]", conversation.path("unread_seqs").toString());
     assertEquals(3, conversation.at("/last/seq").asInt());
     assertEquals(4, conversation.path("unread").asInt());
@@ -186,15 +186,15 @@ final class ThreadsTest {
     try (RawClient phone = servers.as(cat.user, ServerRole.PRIMARY)) {
       cat.ok("SET_PREFERENCE", "{'name':'ignore','value':'nobody  %s'}".formatted(bob.name()));
       assertEquals("ignore", phone.ownChange().at("/payload/name").asString());
-      assertEquals("[1,3]", timelineOf(cat).path("unread_seqs").toString());
+      assertEquals("[1,3]", mainViewOf(cat).path("unread_seqs").toString());
       cat.ok("MARK_SEEN", "{'conversation':'%s','seqs':[2]}".formatted(room));
       assertEquals(room, phone.ownChange().at("/payload/conversation").asString());
     }
     cat.ok("MARK_READ", at(3, ""));
     cat.ok("SET_PREFERENCE", "{'name':'unread.@%s','value':'-1'}".formatted(ann.name()));
-    assertEquals("[]", timelineOf(cat).path("unread_seqs").toString());
+    assertEquals("[]", mainViewOf(cat).path("unread_seqs").toString());
     cat.ok("SET_PREFERENCE", "{'name':'unread.%s','value':'2'}".formatted(room));
-    assertEquals("[3]", timelineOf(cat).path("unread_seqs").toString());
+    assertEquals("[3]", mainViewOf(cat).path("unread_seqs").toString());
   }
 
   @Test

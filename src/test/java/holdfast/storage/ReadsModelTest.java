@@ -18,11 +18,11 @@ import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ListReads.BanRow;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.RoomRow;
+import holdfast.storage.chat.MainViewReads;
 import holdfast.storage.chat.MentionReads.MentionPage;
 import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
-import holdfast.storage.chat.TimelineReads;
 import holdfast.util.Cases;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -169,7 +169,7 @@ final class ReadsModelTest {
           model.conversationsOf(account),
           pages(after -> reads.conversations(account, after, limit), ConversationRow::conversation),
           where);
-      checkTimelines(account, limit);
+      checkMainViews(account, limit);
       for (String pattern : List.of("*", "#r*", "#?1", "#[r]*", "#general")) {
         assertEquals(
             model.rooms(account, pattern),
@@ -187,14 +187,14 @@ final class ReadsModelTest {
     model.readers().forEach(account -> checkMentions(account, random.nextBoolean()));
   }
 
-  private void checkTimelines(long account, int limit) {
+  private void checkMainViews(long account, int limit) {
     Reads reads = fixture.reads();
     long ignored = model.readers().getFirst();
-    var filter = Optional.of(new TimelineReads.Filter(Set.of(ignored), Map.of()));
+    var filter = Optional.of(new MainViewReads.Filter(Set.of(ignored), Map.of()));
     OptionalLong none = OptionalLong.empty();
     for (ConversationRow row :
         reads.conversations(account, Optional.empty(), 200, filter).items()) {
-      List<Message> all = model.timeline(account, row.conversation());
+      List<Message> all = model.mainView(account, row.conversation());
       List<Message> drawn = all.stream().filter(m -> m.sender() != ignored).toList();
       assertEquals(drawn.reversed().stream().findFirst(), row.last(), where);
       assertEquals(
@@ -205,9 +205,9 @@ final class ReadsModelTest {
           row.unreadSeqs().orElseThrow(),
           where);
       Page<ShownMessage> first =
-          reads.timeline(account, row.conversation(), none, OptionalLong.of(0), limit).messages();
+          reads.mainView(account, row.conversation(), none, OptionalLong.of(0), limit).messages();
       Page<ShownMessage> last =
-          reads.timeline(account, row.conversation(), none, none, limit).messages();
+          reads.mainView(account, row.conversation(), none, none, limit).messages();
       int count = Math.min(limit, all.size());
       assertEquals(
           all.subList(0, count), first.items().stream().map(ShownMessage::message).toList(), where);

@@ -64,11 +64,11 @@ class TidyTest {
               row("client", "api wire transport"),
               row("console", "client api wire"),
               row("operate", "config api wire replication storage server transport client"),
-              row("migration", "chat api config storage service client operate"),
+              row("importexport", "chat api config storage service client operate"),
               row("demo", "config operate client api wire replication"),
               row(
                   "command",
-                  "config chat replication api wire storage transport server client console operate demo node migration")));
+                  "config chat replication api wire storage transport server client console operate demo node importexport")));
 
   private static Map.Entry<String, Set<String>> row(String name, String imports) {
     return Map.entry(name, Set.of(imports.split(" ", -1)));

@@ -422,7 +422,7 @@ class ClientCodecTest {
             List.of(new OkPayload.Mention("#r", broadcast(), false, true)), none(), false, 0),
         new OkPayload.History(List.of(), true, Optional.of(7L)),
         new OkPayload.Unreached(List.of(new OkPayload.UnreachedAccount("bob", "disabled"))),
-        new OkPayload.Conversations(List.of(timeline()), false, Optional.empty()),
+        new OkPayload.Conversations(List.of(mainView()), false, Optional.empty()),
         new OkPayload.Mentions(
             List.of(new OkPayload.Mention("#r", reply, true, false)),
             Optional.of("s1.7"),
@@ -430,7 +430,7 @@ class ClientCodecTest {
             1));
   }
 
-  private static OkPayload.Conversation timeline() {
+  private static OkPayload.Conversation mainView() {
     return new OkPayload.Conversation(
         "#r",
         4,

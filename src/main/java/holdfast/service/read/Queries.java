@@ -30,19 +30,19 @@ import holdfast.session.NameCache;
 import holdfast.session.Presence;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
+import holdfast.storage.chat.ConversationReads.MainViewPage;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
-import holdfast.storage.chat.ConversationReads.TimelinePage;
 import holdfast.storage.chat.ListReads.BanRow;
 import holdfast.storage.chat.ListReads.InviteCodeRow;
 import holdfast.storage.chat.ListReads.MemberRow;
 import holdfast.storage.chat.ListReads.ProfileRow;
 import holdfast.storage.chat.ListReads.RoomRow;
+import holdfast.storage.chat.MainViewReads;
 import holdfast.storage.chat.MentionReads.MentionPage;
 import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.chat.ThreadReads.ThreadPage;
-import holdfast.storage.chat.TimelineReads;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -149,7 +149,7 @@ public final class Queries {
     return new OkPayload.Conversations(rows, page.more(), invited);
   }
 
-  private TimelineReads.Filter filterOf(Login login) {
+  private MainViewReads.Filter filterOf(Login login) {
     Map<String, String> preferences = reads.preferences(login.account());
     Set<Long> ignored = new HashSet<>();
     UnreadPreferences.ignored(preferences).stream()
@@ -159,7 +159,7 @@ public final class Queries {
     UnreadPreferences.marks(preferences)
         .forEach(
             (name, seq) -> findConversation(name, login).ifPresent(found -> marks.put(found, seq)));
-    return new TimelineReads.Filter(ignored, marks);
+    return new MainViewReads.Filter(ignored, marks);
   }
 
   private Optional<ConversationId> findConversation(String name, Login login) {
@@ -218,10 +218,10 @@ public final class Queries {
     ConversationId conversation = names.conversation(request.conversation(), login);
     OptionalLong before = toOptionalLong(request.before());
     OptionalLong after = toOptionalLong(request.after());
-    TimelinePage page =
+    MainViewPage page =
         request.timeline()
-            ? reads.timeline(login.account(), conversation, before, after, request.limit())
-            : new TimelinePage(
+            ? reads.mainView(login.account(), conversation, before, after, request.limit())
+            : new MainViewPage(
                 reads.history(login.account(), conversation, before, after, request.limit()),
                 Optional.empty());
     names.requireParty(conversation, request.conversation(), login);

@@ -21,8 +21,8 @@ import java.util.stream.LongStream;
 /// time proportional to the number of conversations that the account has.
 public final class ConversationReads {
   /// The limit on the work of finding the last and unread messages for one page of conversations,
-  /// in the cost units of `TimelineReads`. The page ends early once the limit is exceeded.
-  private static final int PAGE_COST_MAX = 10 * TimelineReads.COST_MAX;
+  /// in the cost units of `MainViewReads`. The page ends early once the limit is exceeded.
+  private static final int PAGE_COST_MAX = 10 * MainViewReads.COST_MAX;
 
   private final Sqlite main;
   private final ChatRows rows;
@@ -139,8 +139,8 @@ public final class ConversationReads {
         !found.isEmpty() && (seqs.more() || page.more()));
   }
 
-  /// See `Reads.timeline`.
-  public TimelinePage timeline(
+  /// See `Reads.mainView`.
+  public MainViewPage mainView(
       long account,
       ConversationId conversation,
       OptionalLong before,
@@ -152,23 +152,23 @@ public final class ConversationReads {
         forward
             ? Math.clamp(after.getAsLong(), 0, last) + 1
             : Math.clamp(before.orElse(last + 1), 1, last + 1) - 1;
-    TimelineReads.Slice slice =
-        new TimelineReads(main, index, account).slice(conversation, from, forward, limit);
+    MainViewReads.Slice slice =
+        new MainViewReads(main, index, account).slice(conversation, from, forward, limit);
     List<Long> seqs = slice.seqs().items();
     Page<Message> page = stored(conversation, seqs);
     List<Message> found = page.items();
     boolean more = slice.seqs().more() || page.more();
-    return new TimelinePage(
+    return new MainViewPage(
         new Page<>(threads.shown(forward ? found : found.reversed()), more),
         more && found.isEmpty()
             ? Optional.of(seqs.isEmpty() ? slice.end() : seqs.getLast())
             : Optional.empty());
   }
 
-  /// A page of a conversation's main view (see `TimelineReads`).
+  /// A page of a conversation's main view (see `MainViewReads`).
   ///
   /// @param next the seq from which to continue; present only if the page is empty and has `more`
-  public record TimelinePage(Page<ShownMessage> messages, Optional<Long> next) {}
+  public record MainViewPage(Page<ShownMessage> messages, Optional<Long> next) {}
 
   /// Returns the messages with these seqs, until their texts exceed `Page.TEXTS_MAX`. The seqs must
   /// exist, and be sorted in either direction.
@@ -214,8 +214,8 @@ public final class ConversationReads {
       long account,
       Optional<ConversationId> after,
       int limit,
-      Optional<TimelineReads.Filter> filter) {
-    TimelineReads timelines = new TimelineReads(main, index, account);
+      Optional<MainViewReads.Filter> filter) {
+    MainViewReads mainViews = new MainViewReads(main, index, account);
     List<Entry> entries = entries(account);
     entries.sort(Comparator.comparingLong(Entry::sortKey).reversed());
     int begin = after.isPresent() ? indexAfter(entries, after.get()) : 0;
@@ -223,13 +223,13 @@ public final class ConversationReads {
     List<ConversationRow> found = new ArrayList<>();
     int characters = 0;
     for (Entry entry : entries.subList(begin, Math.min(entries.size(), begin + limit))) {
-      if (characters > Page.TEXTS_MAX || timelines.cost() > PAGE_COST_MAX) {
+      if (characters > Page.TEXTS_MAX || mainViews.cost() > PAGE_COST_MAX) {
         break;
       }
-      Optional<TimelineReads.Tail> tail =
+      Optional<MainViewReads.Tail> tail =
           filter.map(
-              one -> timelines.tail(entry.conversation(), entry.lastSeq(), entry.readSeq(), one));
-      ConversationRow row = rowOf(account, entry, hides, tail, timelines);
+              one -> mainViews.tail(entry.conversation(), entry.lastSeq(), entry.readSeq(), one));
+      ConversationRow row = rowOf(account, entry, hides, tail, mainViews);
       characters += row.last().map(last -> last.text().length()).orElse(0);
       found.add(row);
     }
@@ -240,8 +240,8 @@ public final class ConversationReads {
       long account,
       Entry entry,
       boolean hides,
-      Optional<TimelineReads.Tail> tail,
-      TimelineReads timelines) {
+      Optional<MainViewReads.Tail> tail,
+      MainViewReads mainViews) {
     ConversationId conversation = entry.conversation();
     Optional<Message> last = Optional.empty();
     if (tail.isPresent()) {
@@ -259,7 +259,7 @@ public final class ConversationReads {
     }
     long mentions =
         conversation.isRoom() && entry.unread() > 0
-            ? timelines.mentionsAfter(conversation, entry.readSeq())
+            ? mainViews.mentionsAfter(conversation, entry.readSeq())
             : 0;
     Optional<Long> peerRead =
         conversation.isRoom()
@@ -274,8 +274,8 @@ public final class ConversationReads {
         peerRead,
         mentions,
         last,
-        tail.map(TimelineReads.Tail::unread),
-        tail.flatMap(TimelineReads.Tail::unsearched));
+        tail.map(MainViewReads.Tail::unread),
+        tail.flatMap(MainViewReads.Tail::unsearched));
   }
 
   /// Returns the position in `entries` just past the conversation given as `after`. If the account
@@ -413,7 +413,7 @@ public final class ConversationReads {
   /// @param readSeq the account's read position, at most `lastSeq`
   /// @param peerReadSeq the other account's read position; empty for a room
   /// @param mentions the number of unread room messages that mention the account, up to a limit
-  /// @param last the newest message that the account has not hidden. If a `TimelineReads.Filter`
+  /// @param last the newest message that the account has not hidden. If a `MainViewReads.Filter`
   ///   was given, only the conversation's main view is considered
   /// @param unreadSeqs if a filter was given, the newest unread messages in the main view, in
   ///   ascending order

@@ -7,7 +7,7 @@ import java.util.List;
 
 /// Finds the accounts that should get a push notification for new messages. Only accounts with a
 /// push subscription are notified. They are notified of direct messages and mentions. An account
-/// can also opt in to notifications for every message in a room's main view (see `TimelineReads`).
+/// can also opt in to notifications for every message in a room's main view (see `MainViewReads`).
 public final class PushReads {
   /// The maximum number of messages scanned per call.
   private static final int SLICE_MESSAGES_MAX = 1_000;

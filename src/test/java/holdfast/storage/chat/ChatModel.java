@@ -240,7 +240,7 @@ public final class ChatModel {
 
   /// Returns the messages of a conversation. In a room, it omits replies unless they are
   /// broadcasts.
-  public List<Message> timeline(long account, ConversationId conversation) {
+  public List<Message> mainView(long account, ConversationId conversation) {
     return shownTo(account, conversation).stream()
         .filter(m -> !conversation.isRoom() || m.replyTo().isEmpty() || m.broadcast())
         .toList();

@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import holdfast.chat.model.StoredFile;
 import holdfast.util.EnvironmentProxy;

@@ -10,8 +10,8 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
-import holdfast.storage.chat.ConversationReads.TimelinePage;
-import holdfast.storage.chat.TimelineReads;
+import holdfast.storage.chat.ConversationReads.MainViewPage;
+import holdfast.storage.chat.MainViewReads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The limit on the replies that one read of a timeline skips. `ReadsModelTest` covers the rest.
-final class TimelineReadsTest {
+/// The limit on the replies that one read of a main view skips. `ReadsModelTest` covers the rest.
+final class MainViewReadsTest {
   private static final long ALICE = 1;
   private static final ConversationId ROOM = ConversationId.room(2);
   private static final long ROOT = 3;
@@ -46,11 +46,11 @@ final class TimelineReadsTest {
     }
   }
 
-  private static TimelinePage page(StoreFixture fixture, OptionalLong before) {
-    return fixture.reads().timeline(ALICE, ROOM, before, OptionalLong.empty(), 50);
+  private static MainViewPage page(StoreFixture fixture, OptionalLong before) {
+    return fixture.reads().mainView(ALICE, ROOM, before, OptionalLong.empty(), 50);
   }
 
-  private static List<Long> seqs(TimelinePage page) {
+  private static List<Long> seqs(MainViewPage page) {
     return page.messages().items().stream().map(shown -> shown.message().seq()).toList();
   }
 
@@ -65,14 +65,14 @@ final class TimelineReadsTest {
       assertEquals(List.of(1L), seqs(page(fixture, OptionalLong.empty())));
 
       reply(fixture, 17_000);
-      TimelinePage first = page(fixture, OptionalLong.empty());
+      MainViewPage first = page(fixture, OptionalLong.empty());
       assertEquals(List.of(), seqs(first));
       assertTrue(first.messages().more());
-      TimelinePage second = page(fixture, OptionalLong.of(first.next().orElseThrow()));
+      MainViewPage second = page(fixture, OptionalLong.of(first.next().orElseThrow()));
       assertEquals(List.of(1L), seqs(second));
       assertFalse(second.messages().more());
 
-      var marked = Optional.of(new TimelineReads.Filter(Set.of(), Map.of(ROOM, 1L)));
+      var marked = Optional.of(new MainViewReads.Filter(Set.of(), Map.of(ROOM, 1L)));
       ConversationRow row =
           fixture.reads().conversations(ALICE, Optional.empty(), 1, marked).items().getFirst();
       assertEquals(Optional.of(List.of()), row.unreadSeqs());

@@ -1,14 +1,14 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ImportAdmin;
 import holdfast.api.ImportAdmin.ImportedMessage;
 import holdfast.api.ImportAdmin.ImportedReaction;
-import holdfast.migration.ExportFiles.Fault;
-import holdfast.migration.Workspace.FileRef;
-import holdfast.migration.Workspace.Flag;
-import holdfast.migration.Workspace.Post;
-import holdfast.migration.Workspace.Reaction;
+import holdfast.importexport.ExportFiles.Fault;
+import holdfast.importexport.Workspace.FileRef;
+import holdfast.importexport.Workspace.Flag;
+import holdfast.importexport.Workspace.Post;
+import holdfast.importexport.Workspace.Reaction;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

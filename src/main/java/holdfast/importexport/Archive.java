@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import holdfast.util.IsolatedJsonFactory;
 import java.io.Closeable;

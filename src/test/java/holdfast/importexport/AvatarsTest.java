@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

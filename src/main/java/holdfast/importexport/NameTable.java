@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import holdfast.api.NameSyntax;
 import holdfast.util.OwnerOnly;

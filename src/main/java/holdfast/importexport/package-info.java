@@ -4,4 +4,4 @@
 /// A reader turns an `Archive` into a `Workspace`. `EarlierImports` detects earlier imports of that
 /// workspace, `ImportPlan` assigns the names in the cluster, and `Importer` writes the data.
 /// `MattermostWriter` exports a backup.
-package holdfast.migration;
+package holdfast.importexport;

@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

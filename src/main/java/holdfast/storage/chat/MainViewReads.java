@@ -14,13 +14,12 @@ import java.util.Set;
 import java.util.stream.LongStream;
 
 /// Finds the seqs of the messages in a conversation's *main view*, as one account sees it. In a
-/// room, the main view omits thread replies unless they were also broadcast to the room. The code
-/// calls this view a timeline; it is unrelated to the timelines of replication. All queries run in
-/// one read transaction.
+/// room, the main view omits thread replies unless they were also broadcast to the room. Clients
+/// request this view with the field `timeline`. All queries run in one read transaction.
 ///
 /// A search may have to skip any number of consecutive replies, so each search has a cost limit.
 /// Looking up one seq in the indexes costs 1.
-public final class TimelineReads {
+public final class MainViewReads {
   /// The cost at which a search in one conversation stops, which corresponds to about 10 ms.
   static final int COST_MAX = 20_000;
 
@@ -66,7 +65,7 @@ public final class TimelineReads {
 
   private record Row(long seq, long sender, boolean deleted) {}
 
-  TimelineReads(Sqlite main, IndexRows index, long account) {
+  MainViewReads(Sqlite main, IndexRows index, long account) {
     this.main = main;
     this.index = index;
     this.account = account;

@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;

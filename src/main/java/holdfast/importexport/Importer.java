@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import static holdfast.api.RequestHeader.PLAIN;
 
@@ -10,9 +10,9 @@ import holdfast.api.OkPayload.Tally;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.StoredFile;
 import holdfast.chat.model.Webhook;
-import holdfast.migration.ExportFiles.Fault;
-import holdfast.migration.ImportPlan.Conversation;
-import holdfast.migration.Workspace.FileRef;
+import holdfast.importexport.ExportFiles.Fault;
+import holdfast.importexport.ImportPlan.Conversation;
+import holdfast.importexport.Workspace.FileRef;
 import holdfast.util.OwnerOnly;
 import java.io.Closeable;
 import java.io.IOException;

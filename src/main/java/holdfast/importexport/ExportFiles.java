@@ -1,7 +1,7 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import holdfast.chat.model.StoredFile;
-import holdfast.migration.Workspace.FileRef;
+import holdfast.importexport.Workspace.FileRef;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.io.InputStream;

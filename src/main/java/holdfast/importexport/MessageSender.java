@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import static holdfast.api.RequestHeader.PLAIN;
 
@@ -8,7 +8,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.ImportItem;
 import holdfast.client.ChatException;
 import holdfast.client.ResumableUpload;
-import holdfast.migration.Workspace.FileRef;
+import holdfast.importexport.Workspace.FileRef;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
-package holdfast.migration;
+package holdfast.importexport;
 
-import static holdfast.migration.NameTable.PERSON;
-import static holdfast.migration.NameTable.ROOM;
+import static holdfast.importexport.NameTable.PERSON;
+import static holdfast.importexport.NameTable.ROOM;
 
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload.ImportItem;
-import holdfast.migration.Workspace.Channel;
-import holdfast.migration.Workspace.Person;
+import holdfast.importexport.Workspace.Channel;
+import holdfast.importexport.Workspace.Person;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

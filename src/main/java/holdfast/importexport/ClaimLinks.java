@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import static holdfast.api.RequestHeader.PLAIN;
 

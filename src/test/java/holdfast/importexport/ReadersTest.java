@@ -1,12 +1,12 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.migration.Workspace.Access;
-import holdfast.migration.Workspace.Post;
+import holdfast.importexport.Workspace.Access;
+import holdfast.importexport.Workspace.Post;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

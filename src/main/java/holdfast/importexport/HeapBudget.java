@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 /// Keeps an import within the heap, so that a huge or hostile export causes an error message
 /// instead of an `OutOfMemoryError`. Before callers keep an object in memory, they charge its size

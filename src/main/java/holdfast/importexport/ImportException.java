@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import com.google.errorprone.annotations.FormatMethod;
 import java.io.IOException;

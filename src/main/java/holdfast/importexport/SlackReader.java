@@ -1,18 +1,18 @@
-package holdfast.migration;
+package holdfast.importexport;
 
-import static holdfast.migration.Archive.first;
-import static holdfast.migration.Archive.is;
-import static holdfast.migration.Archive.text;
-import static holdfast.migration.Workspace.shortKey;
+import static holdfast.importexport.Archive.first;
+import static holdfast.importexport.Archive.is;
+import static holdfast.importexport.Archive.text;
+import static holdfast.importexport.Workspace.shortKey;
 
-import holdfast.migration.Workspace.Access;
-import holdfast.migration.Workspace.Channel;
-import holdfast.migration.Workspace.FileRef;
-import holdfast.migration.Workspace.Flag;
-import holdfast.migration.Workspace.Person;
-import holdfast.migration.Workspace.Post;
-import holdfast.migration.Workspace.Reaction;
-import holdfast.migration.Workspace.Status;
+import holdfast.importexport.Workspace.Access;
+import holdfast.importexport.Workspace.Channel;
+import holdfast.importexport.Workspace.FileRef;
+import holdfast.importexport.Workspace.Flag;
+import holdfast.importexport.Workspace.Person;
+import holdfast.importexport.Workspace.Post;
+import holdfast.importexport.Workspace.Reaction;
+import holdfast.importexport.Workspace.Status;
 import holdfast.service.webhook.format.SlackFormat;
 import java.io.IOException;
 import java.util.ArrayList;

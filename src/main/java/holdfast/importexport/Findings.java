@@ -1,4 +1,4 @@
-package holdfast.migration;
+package holdfast.importexport;
 
 import java.util.ArrayList;
 import java.util.List;
