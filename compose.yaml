@@ -13,7 +13,7 @@ x-server: &server
   depends_on:
     secret:
       condition: service_completed_successfully
-  # These are the settings of servers.properties; see docs/OPERATING.md.
+  # These are the settings of servers.properties; see docs/REFERENCE.md.
   environment:
     HOLDFAST_SERVER_1: holdfast-1:8091:8081
     HOLDFAST_SERVER_2: holdfast-2:8091:8081

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests single sign-on with a real Keycloak and Chromium: follows the recipe in docs/OPERATING.md, imports a team, claims an
+# Tests single sign-on with a real Keycloak and Chromium: follows the recipe in docs/SSO.md, imports a team, claims an
 # account through the provider, and requires single sign-on, while servers are killed. The steps are in KeycloakScenario.java.
 #   test-scripts/keycloak.sh
 # Needs chromium, and downloads Keycloak (180 MB) from Maven Central. Takes three minutes plus the build.

@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. They expect the servers in a job named "holdfast" (docs/OPERATING.md, Metrics and alerts).
+# Alert rules for Prometheus. They expect the servers in a job named "holdfast" (docs/OPERATING.md, Go live).
 groups:
   - name: holdfast
     rules:
@@ -10,7 +10,7 @@ groups:
           severity: critical
         annotations:
           summary: Nobody can write. Run `status`; it names the servers to start.
-          runbook: docs/OPERATING.md#no-primary
+          runbook: docs/REFERENCE.md#no-primary
 
       - alert: HoldfastNoFailureTolerated
         # Clusters of one or two servers never tolerate a failure.
@@ -22,7 +22,7 @@ groups:
           severity: warning
         annotations:
           summary: One more server failure would stop all writes or lose files. Run `status`, and start the servers that are down.
-          runbook: docs/OPERATING.md#when-something-is-wrong
+          runbook: docs/REFERENCE.md#when-something-is-wrong
 
       - alert: HoldfastMemberDown
         expr: min by (job, server) (holdfast_member_up and on (job, instance) holdfast_is_primary == 1) == 0
@@ -31,7 +31,7 @@ groups:
           severity: warning
         annotations:
           summary: Server {{ $labels.server }} is not responding to the primary. Start it; if its disk or machine is lost, replace it with `holdfast replace`.
-          runbook: docs/OPERATING.md#a-disk-is-lost
+          runbook: docs/REFERENCE.md#a-disk-is-lost
 
       - alert: HoldfastPrimaryChangesOften
         # A rolling restart of three servers causes up to three changes.
@@ -40,7 +40,7 @@ groups:
           severity: warning
         annotations:
           summary: The primary has changed {{ $value | printf "%.0f" }} times in 15 minutes. The servers' logs say why each election began; on a slow network raise `election.timeout`.
-          runbook: docs/OPERATING.md#when-something-is-wrong
+          runbook: docs/REFERENCE.md#when-something-is-wrong
 
       - alert: HoldfastDiskSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(holdfast_log_sync_seconds_bucket[5m]))) > 0.1
@@ -49,7 +49,7 @@ groups:
           severity: warning
         annotations:
           summary: The 99th percentile of fsync time on {{ $labels.instance }} is {{ $value | humanizeDuration }}. Find out what else uses the disk, or replace it.
-          runbook: docs/OPERATING.md#disks
+          runbook: docs/REFERENCE.md#disks
 
       - alert: HoldfastDiskFillsUp
         # Extrapolates from both the last hour and the last ten minutes, so that the alert resolves soon after space is
@@ -65,7 +65,7 @@ groups:
           severity: critical
         annotations:
           summary: The disk of {{ $labels.instance }} is nearly full, or will be within 4 hours. Free space or enlarge it; the server resumes automatically.
-          runbook: docs/OPERATING.md#disks
+          runbook: docs/REFERENCE.md#disks
 
       - alert: HoldfastCertificateEnds
         expr: holdfast_certificate_expiry_timestamp_seconds - time() < 20 * 86400
@@ -74,7 +74,7 @@ groups:
           severity: warning
         annotations:
           summary: The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. `status` says why it was not renewed. If `tls.certificate` names it, renew that file and `tls.key`; the server reloads them automatically.
-          runbook: docs/OPERATING.md#settings
+          runbook: docs/OPERATING.md#the-web-client
 
       - alert: HoldfastDatabasesDiffer
         expr: holdfast_databases_differing > 0
@@ -82,7 +82,7 @@ groups:
           severity: critical
         annotations:
           summary: The database of {{ $value }} server(s) differs from the primary's, because of disk corruption or a bug. Run `status`; it says which one, and whether it is being repaired.
-          runbook: docs/OPERATING.md#databases-differ
+          runbook: docs/REFERENCE.md#databases-differ
 
       - alert: HoldfastBackupOld
         # Applies only if `backup.dir` is set. One server makes the backup for the whole cluster.
@@ -103,4 +103,4 @@ groups:
           severity: warning
         annotations:
           summary: The cluster has reported a warning for an hour. Run `status`; it says what is wrong and what to do.
-          runbook: docs/OPERATING.md#when-something-is-wrong
+          runbook: docs/REFERENCE.md#when-something-is-wrong

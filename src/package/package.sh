@@ -17,9 +17,6 @@ MODULES_ADDED=jdk.charsets,jdk.management,jdk.unsupported,jdk.jcmd,jdk.jfr
 # The import converts avatars with java.desktop, but needs no windows, fonts or sound.
 FILES_UNUSED='**/libawt_xawt.*,**/libjawt.*,**/libsplashscreen.*,**/libfontmanager.*,**/libfreetype.*,**/libjsound.*'
 
-# The documents to include.
-PAGES="GUIDE OPERATING PROTOCOL DESIGN DECISIONS CHANGELOG"
-
 say() { printf '%s\n' "$*" >&2; }
 
 case $(uname -s) in
@@ -57,13 +54,14 @@ fi
 rm -f "$program/holdfast.aot.log"
 version=$("$program/holdfast" --version | cut -d ' ' -f 2)
 
-# Copies the documents to directory $1, replacing the script name in their commands with $2.
+# Copies the documents to directory $1, so that they link to each other there. Replaces the script name in their commands
+# with $2.
 copy_documents() {
   local page
   mkdir -p "$1"
   cp -R "$root/docs/deploy" "$root/docs/first-bot.py" "$1"
-  for page in $PAGES; do
-    sed "s,\./setup_distributed\.sh,$2,g" "$root/docs/$page.md" >"$1/$page.md"
+  for page in "$root"/docs/*.md "$root/SECURITY.md"; do
+    sed -E "s,\./setup_distributed\.sh,$2,g; s,\]\((docs/|\.\./),](,g" "$page" >"$1/${page##*/}"
   done
 }
 

@@ -68,7 +68,7 @@ tests:
           - exp_labels: {job: holdfast, severity: warning}
             exp_annotations:
               summary: One more server failure would stop all writes or lose files. Run `status`, and start the servers that are down.
-              runbook: docs/OPERATING.md#when-something-is-wrong
+              runbook: docs/REFERENCE.md#when-something-is-wrong
       - {alertname: HoldfastMemberDown, eval_time: 6m, exp_alerts: []}
       - alertname: HoldfastMemberDown
         eval_time: 11m
@@ -76,7 +76,7 @@ tests:
           - exp_labels: {job: holdfast, server: "3", severity: warning}
             exp_annotations:
               summary: Server 3 is not responding to the primary. Start it; if its disk or machine is lost, replace it with `holdfast replace`.
-              runbook: docs/OPERATING.md#a-disk-is-lost
+              runbook: docs/REFERENCE.md#a-disk-is-lost
 
   - name: a single server tolerates no failure, which is no news
     interval: 1m
@@ -109,7 +109,7 @@ tests:
           - exp_labels: {job: holdfast, instance: a, severity: warning}
             exp_annotations:
               summary: The 99th percentile of fsync time on a is 300ms. Find out what else uses the disk, or replace it.
-              runbook: docs/OPERATING.md#disks
+              runbook: docs/REFERENCE.md#disks
 
   - name: one disk is nearly full, the other will be within hours
     interval: 1m

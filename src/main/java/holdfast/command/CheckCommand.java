@@ -170,7 +170,9 @@ final class CheckCommand extends ConfiguredCommand {
         failures.isEmpty() && differences.isEmpty() && areRowsEqual && comparison.faults() == 0;
     String whole = skipped.isEmpty() ? "all servers" : "the servers that answered";
     printLine(
-        isHealthy ? whole + " are intact and equal" : "problems found; see docs/OPERATING.md");
+        isHealthy
+            ? whole + " are intact and equal"
+            : "problems found; see docs/REFERENCE.md#when-something-is-wrong");
     return isHealthy && skipped.isEmpty() ? 0 : ExitStatus.FAILED;
   }
 

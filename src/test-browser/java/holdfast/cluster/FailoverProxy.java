@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.util.List;
 
 /// One address for all servers: forwards each connection to the first port that accepts it, like
-/// the nginx configuration in OPERATING.md.
+/// the nginx configuration in REFERENCE.md.
 final class FailoverProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final List<Integer> targets;

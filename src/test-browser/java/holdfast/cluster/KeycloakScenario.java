@@ -73,12 +73,12 @@ final class KeycloakScenario {
     }
   }
 
-  /// Runs the commands of OPERATING.md and uses its settings, with only the two URLs replaced.
+  /// Runs the commands of SSO.md and uses its settings, with only the two URLs replaced.
   private void followTheRecipe(Keycloak keycloak) throws Exception {
-    String document = Files.readString(Path.of("docs/OPERATING.md"));
+    String document = Files.readString(Path.of("docs/SSO.md"));
     String[] blocks =
         document
-            .substring(document.indexOf("#### Keycloak"))
+            .substring(document.indexOf("## Keycloak"))
             .replace("https://login.example.org", keycloak.url())
             .replace("https://chat.example.org", webUrl)
             .split("```\n", -1);
@@ -178,7 +178,7 @@ final class KeycloakScenario {
     restart(primary);
   }
 
-  /// Follows the advice of OPERATING.md for a user who did not open her claim link.
+  /// Follows the advice of SSO.md for a user who did not open her claim link.
   private void repairASecondAccount() throws Exception {
     ChatPage second = open(webUrl);
     second.button(SIGN_IN).click();

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Generates the tables of settings in docs/OPERATING.md, and checks that every `--set` in a
+/// Generates the tables of settings in docs/REFERENCE.md, and checks that every `--set` in a
 /// document names an existing key.
 final class SettingsPageTest {
   private static final Pattern SET = Pattern.compile("--set ([a-z]+(?:\\.[a-z]+)+)=");
@@ -61,10 +61,10 @@ final class SettingsPageTest {
     assertTrue(rows.size() <= SETTINGS_MAX, "settings beside server.N");
     assertTrue(oidcRows.size() <= OIDC_SETTINGS_MAX, "settings of single sign-on");
     assertTrue(localRows.size() <= LOCAL_SETTINGS_MAX, "settings of one machine");
-    GeneratedTable.update("docs/OPERATING.md", "settings", rows);
-    GeneratedTable.update("docs/OPERATING.md", "rare settings", rareRows);
-    GeneratedTable.update("docs/OPERATING.md", "single sign-on", oidcRows);
-    GeneratedTable.update("docs/OPERATING.md", "local settings", localRows);
+    GeneratedTable.update("docs/REFERENCE.md", "settings", rows);
+    GeneratedTable.update("docs/REFERENCE.md", "rare settings", rareRows);
+    GeneratedTable.update("docs/SSO.md", "single sign-on", oidcRows);
+    GeneratedTable.update("docs/REFERENCE.md", "local settings", localRows);
   }
 
   @Test

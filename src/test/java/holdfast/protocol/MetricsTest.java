@@ -71,7 +71,7 @@ final class MetricsTest {
       HELP.matcher(metrics)
           .results()
           .forEach(help -> rows.add(List.of("`" + help.group(1) + "`", help.group(2))));
-      GeneratedTable.update("docs/OPERATING.md", "metrics", rows);
+      GeneratedTable.update("docs/REFERENCE.md", "metrics", rows);
       Set<String> declared = all(DECLARED, metrics);
       for (String file : new String[] {"alerts.yml", "grafana.json"}) {
         Set<String> named = all(NAMED, Files.readString(Path.of("docs/deploy", file)));

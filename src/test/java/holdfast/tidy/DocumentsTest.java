@@ -18,6 +18,8 @@ import org.junit.jupiter.api.Test;
 final class DocumentsTest {
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)]+)\\)");
 
+  private static final Pattern DOCUMENT = Pattern.compile("docs/[A-Z]+\\.md(#[a-z-]+)?");
+
   /// Matches a class of the project, optionally with a member.
   private static final Pattern CLASS =
       Pattern.compile("([A-Z][A-Za-z0-9]*[a-z][A-Za-z0-9]*)(\\..+)?");
@@ -35,6 +37,23 @@ final class DocumentsTest {
       for (String link : links(document)) {
         if (!link.matches("[a-z]+:.*") && !targetExists(document, link)) {
           broken.add(document.file() + ": " + link);
+        }
+      }
+    }
+    assertEquals(List.of(), broken);
+  }
+
+  @Test
+  void documentsNamedInMessagesAndCommentsExist() throws IOException {
+    Document readme = Document.of(Path.of("README.md"));
+    List<String> broken = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Matcher link = DOCUMENT.matcher(Files.readString(file));
+        while (link.find()) {
+          if (!targetExists(readme, link.group())) {
+            broken.add(file + ": " + link.group());
+          }
         }
       }
     }

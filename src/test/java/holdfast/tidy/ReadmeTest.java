@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 /// Checks that the commands named in the documents exist.
 final class ReadmeTest {
   private static final Pattern SETUP =
-      Pattern.compile("\\./setup_distributed\\.sh ([A-Za-z0-9-]+)");
+      Pattern.compile("(?:\\./setup_distributed\\.sh|sudo holdfast) ([A-Za-z0-9-]+)");
 
   private static final Set<String> SCRIPT_ONLY = Set.of("build", "package");
 
   @Test
-  void commandsOfSetupDistributedExist() {
+  void documentedCommandsExist() {
     Set<String> known = commands();
     List<String> unknown = new ArrayList<>();
     for (Document document : Document.all()) {

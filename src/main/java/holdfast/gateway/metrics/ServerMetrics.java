@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /// Exposes a server's metrics in Prometheus text format. Values are read from the server's
-/// components at each scrape. docs/OPERATING.md lists the metrics. Thread-safe.
+/// components at each scrape. docs/REFERENCE.md lists the metrics. Thread-safe.
 public final class ServerMetrics {
   private static final double MS_PER_SECOND = TimeUnit.SECONDS.toMillis(1);
 

@@ -126,7 +126,7 @@ public record PublicCertificate(Path certificate, Path key) {
     } catch (AccessDeniedException e) {
       throw new UnusableException(
           file
-              + " is not readable by the user that runs this server: give that user's group read access to the file and access to each parent directory (docs/OPERATING.md)");
+              + " is not readable by the user that runs this server: give that user's group read access to the file and access to each parent directory (docs/OPERATING.md#the-web-client)");
     } catch (IOException e) {
       throw new UnusableException(file + " cannot be read: " + e.getMessage());
     }

@@ -271,7 +271,7 @@ final class DirectorySeederTest {
   void documentedSqlQueriesWorkOnBackupsAndLiveDatabases() throws Exception {
     List<String> queries =
         Pattern.compile("sqlite3 .*\"(SELECT[^\"]+)\"")
-            .matcher(Files.readString(Path.of("docs/OPERATING.md")))
+            .matcher(Files.readString(Path.of("docs/REFERENCE.md")))
             .results()
             .map(match -> match.group(1))
             .toList();
