@@ -1,6 +1,7 @@
 package holdfast.client;
 
 import holdfast.api.ClientRequest;
+import holdfast.util.Backoff;
 import holdfast.util.Check;
 import java.time.Duration;
 
@@ -19,9 +20,7 @@ import java.time.Duration;
 ///   server do not all choose the same replacement.
 /// @param grace how long a search waits for a server that knows the primary. After that, the client
 ///   accepts any server that has responded.
-/// @param backoffMin the initial back-off before reconnecting to a server or retrying a rejected
-///   request; doubles each time
-/// @param backoffMax the maximum back-off
+/// @param backoff the delay before reconnecting to a server or retrying a rejected request
 /// @param stableAfter how long a connection must last for the back-off of its server to be reset
 /// @param searchNotice how long to search for a server before notifying the user
 /// @param requestTimeout how long a request is retried before it fails
@@ -34,8 +33,7 @@ public record ClientTimeouts(
     Duration connectTimeout,
     Duration stagger,
     Duration grace,
-    Duration backoffMin,
-    Duration backoffMax,
+    Backoff backoff,
     Duration stableAfter,
     Duration searchNotice,
     Duration requestTimeout) {
@@ -44,7 +42,7 @@ public record ClientTimeouts(
   /// server closes the connection if it receives nothing for that long.
   private static final int PINGS_LOST_MAX = 4;
 
-  /// The length of [#primaryPoll], as a multiple of `backoffMax`.
+  /// The length of [#primaryPoll], as a multiple of the longest back-off.
   private static final int PRIMARY_POLL_BACKOFFS = 3;
 
   /// Timeouts for servers with default settings.
@@ -60,15 +58,12 @@ public record ClientTimeouts(
           /* connectTimeout= */ Duration.ofMillis(2_900),
           /* stagger= */ Duration.ofMillis(15),
           /* grace= */ Duration.ofMillis(50),
-          /* backoffMin= */ Duration.ofMillis(25),
-          /* backoffMax= */ Duration.ofSeconds(1),
+          new Backoff(Duration.ofMillis(25), Duration.ofSeconds(1)),
           /* stableAfter= */ Duration.ofSeconds(5),
           /* searchNotice= */ Duration.ofSeconds(1),
           /* requestTimeout= */ Duration.ofSeconds(60));
 
   public ClientTimeouts {
-    Check.that(backoffMin.isPositive(), "the minimum back-off must be positive");
-    Check.that(backoffMax.compareTo(backoffMin) >= 0, "the maximum back-off is below the minimum");
     Check.that(
         stagger.isPositive() && connectTimeout.isPositive(),
         "the timeouts `stagger` and `connectTimeout` must be positive");
@@ -83,14 +78,7 @@ public record ClientTimeouts(
   /// Returns how long a server may lack a primary before the client looks for another, and how
   /// often each server is then asked. That is longer than an ordinary election.
   Duration primaryPoll() {
-    return backoffMax.multipliedBy(PRIMARY_POLL_BACKOFFS);
-  }
-
-  /// Returns the back-off after `failures` consecutive failures (at least 1), without jitter.
-  Duration backoff(int failures) {
-    int doublings = Math.min(failures - 1, 16);
-    Duration wait = backoffMin.multipliedBy(1L << Math.max(0, doublings));
-    return wait.compareTo(backoffMax) < 0 ? wait : backoffMax;
+    return backoff.max().multipliedBy(PRIMARY_POLL_BACKOFFS);
   }
 
   /// Returns a copy of these timeouts with a different `requestTimeout`.
@@ -104,8 +92,7 @@ public record ClientTimeouts(
         connectTimeout,
         stagger,
         grace,
-        backoffMin,
-        backoffMax,
+        backoff,
         stableAfter,
         searchNotice,
         time);

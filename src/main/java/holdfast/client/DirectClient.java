@@ -118,7 +118,7 @@ public final class DirectClient implements Closeable {
         if (!e.code().retry() || System.nanoTime() - deadline >= 0) {
           throw e;
         }
-        Thread.sleep(e.retryAfter().plus(ClientTimeouts.STANDARD.backoffMin()));
+        Thread.sleep(e.retryAfter().plus(ClientTimeouts.STANDARD.backoff().min()));
       }
     }
   }

@@ -44,7 +44,7 @@ final class KnownServer {
   /// Records a failure. The back-off doubles up to a maximum, and the client never stops trying.
   void failed(long now, ClientTimeouts timeouts, double jitter) {
     failures++;
-    long wait = timeouts.backoff(failures).toNanos();
+    long wait = timeouts.backoff().after(failures).toNanos();
     nextAttemptAt = now + wait + (long) (wait * jitter);
   }
 

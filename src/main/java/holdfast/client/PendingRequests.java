@@ -92,12 +92,12 @@ final class PendingRequests {
     request.state = PendingRequest.State.FAILED;
     clearBarrier(request);
     if (!backingOff) {
-      if (now - retryAt > 2 * timeouts.backoffMax().toNanos()) {
+      if (now - retryAt > 2 * timeouts.backoff().max().toNanos()) {
         consecutiveFailures = 0;
       }
       backingOff = true;
       consecutiveFailures++;
-      retryAt = now + timeouts.backoff(consecutiveFailures).toNanos();
+      retryAt = now + timeouts.backoff().after(consecutiveFailures).toNanos();
     }
     if (now + wait - retryAt > 0) {
       retryAt = now + wait;

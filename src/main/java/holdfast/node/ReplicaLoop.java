@@ -15,6 +15,7 @@ import holdfast.session.AppliedEntry;
 import holdfast.session.LocalClients;
 import holdfast.storage.Store;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.util.Backoff;
 import holdfast.util.Check;
 import holdfast.util.Durations;
 import holdfast.util.Latencies;
@@ -22,6 +23,7 @@ import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.Peers;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.snapshots.Unit;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,16 +50,13 @@ public final class ReplicaLoop {
   /// blocked one.
   private static final int IDLE_TICKS_MAX = 10;
 
-  /// Initial delay before a write to a full disk is retried.
-  private static final long DISK_FULL_RETRY_NANOS = 1_000_000_000L;
-
-  /// Maximum delay before a write to a full disk is retried. The delay doubles if the disk fills up
-  /// again soon after a successful retry, as happens when there is space for the log but not for
-  /// the database.
-  private static final long DISK_FULL_RETRY_NANOS_MAX = 32 * DISK_FULL_RETRY_NANOS;
+  /// The delay before a write to a full disk is retried. It grows if the disk fills up again soon
+  /// after a successful retry, as happens when there is space for the log but not for the database.
+  private static final Backoff DISK_FULL_RETRY =
+      new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(32));
 
   /// The retry delay is reset after this long without a failure.
-  private static final long DISK_RETRY_RESET_NANOS = 60 * DISK_FULL_RETRY_NANOS;
+  private static final long DISK_RETRY_RESET_NANOS = 60_000_000_000L;
 
   /// A warning is logged if a pass of the event loop starts at least this much later than planned.
   private static final long LATE_NANOS = 1_000_000_000L;
@@ -88,7 +87,7 @@ public final class ReplicaLoop {
   private final UnsavedState unsaved = new UnsavedState();
   private boolean diskFull;
   private long diskTriedNanos;
-  private long diskRetryNanos = DISK_FULL_RETRY_NANOS;
+  private int diskRecoveries;
 
   /// True if the previous step postponed applying the committed entries. The current step must then
   /// apply them, so that applying is not postponed indefinitely. The only exception is a step that
@@ -360,7 +359,7 @@ public final class ReplicaLoop {
     clients.setVisible(store.appliedId());
     long now = monotonic.nanos();
     if (now - diskTriedNanos > DISK_RETRY_RESET_NANOS) {
-      diskRetryNanos = DISK_FULL_RETRY_NANOS;
+      diskRecoveries = 0;
     }
     diskFull = true;
     diskTriedNanos = now;
@@ -371,7 +370,7 @@ public final class ReplicaLoop {
   /// true if the state is now saved.
   private boolean retrySaving() {
     long now = monotonic.nanos();
-    if (now - diskTriedNanos < diskRetryNanos) {
+    if (now - diskTriedNanos < DISK_FULL_RETRY.after(diskRecoveries + 1).toNanos()) {
       return false;
     }
     diskTriedNanos = now;
@@ -384,7 +383,7 @@ public final class ReplicaLoop {
       return false;
     }
     diskFull = false;
-    diskRetryNanos = Math.min(2 * diskRetryNanos, DISK_FULL_RETRY_NANOS_MAX);
+    diskRecoveries++;
     driver.onDiskSpaceFreed();
     return true;
   }

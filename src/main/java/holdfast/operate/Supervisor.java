@@ -11,6 +11,7 @@ import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
+import holdfast.util.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,8 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class Supervisor {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  /// Maximum back-off before a restart. The back-off starts at 1 s and doubles with each failure.
-  private static final Duration BACKOFF_MAX = Duration.ofMinutes(1);
+  /// The back-off before a restart.
+  static final Backoff RESTART = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
   /// The back-off is reset once a server has run this long.
   private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
@@ -219,15 +220,10 @@ public final class Supervisor {
   /// Records a failure and schedules the restart. Returns the back-off.
   private static Duration fail(Supervised server, Duration ran) {
     server.failures = ran.compareTo(STABLE_AFTER) >= 0 ? 1 : server.failures + 1;
-    Duration backoff = backoff(server.failures);
+    Duration backoff = RESTART.after(server.failures);
     server.nanos = System.nanoTime() + backoff.toNanos();
     server.deadNanos = server.deadNanos.or(() -> Optional.of(System.nanoTime()));
     return backoff;
-  }
-
-  static Duration backoff(int failures) {
-    long seconds = 1L << Math.min(failures - 1, Integer.SIZE);
-    return Duration.ofSeconds(Math.min(seconds, BACKOFF_MAX.toSeconds()));
   }
 
   /// Replaces the servers that have failed and have stayed down for at least the given time.

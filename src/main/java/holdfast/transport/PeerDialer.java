@@ -64,10 +64,11 @@ final class PeerDialer {
   private final PeerLinkLog linkLog;
 
   // Owned by the dialer's thread.
-  private Duration backoff = Duration.ZERO;
+  private int failures;
 
-  /// The back-off after a short-lived link, so that a flapping link does not cause a busy loop.
-  private Duration flapBackoff = Duration.ZERO;
+  /// The number of consecutive short-lived links. They count as failures, so that a flapping link
+  /// does not cause a busy loop.
+  private int flaps;
 
   /// When the peer started to close connections in the middle of the handshake.
   private OptionalLong startingSinceNanos = OptionalLong.empty();
@@ -166,7 +167,7 @@ final class PeerDialer {
         awaitBackoff();
         dialOnce();
       } catch (RuntimeException | Error e) {
-        backoff = nextBackoff(backoff);
+        failures++;
         log.error("internal error: closed the link to server {}", address.id(), e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -176,9 +177,10 @@ final class PeerDialer {
   }
 
   private void awaitBackoff() throws InterruptedException {
-    if (backoff.isZero()) {
+    if (failures == 0) {
       wakeUp.drainPermits();
-    } else if (wakeUp.tryAcquire(backoff.toNanos(), TimeUnit.NANOSECONDS)) {
+    } else if (wakeUp.tryAcquire(
+        settings.retry().after(failures).toNanos(), TimeUnit.NANOSECONDS)) {
       wakeUp.drainPermits();
     }
   }
@@ -195,7 +197,7 @@ final class PeerDialer {
           Level.INFO,
           "connection refused: the peer's process is not running",
           new PeerLinks.NoLink(false, ServerStatus.DOWN));
-      backoff = nextBackoff(backoff);
+      failures++;
       if (lostBootId.isPresent()) {
         // Deliver the peer's remaining frames before reporting its exit. A frame delivered
         // afterwards would make the peer appear alive again.
@@ -215,7 +217,7 @@ final class PeerDialer {
               "cannot be reached at %s port %d (%s): check its machine, its firewall and the network"
                   .formatted(address.host(), address.port(), reason)));
       // If the attempt timed out, the timeout has already acted as a back-off, so retry soon.
-      backoff = isTimeout ? settings.retryMin() : nextBackoff(backoff);
+      failures = isTimeout ? 1 : failures + 1;
     }
     monitorAll(
         tryAlternate(alternates.alternate(address.id(), false))
@@ -234,7 +236,7 @@ final class PeerDialer {
       String state = ServerStatus.RUNS + ", but is not linked: " + e.getMessage();
       report(Level.WARN, e.getMessage(), new PeerLinks.NoLink(true, state));
     }
-    backoff = nextBackoff(backoff);
+    failures++;
     e.rejected()
         .ifPresent(
             rejected -> handler.onRejected(address.id(), rejected.rejection(), rejected.by()));
@@ -328,8 +330,8 @@ final class PeerDialer {
         handler.onLinkDown(address.id());
       }
       boolean lasted = hasLasted(startNanos);
-      backoff = lasted ? Duration.ZERO : flapBackoff;
-      flapBackoff = lasted ? Duration.ZERO : nextBackoff(flapBackoff);
+      failures = lasted ? 0 : flaps;
+      flaps = lasted ? 0 : flaps + 1;
     }
   }
 
@@ -417,17 +419,12 @@ final class PeerDialer {
   }
 
   private boolean hasLasted(long startNanos) {
-    return System.nanoTime() - startNanos >= settings.retryMax().toNanos();
+    return System.nanoTime() - startNanos >= settings.retry().max().toNanos();
   }
 
   private void reportDeath() {
     lostBootId = Optional.empty();
     handler.onPeerDied(address.id());
-  }
-
-  private Duration nextBackoff(Duration before) {
-    Duration next = before.isZero() ? settings.retryMin() : before.multipliedBy(2);
-    return next.compareTo(settings.retryMax()) > 0 ? settings.retryMax() : next;
   }
 
   /// Logs why there is no link, and notifies the handler.

@@ -6,6 +6,7 @@ import holdfast.transport.budget.Origin;
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.transport.tls.SecuredSocket;
+import holdfast.util.Backoff;
 import holdfast.util.LogThrottle;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeFrame;
@@ -44,7 +45,7 @@ public final class PeerLinks implements AutoCloseable {
   /// @param queueBytesMax the maximum bytes queued on one link
   /// @param handshakeTimeout the timeout of the whole handshake
   /// @param silenceMax a link without a liveness signal for this long is closed
-  /// @param retryMin the initial back-off between connection attempts; doubles up to `retryMax`
+  /// @param retry the back-off between connection attempts
   public record Settings(
       int self,
       PeerKeys keys,
@@ -55,8 +56,7 @@ public final class PeerLinks implements AutoCloseable {
       Duration connectTimeout,
       Duration handshakeTimeout,
       Duration silenceMax,
-      Duration retryMin,
-      Duration retryMax) {
+      Backoff retry) {
     private static final int SUSPECT_PERCENT = 12;
     private static final int KEEPALIVE_PERCENT = 20;
     private static final int BACKED_OFF_PERCENT = 40;
@@ -81,8 +81,7 @@ public final class PeerLinks implements AutoCloseable {
           // Enough for six round trips of 800 ms.
           /* handshakeTimeout= */ Duration.ofSeconds(5),
           /* silenceMax= */ Duration.ofSeconds(5),
-          /* retryMin= */ Duration.ofMillis(20),
-          /* retryMax= */ Duration.ofSeconds(1));
+          new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1)));
     }
 
     /// Returns how long a link may be silent before a replacement is dialed. The link stays open

@@ -1,5 +1,6 @@
 package holdfast.client;
 
+import holdfast.util.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +37,7 @@ public abstract class ClientFixture {
         Duration.ofSeconds(5),
         Duration.ofMillis(5),
         Duration.ofMillis(50),
-        Duration.ofMillis(10),
-        Duration.ofMillis(200),
+        new Backoff(Duration.ofMillis(10), Duration.ofMillis(200)),
         Duration.ofSeconds(5),
         Duration.ofSeconds(1),
         requestTimeout);

@@ -13,9 +13,9 @@ final class SupervisorTest {
     assertEquals(
         List.of(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L),
         IntStream.rangeClosed(1, 8)
-            .mapToObj(Supervisor::backoff)
+            .mapToObj(Supervisor.RESTART::after)
             .map(Duration::toSeconds)
             .toList());
-    assertEquals(Duration.ofMinutes(1), Supervisor.backoff(1_000));
+    assertEquals(Duration.ofMinutes(1), Supervisor.RESTART.after(1_000));
   }
 }

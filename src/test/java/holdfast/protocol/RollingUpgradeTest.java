@@ -12,6 +12,7 @@ import holdfast.transport.PeerLinks;
 import holdfast.transport.PeerLinks.PeerKeys;
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
+import holdfast.util.Backoff;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.DirectoryContent;
 import holdfast.wire.peer.HandshakeFrame;
@@ -104,8 +105,7 @@ final class RollingUpgradeTest {
             TIMEOUT,
             TIMEOUT,
             TIMEOUT,
-            Duration.ofMillis(20),
-            Duration.ofSeconds(1));
+            new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1)));
     PeerLinks links = new PeerLinks(settings, () -> presented, dialler);
     links.start("127.0.0.1", 0);
     int port = servers.config().server(new ServerId(to)).peerPort();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.transport.PeerLinks.PeerKeys;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.transport.tls.SecuredSocket;
+import holdfast.util.Backoff;
 import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
@@ -46,8 +47,7 @@ class HandshakeTest {
         Duration.ofSeconds(1),
         Duration.ofSeconds(20),
         Duration.ofSeconds(5),
-        Duration.ofMillis(20),
-        Duration.ofSeconds(1));
+        new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1)));
   }
 
   private static CompletableFuture<Handshake.Accepted> accepting(
@@ -412,8 +412,7 @@ class HandshakeTest {
             Duration.ofSeconds(1),
             Duration.ofMillis(20),
             Duration.ofSeconds(5),
-            Duration.ofMillis(20),
-            Duration.ofSeconds(1));
+            new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1)));
     try (Sockets sockets = Sockets.pair()) {
       var accepted = accepting(sockets.far(), shortTimeout);
       sockets.near().getOutputStream().write('{');

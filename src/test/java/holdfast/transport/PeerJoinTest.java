@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.PeerEncryption;
+import holdfast.util.Backoff;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.TestIdentities;
@@ -38,8 +39,7 @@ class PeerJoinTest {
         Duration.ofSeconds(1),
         Duration.ofSeconds(20),
         Duration.ofSeconds(5),
-        Duration.ofMillis(5),
-        Duration.ofMillis(100));
+        new Backoff(Duration.ofMillis(5), Duration.ofMillis(100)));
   }
 
   @BeforeEach

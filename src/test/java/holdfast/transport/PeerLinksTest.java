@@ -11,6 +11,7 @@ import holdfast.demo.FaultProxy;
 import holdfast.protocol.FreePorts;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.PeerEncryption;
+import holdfast.util.Backoff;
 import holdfast.wire.peer.DirectoryContent;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
@@ -75,8 +76,7 @@ class PeerLinksTest {
         Duration.ofSeconds(10),
         Duration.ofSeconds(10),
         silenceMax,
-        Duration.ofMillis(5),
-        Duration.ofMillis(100));
+        new Backoff(Duration.ofMillis(5), Duration.ofMillis(100)));
   }
 
   private Server server(int id) throws IOException {
@@ -209,8 +209,7 @@ class PeerLinksTest {
                 usual.connectTimeout(),
                 Duration.ofHours(1),
                 usual.silenceMax(),
-                usual.retryMin(),
-                usual.retryMax()),
+                usual.retry()),
             "boot-1",
             0);
     List<Socket> unauthenticated = new ArrayList<>();

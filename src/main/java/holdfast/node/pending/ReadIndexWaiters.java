@@ -2,7 +2,9 @@ package holdfast.node.pending;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.util.Backoff;
 import holdfast.util.MonotonicClock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,11 +19,9 @@ import java.util.concurrent.CompletableFuture;
 /// applied. Reads that arrive while a confirmation request is in flight are batched into the next
 /// request. Owned by the replica thread, which also completes the futures.
 public final class ReadIndexWaiters {
-  /// Initial delay before a read index request is sent again. The request may have been lost when a
+  /// The delay before a read index request is sent again. The request may have been lost when a
   /// link broke. The delay doubles each time, because the link to the primary may just be slow.
-  static final long RETRY_NANOS_MIN = 200_000_000L;
-
-  private static final long RETRY_NANOS_MAX = 1_000_000_000L;
+  static final Backoff RETRY = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(1));
 
   private final Channel channel;
   private final MonotonicClock monotonic;
@@ -31,7 +31,7 @@ public final class ReadIndexWaiters {
       new PriorityQueue<>(Comparator.comparingLong(AwaitingApply::index));
   private long lastReadId;
   private long requestedNanos;
-  private long retryNanos = RETRY_NANOS_MIN;
+  private int attempts = 1;
   private long appliedIndex;
 
   private record Waiting(CompletableFuture<Void> done, long deadlineNanos) {}
@@ -69,7 +69,7 @@ public final class ReadIndexWaiters {
 
   private void requestIfIdle() {
     if (requested.isEmpty()) {
-      retryNanos = RETRY_NANOS_MIN;
+      attempts = 1;
       request();
     }
   }
@@ -136,11 +136,11 @@ public final class ReadIndexWaiters {
       return late;
     });
     requested.values().removeIf(List::isEmpty);
-    if (!requested.isEmpty() && nowNanos - requestedNanos >= retryNanos) {
+    if (!requested.isEmpty() && nowNanos - requestedNanos >= RETRY.after(attempts).toNanos()) {
       // Resend with the same ids, so that a late response to an earlier attempt is still accepted.
       requested.keySet().forEach(channel::request);
       requestedNanos = nowNanos;
-      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+      attempts++;
       request();
     } else {
       requestIfIdle();

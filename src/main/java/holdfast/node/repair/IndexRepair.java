@@ -6,6 +6,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.index.IndexCorruption;
 import holdfast.storage.snapshot.DatabaseTrust;
+import holdfast.util.Backoff;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,11 +25,9 @@ import org.slf4j.LoggerFactory;
 public final class IndexRepair implements Workers.Work {
   private static final Duration POLL = Duration.ofMillis(500);
 
-  /// Bounds of the exponential back-off between two requests for a scrub round. Requests must be
-  /// retried, because a round fails during an election or while too many servers are down.
-  private static final Duration RETRY_MIN = Duration.ofSeconds(2);
-
-  private static final Duration RETRY_MAX = Duration.ofHours(1);
+  /// The back-off between two requests for a scrub round. Requests must be retried, because a round
+  /// fails during an election or while too many servers are down.
+  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(2), Duration.ofHours(1));
 
   private static final Logger log = LoggerFactory.getLogger(IndexRepair.class);
 
@@ -44,7 +43,7 @@ public final class IndexRepair implements Workers.Work {
   private OptionalLong request = OptionalLong.empty();
 
   private long requestDueNanos = System.nanoTime();
-  private long retryNanos = RETRY_MIN.toNanos();
+  private int requests;
 
   private volatile boolean isConfirmed;
 
@@ -85,8 +84,7 @@ public final class IndexRepair implements Workers.Work {
     if (System.nanoTime() - requestDueNanos >= 0) {
       long number = trust.requestComparison();
       request = OptionalLong.of(request.orElse(number));
-      requestDueNanos = System.nanoTime() + retryNanos;
-      retryNanos = Math.min(2 * retryNanos, RETRY_MAX.toNanos());
+      requestDueNanos = System.nanoTime() + RETRY.after(++requests).toNanos();
     }
     if (trust.isConfirmed(request.getAsLong()) && corruption.reindexAtNextStart()) {
       isConfirmed = true;

@@ -1,20 +1,18 @@
 package holdfast.node.repair;
 
 import holdfast.replication.log.ServerId;
+import holdfast.util.Backoff;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /// Limits how often a member is sent a snapshot: immediately the first time, then with exponential
 /// back-off until it catches up. This keeps a member that cannot catch up from occupying the
 /// primary.
 final class SnapshotBackoff {
-  /// The delay after the first unsuccessful snapshot. It doubles with each further one.
-  static final long DELAY_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
-
-  static final long DELAY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+  static final Backoff DELAY = new Backoff(Duration.ofSeconds(10), Duration.ofMinutes(10));
 
   private record Tried(int times, long notBeforeNanos) {}
 
@@ -33,11 +31,7 @@ final class SnapshotBackoff {
   /// Records the start of a snapshot for `peer`.
   void onStarted(ServerId peer, long nowNanos) {
     int times = attempts(peer) + 1;
-    long delay = DELAY_NANOS_MIN;
-    for (int i = 1; i < times && delay < DELAY_NANOS_MAX; i++) {
-      delay *= 2;
-    }
-    tried.put(peer, new Tried(times, nowNanos + Math.min(delay, DELAY_NANOS_MAX)));
+    tried.put(peer, new Tried(times, nowNanos + DELAY.after(times).toNanos()));
   }
 
   /// Resets the back-off of `peer`, which has caught up.

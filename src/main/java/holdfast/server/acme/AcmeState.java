@@ -3,6 +3,7 @@ package holdfast.server.acme;
 import holdfast.config.HttpAddress;
 import holdfast.config.ServerConfig;
 import holdfast.transport.tls.PublicCertificate;
+import holdfast.util.Backoff;
 import holdfast.wire.FrameException;
 import holdfast.wire.Json;
 import java.io.ByteArrayInputStream;
@@ -69,17 +70,12 @@ public record AcmeState(
 
   static final AcmeState NONE = new AcmeState(NOTHING, List.of(), "", 0, 0, "", "", NOTHING);
 
-  /// The back-off after the first failure. It doubles with each further failure, because Let's
-  /// Encrypt allows only five failures per name and hour.
-  static final Duration BACKOFF_MIN = Duration.ofMinutes(5);
-
-  static final Duration BACKOFF_MAX = Duration.ofDays(1);
+  /// The back-off after failures. Let's Encrypt allows only five failures per name and hour.
+  private static final Backoff RETRY = new Backoff(Duration.ofMinutes(5), Duration.ofDays(1));
 
   /// The longest back-off that a CA is expected to request. If the stored retry time is further in
   /// the future than this, it must have been computed with a wrong clock, and is ignored.
   static final Duration RETRY_AFTER_MAX = Duration.ofDays(8);
-
-  private static final int DOUBLINGS_MAX = 10;
 
   /// The certificate is renewed when only 1/`LIFETIME_DIVISOR` of its lifetime remains.
   private static final int LIFETIME_DIVISOR = 3;
@@ -168,10 +164,8 @@ public record AcmeState(
   /// crashes during the attempt.
   AcmeState attempt(String name, Instant now) {
     int count = name.equals(domain) ? failures + 1 : 1;
-    Duration doubled = BACKOFF_MIN.multipliedBy(1L << Math.min(count - 1, DOUBLINGS_MAX));
-    Duration wait = doubled.compareTo(BACKOFF_MAX) < 0 ? doubled : BACKOFF_MAX;
     return new AcmeState(
-        chain, keys, name, count, now.plus(wait).toEpochMilli(), fault, "", NOTHING);
+        chain, keys, name, count, now.plus(RETRY.after(count)).toEpochMilli(), fault, "", NOTHING);
   }
 
   AcmeState challenge(String name, byte[] expected) {

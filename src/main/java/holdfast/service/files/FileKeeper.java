@@ -15,6 +15,7 @@ import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.FileRows;
 import holdfast.storage.chat.FileRows.SentFile;
+import holdfast.util.Backoff;
 import holdfast.util.LogThrottle;
 import holdfast.wire.peer.PeerFrame;
 import java.io.IOException;
@@ -57,8 +58,8 @@ final class FileKeeper implements Workers.Work {
   private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long FAILURE_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// Maximum back-off between attempts to fetch a file that no other server could supply.
-  private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
+  /// The back-off between attempts to fetch a file that no other server could supply.
+  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
   /// Files must be missing for this long before STATUS warns.
   private static final long MISSING_WARNING_DELAY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -155,7 +156,7 @@ final class FileKeeper implements Workers.Work {
   private long sweepDue = pollDue;
   private long retryDue = pollDue;
   private long scrubDue = pollDue;
-  private long retryNanos = POLL_NANOS;
+  private int retries;
   private long completeNanos = pollDue;
   private long scrubbedSlot;
 
@@ -351,13 +352,12 @@ final class FileKeeper implements Workers.Work {
     boolean hasNewPeer = !linked.containsAll(now);
     linked = now;
     if (hasNewPeer || unavailable.isEmpty()) {
-      retryNanos = POLL_NANOS;
+      retries = 0;
     }
     if (hasNewPeer || (missing.isEmpty() && isDue(retryDue))) {
       missing.addAll(unavailable);
       unavailable.clear();
-      retryDue = System.nanoTime() + retryNanos;
-      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+      retryDue = System.nanoTime() + RETRY.after(++retries).toNanos();
     }
   }
 

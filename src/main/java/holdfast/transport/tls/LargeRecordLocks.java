@@ -1,6 +1,7 @@
 package holdfast.transport.tls;
 
 import holdfast.transport.budget.ConnectionBudget;
+import holdfast.util.Backoff;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -25,8 +26,7 @@ final class LargeRecordLocks {
   static final int SMALL_RECORD_BYTES = 1 << 10;
 
   private static final Duration EXPIRY = Duration.ofSeconds(30);
-  private static final Duration BACK_OFF_MIN = Duration.ofNanos(50_000);
-  private static final Duration BACK_OFF_MAX = Duration.ofSeconds(1);
+  private static final Backoff RETRY = new Backoff(Duration.ofNanos(50_000), Duration.ofSeconds(1));
 
   /// Expired locks are removed when there are more locks than this.
   private static final int SWEEP_SIZE = 1_024;
@@ -43,14 +43,12 @@ final class LargeRecordLocks {
       @Override
       public void beforeDecryption(int recordBytes) throws IOException {
         isLocked = recordBytes > SMALL_RECORD_BYTES;
-        long backOffNanos = BACK_OFF_MIN.toNanos();
         user = reservation.user();
-        while (isLocked && !tryLock(user)) {
+        for (int failures = 1; isLocked && !tryLock(user); failures++) {
           if (socket.isClosed() || Thread.currentThread().isInterrupted()) {
             throw new SocketException("the connection was closed before its input was decrypted");
           }
-          LockSupport.parkNanos(backOffNanos);
-          backOffNanos = Math.min(2 * backOffNanos, BACK_OFF_MAX.toNanos());
+          LockSupport.parkNanos(RETRY.after(failures).toNanos());
           // The client may have signed in meanwhile.
           user = reservation.user();
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests reads that wait for a distant primary.
 final class ReadIndexWaitersTest {
-  private static final long DEADLINE = 10 * ReadIndexWaiters.RETRY_NANOS_MIN;
+  private static final long DEADLINE = 10 * ReadIndexWaiters.RETRY.min().toNanos();
 
   private final List<Long> asked = new ArrayList<>();
   private long now;
@@ -31,8 +31,8 @@ final class ReadIndexWaitersTest {
   @Test
   void responseThatArrivesAfterARetryConfirmsTheRead() {
     CompletableFuture<Void> done = read();
-    passTime(ReadIndexWaiters.RETRY_NANOS_MIN);
-    passTime(ReadIndexWaiters.RETRY_NANOS_MIN);
+    passTime(ReadIndexWaiters.RETRY.min().toNanos());
+    passTime(ReadIndexWaiters.RETRY.min().toNanos());
     assertEquals(List.of(1L, 1L), asked);
     waiters.onConfirmed(1, 5);
     assertTrue(done.isDone());
@@ -55,7 +55,7 @@ final class ReadIndexWaitersTest {
     CompletableFuture<Void> first = read();
     CompletableFuture<Void> second = read();
     assertEquals(List.of(1L), asked);
-    passTime(ReadIndexWaiters.RETRY_NANOS_MIN);
+    passTime(ReadIndexWaiters.RETRY.min().toNanos());
     assertEquals(List.of(1L, 1L, 2L), asked);
     waiters.onConfirmed(2, 5);
     assertTrue(second.isDone());

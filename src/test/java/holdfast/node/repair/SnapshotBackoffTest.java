@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class SnapshotBackoffTest {
   private static final ServerId TWO = new ServerId(2);
   private static final ServerId THREE = new ServerId(3);
-  private static final long DELAY = SnapshotBackoff.DELAY_NANOS_MIN;
+  private static final long DELAY = SnapshotBackoff.DELAY.min().toNanos();
 
   private final SnapshotBackoff backoff = new SnapshotBackoff();
 
@@ -30,9 +30,9 @@ final class SnapshotBackoffTest {
       assertEquals(Optional.empty(), backoff.next(List.of(TWO), now + delay - 1));
       now += delay;
       assertEquals(Optional.of(TWO), backoff.next(List.of(TWO), now));
-      delay = Math.min(2 * delay, SnapshotBackoff.DELAY_NANOS_MAX);
+      delay = Math.min(2 * delay, SnapshotBackoff.DELAY.max().toNanos());
     }
-    assertEquals(SnapshotBackoff.DELAY_NANOS_MAX, delay);
+    assertEquals(SnapshotBackoff.DELAY.max().toNanos(), delay);
   }
 
   @Test
