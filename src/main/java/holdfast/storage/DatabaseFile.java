@@ -1,12 +1,15 @@
 package holdfast.storage;
 
+import static holdfast.storage.sqlite.CorruptionMarker.REINDEX;
+import static holdfast.storage.sqlite.CorruptionMarker.SUSPECTED;
+import static holdfast.storage.sqlite.CorruptionMarker.UNREADABLE;
+
 import holdfast.chat.RunningDigest;
 import holdfast.chat.model.EntryId;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.MembershipReader;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexCheck;
-import holdfast.storage.index.IndexCorruption;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.log.LogRepair;
 import holdfast.storage.snapshot.DatabaseTrust;
@@ -41,9 +44,6 @@ public final class DatabaseFile {
   /// database.
   private static final String REBUILT = "rebuilt.db";
 
-  /// The suffix of the marker file that a running server writes when it finds its database corrupt.
-  private static final String CORRUPT_SUFFIX = "-damaged";
-
   // The database header: sqlite.org/fileformat.html, §1.3.
   private static final int HEADER_BYTES = 100;
   private static final int WRITE_VERSION_AT = 18;
@@ -61,7 +61,7 @@ public final class DatabaseFile {
       return false;
     }
     try {
-      Files.writeString(DataDirectory.withSuffix(file, CORRUPT_SUFFIX), failure.getMessage());
+      Files.writeString(UNREADABLE.file(file), failure.getMessage());
       return true;
     } catch (IOException e) {
       failure.addSuppressed(e);
@@ -116,7 +116,7 @@ public final class DatabaseFile {
       case REBUILD_OR_KEEP -> rebuildOrKeep(data);
       case NONE -> {}
     }
-    Files.deleteIfExists(corruptionMarker(data));
+    UNREADABLE.delete(data.main());
     checkAndRepair(data, memberships);
   }
 
@@ -127,17 +127,13 @@ public final class DatabaseFile {
     if (!Files.exists(data.main())) {
       return Recovery.CREATE_EMPTY;
     }
-    if (Files.exists(corruptionMarker(data))) {
+    if (UNREADABLE.exists(data.main())) {
       return Recovery.REBUILD_OR_REPLACE;
     }
-    if (new IndexCorruption(data.main()).isSuspected()) {
+    if (SUSPECTED.exists(data.main())) {
       return Recovery.REBUILD_OR_KEEP;
     }
     return Recovery.NONE;
-  }
-
-  private static Path corruptionMarker(DataDirectory data) {
-    return DataDirectory.withSuffix(data.main(), CORRUPT_SUFFIX);
   }
 
   /// Rebuilds or replaces a database that is marked as corrupt. A rebuild is attempted only if the
@@ -149,7 +145,7 @@ public final class DatabaseFile {
     boolean isOnlyCopy = isOnlyMember(data, memberships);
     boolean isRebuilt = fault.isPresent() && rebuild(data, fault.get(), isOnlyCopy);
     if (!isRebuilt) {
-      replace(data, "is corrupt (%s)".formatted(Files.readString(corruptionMarker(data))));
+      replace(data, "is corrupt (%s)".formatted(Files.readString(UNREADABLE.file(data.main()))));
     }
   }
 
@@ -240,7 +236,7 @@ public final class DatabaseFile {
     quarantine(data, reason);
     // Delete the corruption marker first. Otherwise a crash could leave the marker in place, and
     // the next startup would treat the rebuilt database as corrupt.
-    Files.deleteIfExists(corruptionMarker(data));
+    UNREADABLE.delete(data.main());
     data.sync();
     Files.move(data.file(REBUILT), data.main(), StandardCopyOption.ATOMIC_MOVE);
     data.sync();
@@ -253,20 +249,20 @@ public final class DatabaseFile {
   /// checks the indexes against the rows if the database is small, has just been reindexed, or is
   /// suspected of being corrupt.
   static ConversationIndex openIndex(Sqlite main, int weightMax) throws IOException {
-    IndexCorruption corruption = new IndexCorruption(main.file());
+    Path file = main.file();
     boolean isChecked =
-        corruption.isSuspected()
-            || corruption.isReindexDue()
-            || Files.size(main.file()) <= Sqlite.CHECKED_BYTES_MAX;
-    if (corruption.isReindexDue()) {
-      log.info("{}: rebuilding the indexes", main.file());
+        SUSPECTED.exists(file)
+            || REINDEX.exists(file)
+            || Files.size(file) <= Sqlite.CHECKED_BYTES_MAX;
+    if (REINDEX.exists(file)) {
+      log.info("{}: rebuilding the indexes", file);
       main.run("REINDEX");
       ConversationIndex.build(main, () -> {});
     }
     ConversationIndex index = ConversationIndex.open(main, weightMax);
     if (isChecked) {
       Optional<String> fault = indexFault(main);
-      corruption.deleteMarkers();
+      deleteIndexMarkers(file);
       fault.ifPresent(index.corruption()::report);
     }
     return index;
@@ -449,7 +445,12 @@ public final class DatabaseFile {
       }
     }
     DataDirectory.delete(data.main());
-    new IndexCorruption(data.main()).deleteMarkers();
+    deleteIndexMarkers(data.main());
+  }
+
+  private static void deleteIndexMarkers(Path database) throws IOException {
+    REINDEX.delete(database);
+    SUSPECTED.delete(database);
   }
 
   /// Quarantines what is left of the database, and creates an empty file.

@@ -1,8 +1,7 @@
 package holdfast.storage.index;
 
-import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.CorruptionMarker;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,16 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /// Records that an index of a database is unreadable, or disagrees with the rows. The fault may be
 /// in the rows rather than the index, so the indexes are rebuilt only after other servers have
-/// confirmed the rows. Two empty marker files next to the database tell the next startup what to
-/// do. Thread-safe.
+/// confirmed the rows. A [CorruptionMarker] tells the next startup what to do. Thread-safe.
 public final class IndexCorruption {
-  /// The suffix of the marker that makes the next startup check the whole database, regardless of
-  /// its size.
-  private static final String SUSPECTED = "-suspected";
-
-  /// The suffix of the marker that makes the next startup rebuild all indexes.
-  private static final String REINDEX = "-reindex";
-
   private static final Logger log = LoggerFactory.getLogger(IndexCorruption.class);
 
   private final Path database;
@@ -34,7 +25,7 @@ public final class IndexCorruption {
   public void report(String fault) {
     if (firstFault.compareAndSet(null, fault)) {
       log.warn("{} is corrupt: {}", database, fault);
-      writeMarker(SUSPECTED);
+      writeMarker(CorruptionMarker.SUSPECTED);
     }
   }
 
@@ -53,35 +44,24 @@ public final class IndexCorruption {
     return Optional.ofNullable(firstFault.get());
   }
 
-  /// Returns whether a fault was reported, possibly before the last restart.
-  public boolean isSuspected() {
-    return Files.exists(DataDirectory.withSuffix(database, SUSPECTED));
-  }
-
   /// Schedules a rebuild of all indexes for the next startup. Returns false if the marker cannot be
   /// written.
   public boolean reindexAtNextStart() {
-    return writeMarker(REINDEX);
+    return writeMarker(CorruptionMarker.REINDEX);
   }
 
   /// Returns whether a rebuild of the indexes is scheduled. It is scheduled once other servers have
   /// confirmed the rows.
   public boolean isReindexDue() {
-    return Files.exists(DataDirectory.withSuffix(database, REINDEX));
+    return CorruptionMarker.REINDEX.exists(database);
   }
 
-  /// Deletes the marker files, after startup has acted on them.
-  public void deleteMarkers() throws IOException {
-    Files.deleteIfExists(DataDirectory.withSuffix(database, REINDEX));
-    Files.deleteIfExists(DataDirectory.withSuffix(database, SUSPECTED));
-  }
-
-  private boolean writeMarker(String suffix) {
+  private boolean writeMarker(CorruptionMarker marker) {
     try {
-      DataDirectory.create(DataDirectory.withSuffix(database, suffix));
+      marker.create(database);
       return true;
     } catch (IOException e) {
-      log.warn("cannot write {}{}: {}", database, suffix, e.getMessage());
+      log.warn("cannot write {}: {}", marker.file(database), e.getMessage());
       return false;
     }
   }

@@ -1,5 +1,8 @@
 package holdfast.storage.snapshot;
 
+import static holdfast.storage.sqlite.CorruptionMarker.UNCONFIRMED;
+import static holdfast.storage.sqlite.CorruptionMarker.UNTRUSTED;
+
 import holdfast.storage.sqlite.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tracks whether this server's database can be trusted. Two marks are stored in files, and survive
-/// restarts:
+/// Tracks whether this server's database can be trusted. Two marks survive restarts, each as a
+/// `CorruptionMarker`:
 ///
 /// - *Unconfirmed:* the rows came from a snapshot, and have not yet been compared with those of
 ///   other servers. Any corruption in the sender's rows would have been copied, so this server is
@@ -35,13 +38,6 @@ public final class DatabaseTrust {
   /// be correct.
   static final String REPLACED = "replaced.db";
 
-  private static final String UNCONFIRMED = "snapshot.unverified";
-
-  /// The name of the marker file for a corrupt database. The file contains the reason. Its name
-  /// begins with the database's name, so that an operator who moves `holdfast.db*` moves the
-  /// marker, too.
-  private static final String CORRUPT = DataDirectory.MAIN + "-untrusted";
-
   private static final Logger log = LoggerFactory.getLogger(DatabaseTrust.class);
 
   private final DataDirectory data;
@@ -52,7 +48,7 @@ public final class DatabaseTrust {
   /// Reads the marks of a directory.
   public DatabaseTrust(DataDirectory data) throws IOException {
     this.data = data;
-    Path marker = data.file(CORRUPT);
+    Path marker = UNTRUSTED.file(data.main());
     corruption =
         Files.exists(marker)
             ? Optional.of(new String(Files.readAllBytes(marker), StandardCharsets.UTF_8))
@@ -75,17 +71,17 @@ public final class DatabaseTrust {
     }
     corruption = Optional.of(reason);
     try {
-      DataDirectory.create(data.file(CORRUPT));
-      Files.writeString(data.file(CORRUPT), reason);
+      UNTRUSTED.create(data.main());
+      Files.writeString(UNTRUSTED.file(data.main()), reason);
       data.sync();
     } catch (IOException e) {
-      log.warn("cannot write {}: {}", data.file(CORRUPT), e.getMessage());
+      log.warn("cannot write {}: {}", UNTRUSTED.file(data.main()), e.getMessage());
     }
   }
 
   /// Removes the corruption mark, because the database was replaced or an operator has accepted it.
   public void clearCorruption() throws IOException {
-    if (Files.deleteIfExists(data.file(CORRUPT))) {
+    if (UNTRUSTED.delete(data.main())) {
       data.sync();
     }
     corruption = Optional.empty();
@@ -96,11 +92,11 @@ public final class DatabaseTrust {
   /// Returns whether the rows came from a snapshot and have not yet been confirmed by comparing
   /// them with other servers.
   public boolean isUnconfirmed() {
-    return Files.exists(data.file(UNCONFIRMED));
+    return UNCONFIRMED.exists(data.main());
   }
 
   void markUnconfirmed() throws IOException {
-    DataDirectory.create(data.file(UNCONFIRMED));
+    UNCONFIRMED.create(data.main());
     data.sync();
   }
 
@@ -142,7 +138,7 @@ public final class DatabaseTrust {
       if (!Files.exists(data.file(SqliteRescuedWrites.FILE))) {
         new SnapshotFiles(data).deleteAll(DataDirectory.QUARANTINE_PREFIX);
       }
-      Files.delete(data.file(UNCONFIRMED));
+      UNCONFIRMED.delete(data.main());
     } catch (IOException e) {
       log.warn("cannot delete the old databases in {}: {}", data.directory(), e.getMessage());
     }

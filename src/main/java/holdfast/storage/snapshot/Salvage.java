@@ -8,7 +8,7 @@ import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.index.IndexCheck;
-import holdfast.storage.index.IndexCorruption;
+import holdfast.storage.sqlite.CorruptionMarker;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
@@ -131,7 +131,7 @@ public final class Salvage {
       return false;
     }
     if (file.getFileName().toString().startsWith(DataDirectory.QUARANTINE_PREFIX)
-        || new IndexCorruption(file).isSuspected()) {
+        || CorruptionMarker.SUSPECTED.exists(file)) {
       return true;
     }
     try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {

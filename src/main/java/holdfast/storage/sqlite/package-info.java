@@ -2,5 +2,5 @@
 /// directory, and the classification of disk errors.
 ///
 /// Start with [DataDirectory] and [Sqlite]. [Schema] and [SchemaSteps] create and upgrade the
-/// tables.
+/// tables. [CorruptionMarker] lists the files that record corruption across restarts.
 package holdfast.storage.sqlite;
