@@ -38,7 +38,6 @@ import java.util.stream.Stream;
 /// Assembles the services of one server, and starts and stops their threads. Gateways send their
 /// requests to `chat()`. Thread-safe, but the same thread must start and stop it.
 public final class Services {
-  private final PasswordHasher hasher;
   private final FileService files;
   private final LoginHandler logins;
   private final AdminHandler admin;
@@ -76,7 +75,7 @@ public final class Services {
     ServerConfig config = settings.config();
     Path directory = config.directory(node.self());
     long requestAgeMs = settings.limits().requestAgeMs();
-    hasher = new PasswordHasher(settings.hashKib());
+    PasswordHasher hasher = new PasswordHasher(settings.hashKib());
     files =
         new FileService(
             new FileService.Settings(
@@ -177,7 +176,6 @@ public final class Services {
   /// Stops the threads that serve requests. Waits for those that use the data directory to finish.
   public void close(Duration timeout) {
     admin.close(timeout);
-    hasher.close();
     known.awaitSaved(timeout);
   }
 }

@@ -1,15 +1,23 @@
 package holdfast.service.login;
 
+import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.session.limits.WorkerPool;
+import holdfast.session.limits.WorkerPool.Priority;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.text.Normalizer.Form;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
@@ -18,7 +26,7 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
 /// MiB, 2 passes, 1 lane. One thread does all hashing, so that a flood of logins cannot use up the
 /// CPUs. Only the server that handles a request computes the hash. The hash is stored with its salt
 /// and parameters in the usual form `$argon2id$v=19$m=19456,t=2,p=1$salt$hash`.
-public final class PasswordHasher implements AutoCloseable {
+public final class PasswordHasher {
   public static final int MEMORY_KIB = 19 * 1024;
 
   private static final int PASSES = 2;
@@ -30,11 +38,23 @@ public final class PasswordHasher implements AutoCloseable {
   /// generator itself.
   private static final int BLOCKS_KEPT_MAX = MEMORY_KIB + 16;
 
+  /// Maximum number of queued verifications, and of queued new passwords. When a queue is full, the
+  /// address with the most queued tasks has one of them rejected.
+  private static final int QUEUE_MAX = 64;
+
+  /// How long a task may wait in its queue before it fails with BUSY. This is shorter than the
+  /// request timeout.
+  private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(4);
+
+  /// Extra time for a hash that has begun. Under load, most tasks begin just before their timeout,
+  /// so without it nearly all hashes would be computed in vain.
+  private static final Duration HASH_TIMEOUT = Duration.ofSeconds(4);
+
   private static final Pattern SPACES = Pattern.compile("\\p{Zs}");
 
   private final int memoryKib;
   private final SecureRandom random = new SecureRandom();
-  private final HashingThread thread = new HashingThread();
+  private final WorkerPool pool;
 
   /// The memory blocks of the last hash, kept for reuse unless the garbage collector reclaims them.
   /// Allocating new blocks for each hash would cause young collections of 20 to 60 ms and fill the
@@ -62,7 +82,13 @@ public final class PasswordHasher implements AutoCloseable {
 
   /// @param memoryKib `MEMORY_KIB`, except in tests, which use less to save time
   public PasswordHasher(int memoryKib) {
+    this(memoryKib, new WorkerPool("password-hasher", 1, QUEUE_MAX, QUEUE_TIMEOUT));
+  }
+
+  /// @param pool must have only one thread
+  PasswordHasher(int memoryKib, WorkerPool pool) {
     this.memoryKib = memoryKib;
+    this.pool = pool;
   }
 
   /// Hashes `password` with a new salt. Blocks the calling virtual thread.
@@ -79,15 +105,18 @@ public final class PasswordHasher implements AutoCloseable {
   String hash(String password, byte[] salt, String origin)
       throws RequestRejectedException, InterruptedException {
     String normalized = normalize(password);
-    return thread.create(
-        origin, () -> format(salt, argon2(normalized, salt, memoryKib, PASSES, LANES)));
+    // Sign-ins must not wait behind registrations.
+    return run(
+        origin,
+        Priority.LOW,
+        () -> format(salt, argon2(normalized, salt, memoryKib, PASSES, LANES)));
   }
 
   /// Returns true if `password` matches the hash `stored`. Blocks the calling virtual thread.
   boolean verify(String password, String stored, String origin)
       throws RequestRejectedException, InterruptedException {
     String normalized = normalize(password);
-    return thread.check(origin, () -> matches(normalized, stored));
+    return run(origin, Priority.NORMAL, () -> matches(normalized, stored));
   }
 
   /// Verifies `password` against a hash that no password matches, so that the response time does
@@ -95,6 +124,23 @@ public final class PasswordHasher implements AutoCloseable {
   void verifyAgainstDummy(String password, String origin)
       throws RequestRejectedException, InterruptedException {
     verify(password, format(new byte[SALT_BYTES], new byte[HASH_BYTES]), origin);
+  }
+
+  private <T> T run(String origin, Priority priority, Callable<T> work)
+      throws RequestRejectedException, InterruptedException {
+    try {
+      return pool.run(origin, priority, HASH_TIMEOUT, work);
+    } catch (CancellationException e) {
+      throw new RequestRejectedException(
+          ErrorCode.RATE_LIMITED,
+          "too many password requests at once from this address; retry after retry_after_ms",
+          QUEUE_TIMEOUT.toMillis());
+    } catch (TimeoutException e) {
+      throw new RequestRejectedException(
+          ErrorCode.BUSY, "too many logins at once on this server; try again in a few seconds");
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("password hashing failed", e.getCause());
+    }
   }
 
   /// Normalizes a password, because keyboards may encode the same visible text differently (RFC
@@ -142,10 +188,5 @@ public final class PasswordHasher implements AutoCloseable {
     byte[] hash = new byte[HASH_BYTES];
     generator.generateBytes(password.getBytes(StandardCharsets.UTF_8), hash);
     return hash;
-  }
-
-  @Override
-  public void close() {
-    thread.close();
   }
 }

@@ -1,27 +1,29 @@
 package holdfast.service.read;
 
 import holdfast.api.OkPayload;
+import holdfast.api.service.RequestRejectedException;
 import holdfast.quota.Quota;
+import holdfast.session.limits.WorkerPool;
 import io.nayuki.qrcodegen.QrCode;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Handles QR_CODE. The web client sends the request over its WebSocket, so that a ticket in the
 /// text never appears in a URL or a log.
 final class QrCodes {
-  /// Encodes on a platform thread. A long text takes tens of milliseconds, and virtual threads are
-  /// not preempted, so a few such requests would delay all clients.
-  private static final Executor ENCODER =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("qr-codes").daemon().factory());
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private QrCodes() {}
+  /// A long text takes tens of milliseconds, which is too long for a virtual thread.
+  private final WorkerPool encoder =
+      new WorkerPool("qr-codes", 1, ReadHandler.ReadSlots.RUNNING_MAX, TIMEOUT);
 
   /// Blocks until the text is encoded.
-  static OkPayload.QrCode of(String text) {
-    return CompletableFuture.supplyAsync(Quota.charged(() -> encode(text)), ENCODER).join();
+  ///
+  /// @param origin the client's address; see `Origin`
+  OkPayload.QrCode of(String text, String origin)
+      throws RequestRejectedException, InterruptedException {
+    return encoder.call(origin, Quota.charged(() -> encode(text))::get);
   }
 
   private static OkPayload.QrCode encode(String text) {

@@ -46,6 +46,7 @@ public final class ReadHandler {
   private final Queries queries;
   private final WebPush webPush;
   private final LongPredicate isGuest;
+  private final QrCodes qrCodes = new QrCodes();
   private final ReadSlots slots = new ReadSlots();
 
   /// Limits the number of concurrent reads, each of which may hold a page in memory. Waiting reads
@@ -161,7 +162,8 @@ public final class ReadHandler {
         consistency.confirmed(() -> owner.check(login));
         yield new OkPayload.Ticket(loginHandler.tickets().issue(login));
       }
-      case ClientRequest.QrCode code -> inSlot(connection, login, () -> QrCodes.of(code.text()));
+      case ClientRequest.QrCode code ->
+          inSlot(connection, login, () -> qrCodes.of(code.text(), connection.origin()));
       case ClientRequest.MessageRead read ->
           consistency.confirmed(() -> inSlot(connection, login, () -> queries.handle(read, login)));
       case ClientRequest.RoomRead read ->

@@ -5,6 +5,7 @@ import holdfast.api.service.RequestRejectedException;
 import holdfast.transport.budget.FairQueue;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -16,10 +17,14 @@ import org.slf4j.LoggerFactory;
 /// A bounded pool of platform threads for file I/O and long computations, which must not run on a
 /// virtual thread (DESIGN, Threads). Each task has an owner, such as an account, and the owners are
 /// served round-robin. If the queue is full, the newest task of the owner with the most queued
-/// tasks is dropped. Idle threads exit, so a pool does not need to be closed. Thread-safe.
+/// tasks is dropped. Each [Priority] has its own queue. Idle threads exit, so a pool does not need
+/// to be closed. Thread-safe.
 public final class WorkerPool {
   /// Time after which an idle thread exits.
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+
+  /// Every `LOW_EVERY`th task is one of low priority, if any is waiting.
+  private static final int LOW_EVERY = 4;
 
   private static final Logger log = LoggerFactory.getLogger(WorkerPool.class);
 
@@ -28,9 +33,17 @@ public final class WorkerPool {
   private final Duration timeout;
 
   // Guarded by `this`.
-  private final FairQueue<FutureTask<?>> queue;
+  private final FairQueue<FutureTask<?>> normal;
+  private final FairQueue<FutureTask<?>> low;
+  private int turns;
   private int threads;
   private int idleThreads;
+
+  /// Tasks of low priority are overtaken by normal ones, but never starve.
+  public enum Priority {
+    NORMAL,
+    LOW
+  }
 
   /// Work that returns a `T` or throws an `E`.
   public interface Task<T, E extends Exception> {
@@ -38,12 +51,13 @@ public final class WorkerPool {
   }
 
   /// @param name the name of the threads
-  /// @param queuedTasksMax the maximum number of tasks that wait for a thread
-  /// @param timeout how long `call` waits for a result, including the time in the queue
+  /// @param queuedTasksMax the maximum number of tasks of each priority that wait for a thread
+  /// @param timeout how long a caller waits for a result, including the time in the queue
   public WorkerPool(String name, int threadsMax, int queuedTasksMax, Duration timeout) {
     this.name = name;
     this.threadsMax = threadsMax;
-    this.queue = new FairQueue<>(queuedTasksMax);
+    this.normal = new FairQueue<>(queuedTasksMax);
+    this.low = new FairQueue<>(queuedTasksMax);
     this.timeout = timeout;
   }
 
@@ -54,24 +68,42 @@ public final class WorkerPool {
   /// @throws RequestRejectedException BUSY if the queue is full, or after the timeout
   public <T, E extends Exception> T call(String owner, Task<T, E> task)
       throws E, RequestRejectedException, InterruptedException {
-    FutureTask<T> future = new FutureTask<>(task::run);
-    add(owner, future);
     try {
-      return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+      return run(owner, Priority.NORMAL, Duration.ZERO, task::run);
     } catch (CancellationException e) {
       throw busy("the %s queue is full".formatted(name));
     } catch (TimeoutException e) {
       throw busy("the %s task timed out after %d s".formatted(name, timeout.toSeconds()));
     } catch (ExecutionException e) {
       throw checked(task, e.getCause());
+    }
+  }
+
+  /// Like [#call], but leaves it to the caller to report failures.
+  ///
+  /// @param grace how much longer to wait if the task has begun by the timeout
+  /// @throws CancellationException if the queue is full
+  public <T> T run(String owner, Priority priority, Duration grace, Callable<T> task)
+      throws ExecutionException, TimeoutException, InterruptedException {
+    FairQueue<FutureTask<?>> queue = priority == Priority.LOW ? low : normal;
+    FutureTask<T> future = new FutureTask<>(task);
+    add(queue, owner, future);
+    try {
+      return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      if (remove(queue, owner, future)) {
+        throw e;
+      }
+      return future.get(grace.toNanos(), TimeUnit.NANOSECONDS);
     } finally {
-      remove(owner, future);
+      remove(queue, owner, future);
     }
   }
 
   /// Runs `task` without waiting for it. Drops it if the queue is full. Never blocks.
   public void post(String owner, Runnable task) {
     add(
+        normal,
         owner,
         new FutureTask<Void>(() -> {
           try {
@@ -101,22 +133,24 @@ public final class WorkerPool {
     };
   }
 
-  private synchronized void add(String owner, FutureTask<?> task) {
+  private synchronized void add(FairQueue<FutureTask<?>> queue, String owner, FutureTask<?> task) {
     queue.add(owner, task).ifPresent(rejected -> rejected.cancel(false));
-    if (queue.size() > idleThreads && threads < threadsMax) {
+    if (queuedTasks() > idleThreads && threads < threadsMax) {
       Thread.ofPlatform().name(name).daemon().start(this::work);
       threads++;
     }
     notifyAll();
   }
 
-  private synchronized void remove(String owner, FutureTask<?> task) {
-    queue.remove(owner, task);
+  /// Returns false if the task is no longer queued.
+  private synchronized boolean remove(
+      FairQueue<FutureTask<?>> queue, String owner, FutureTask<?> task) {
+    return queue.remove(owner, task);
   }
 
   /// Returns the number of tasks that are waiting for a thread.
   synchronized int queuedTasks() {
-    return queue.size();
+    return normal.size() + low.size();
   }
 
   private void work() {
@@ -138,16 +172,17 @@ public final class WorkerPool {
     long deadlineNanos = System.nanoTime() + IDLE_TIMEOUT.toNanos();
     idleThreads++;
     try {
-      while (queue.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
+      while (queuedTasks() == 0 && deadlineNanos - System.nanoTime() > 0) {
         TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
       }
     } catch (InterruptedException e) {
       log.debug("an idle thread of {} was interrupted", name);
     }
     idleThreads--;
-    if (queue.isEmpty()) {
+    if (queuedTasks() == 0) {
       threads--;
+      return Optional.empty();
     }
-    return queue.poll();
+    return ++turns % LOW_EVERY == 0 ? low.poll().or(normal::poll) : normal.poll().or(low::poll);
   }
 }

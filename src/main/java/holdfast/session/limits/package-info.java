@@ -10,9 +10,9 @@
 /// | connection memory | `ConnectionBudget` | a share per account; then evicts the least useful |
 /// | TLS handshakes | `HandshakeSlots` | round-robin by address |
 /// | reads at the web port | `ReadScheduler` | round-robin by address |
-/// | password hashing | `HashingThread` | round-robin by address; rejects the busiest |
+/// | password hashing | `PasswordHasher` | round-robin by address; rejects the busiest |
 /// | database reads | `ReadHandler.ReadSlots` | round-robin by account; rejects the busiest |
-/// | file I/O, webhook bodies | `WorkerPool` | round-robin by owner; rejects the busiest |
+/// | file I/O, webhooks, QR codes | `WorkerPool` | round-robin by owner; rejects the busiest |
 /// | logins, missed events | `LoginHandler`, `CatchUp` | round-robin by connection |
 /// | the replica thread's input | `TaskQueue` | FIFO; `Quota` bounds each account |
 /// | uncommitted writes | `PendingWrites` | FIFO; `Quota` bounds each account |

@@ -1,12 +1,22 @@
 package holdfast.service.login;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.ErrorCode;
+import holdfast.api.service.RequestRejectedException;
+import holdfast.session.limits.WorkerPool;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -28,9 +38,55 @@ final class PasswordHasherTest {
 
   private final PasswordHasher hasher = new PasswordHasher(MEMORY_KIB);
 
+  private final CompletableFuture<Boolean> release = new CompletableFuture<>();
+
   @AfterEach
-  void close() {
-    hasher.close();
+  void releaseThread() {
+    release.complete(true);
+  }
+
+  /// Returns a hasher with room for one task of each kind, whose thread waits for `release`.
+  private PasswordHasher blocked(Duration timeout) {
+    WorkerPool pool = new WorkerPool("test", 1, 1, timeout);
+    CompletableFuture<Boolean> started = new CompletableFuture<>();
+    pool.post(
+        "first",
+        () -> {
+          started.complete(true);
+          release.join();
+        });
+    started.join();
+    return new PasswordHasher(MEMORY_KIB, pool);
+  }
+
+  /// Runs `request` on its own thread, and returns once it waits for its result.
+  private static <T> Future<T> queued(Callable<T> request) {
+    FutureTask<T> result = new FutureTask<>(request);
+    Thread thread = Thread.ofPlatform().daemon().start(result);
+    await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+    return result;
+  }
+
+  @Test
+  void registrationsThatFillTheirQueueAreRateLimitedWhileSignInsContinue() throws Exception {
+    String stored = hasher.hash(PASSWORD, HERE);
+    PasswordHasher busy = blocked(Duration.ofHours(1));
+    Future<String> registration = queued(() -> busy.hash(PASSWORD, HERE));
+    assertEquals(
+        ErrorCode.RATE_LIMITED,
+        assertThrows(RequestRejectedException.class, () -> busy.hash(PASSWORD, HERE)).code());
+    Future<Boolean> signIn = queued(() -> busy.verify(PASSWORD, stored, HERE));
+    release.complete(true);
+    assertTrue(signIn.get());
+    assertEquals(2, parts(registration.get()).size());
+  }
+
+  @Test
+  void aRequestThatTimesOutInTheQueueIsRejectedAsBusy() {
+    PasswordHasher busy = blocked(Duration.ofMillis(1));
+    assertEquals(
+        ErrorCode.BUSY,
+        assertThrows(RequestRejectedException.class, () -> busy.hash(PASSWORD, HERE)).code());
   }
 
   /// Returns the salt and the hash in `stored`.
@@ -42,11 +98,9 @@ final class PasswordHasherTest {
 
   @Test
   void storedHashHasAlgorithmCostsSaltAndHash() throws Exception {
-    String stored;
-    try (PasswordHasher real = new PasswordHasher(PasswordHasher.MEMORY_KIB)) {
-      stored = real.hash(PASSWORD, HERE);
-      assertTrue(real.verify(PASSWORD, stored, HERE));
-    }
+    PasswordHasher real = new PasswordHasher(PasswordHasher.MEMORY_KIB);
+    String stored = real.hash(PASSWORD, HERE);
+    assertTrue(real.verify(PASSWORD, stored, HERE));
     // 19 MiB, 2 passes, 1 lane: OWASP's minimum for Argon2id.
     assertTrue(stored.startsWith("$argon2id$v=19$m=19456,t=2,p=1$"), stored);
     assertEquals(16, Base64.getDecoder().decode(parts(stored).get(0)).length);

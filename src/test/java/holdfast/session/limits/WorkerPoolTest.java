@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +91,47 @@ final class WorkerPoolTest {
     pool.post("b", () -> done.add("b1"));
     disk.complete(true);
     await().until(() -> done.equals(List.of("a1", "b1", "a2")));
+  }
+
+  @Test
+  void normalTasksOvertakeThoseOfLowPriorityWithoutStarvingThem() {
+    WorkerPool pool = blocked(4, HOUR);
+    List<String> done = new CopyOnWriteArrayList<>();
+    Thread.startVirtualThread(
+        new FutureTask<>(
+            () -> pool.run("a", WorkerPool.Priority.LOW, HOUR, () -> done.add("low"))));
+    await().until(() -> pool.queuedTasks() == 1);
+    for (String task : List.of("b1", "b2", "b3", "b4")) {
+      pool.post("b", () -> done.add(task));
+    }
+    disk.complete(true);
+    await().until(() -> done.size() == 5);
+    assertEquals(List.of("b1", "b2", "low", "b3", "b4"), done);
+  }
+
+  @Test
+  void aTaskThatHasBegunGetsTheGracePeriod() {
+    WorkerPool pool = new WorkerPool("test", 1, 1, Duration.ofMillis(1));
+    // With so short a timeout, an attempt may fail before its task begins.
+    AtomicBoolean hasBegun = new AtomicBoolean();
+    await()
+        .until(() -> {
+          try {
+            return pool.run(
+                "a",
+                WorkerPool.Priority.NORMAL,
+                HOUR,
+                () -> {
+                  hasBegun.set(true);
+                  // Outlast the timeout, by waiting for that of a later task.
+                  assertBusy(pool, "b");
+                  return true;
+                });
+          } catch (TimeoutException e) {
+            assertFalse(hasBegun.get());
+            return false;
+          }
+        });
   }
 
   @Test
