@@ -267,49 +267,26 @@ final class AccountQuotaTest {
     }
   }
 
-  /// At this quota, serving the requests that were left behind would take many minutes.
+  /// Only a write reveals that a client has gone while its connection is not read.
   @Test
-  void clientsThatLeaveWhileTheyWaitForTheQuotaAreNoticed(@TempDir Path directory)
-      throws Exception {
-    int port = FreePorts.take(1).getFirst();
+  void connectionsOfAThrottledAccountAreProbed(@TempDir Path directory) throws Exception {
     try (TestServers alone =
-        TestServers.start(
-            directory,
-            1,
-            "quota.time=10ms",
-            "http.address=127.0.0.1:0",
-            "web.address=127.0.0.1:0",
-            "irc.port=" + port)) {
+        TestServers.start(directory, 1, "quota.time=10ms", "web.address=127.0.0.1:0")) {
       TestUser user = alone.newUser("ghost");
-      List<RawClient> clients = new ArrayList<>();
-      List<IrcSocket> chatters = new ArrayList<>();
-      for (int i = 0; i < 40; i++) {
-        clients.add(
-            i % 2 == 0
-                ? alone.client(1)
-                : RawClient.connectByWeb(alone.server(1).web().orElseThrow(), 0));
-        clients.getLast().ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
-      }
-      for (int i = 0; i < 5; i++) {
-        chatters.add(IrcSocket.signIn(port, user.name(), ""));
-      }
-      // Each of these queries puts the account into debt for seconds.
-      for (RawClient client : clients) {
-        for (int i = 0; i < 2; i++) {
-          client.send("QR_CODE", "{'text':'%s'}".formatted("x".repeat(1_000)));
+      try (RawClient busy = alone.as(user, 1);
+          RawClient json = alone.as(user, 1);
+          RawClient web = RawClient.connectByWeb(alone.server(1).web().orElseThrow(), 0)) {
+        web.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+        for (int i = 0; i < 1_000; i++) {
+          busy.send("QR_CODE", "{'text':'%s'}".formatted("x".repeat(200)));
+        }
+        for (RawClient idle : List.of(json, web)) {
+          // The first one could be from the election.
+          for (int left = 2; left > 0; ) {
+            left -= idle.next().path("type").asString().equals("CLUSTER") ? 1 : 0;
+          }
         }
       }
-      await().until(() -> throttled(alone, 1, label(user)) > 0);
-      for (IrcSocket chatter : chatters) {
-        chatter.send("LIST");
-        chatter.close();
-      }
-      for (RawClient client : clients) {
-        client.close();
-      }
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> alone.server(1).clientResources().get("connections") == 0);
     }
   }
 }
