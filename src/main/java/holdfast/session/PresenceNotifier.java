@@ -53,8 +53,9 @@ final class PresenceNotifier {
 
   private boolean lookingUp;
 
-  /// A change of presence that has not been announced yet. At `dueNanos`, contacts are notified if
-  /// the account's state still differs from `wasOnline`.
+  /// A change of presence that has not been announced yet. At `dueNanos`, contacts are notified of
+  /// the account's state, unless it `wasOnline` and is online again. A visit is reported as ended
+  /// even if its start was not reported, because a query may have shown the account as online.
   private record PendingChange(boolean wasOnline, long dueNanos) {}
 
   /// An event about an account, with the contacts to notify.
@@ -107,7 +108,7 @@ final class PresenceNotifier {
       if (nowNanos - change.dueNanos() >= 0) {
         entries.remove();
         boolean isOnline = presence.isOnline(entry.getKey());
-        if (isOnline != change.wasOnline() && !hasNoClients) {
+        if (!(isOnline && change.wasOnline()) && !hasNoClients) {
           due.put(entry.getKey(), isOnline);
         }
       }

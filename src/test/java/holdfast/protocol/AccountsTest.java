@@ -351,6 +351,31 @@ final class AccountsTest {
     }
   }
 
+  /// A query during the visit may have shown the account as online.
+  @Test
+  void theEndOfAVeryShortVisitIsReported() throws IOException {
+    TestUser bob = servers.newUser("waits");
+    try (RawClient b = servers.as(bob, 1)) {
+      List<String> visitors = new ArrayList<>();
+      for (int i = 0; i < 5; i++) {
+        visitors.add(TestServers.freshName("hurries"));
+        b.ok("REGISTER", credentials(visitors.getLast()));
+        b.ok("SEND", "{'to':'@%s','text':'call me'}".formatted(visitors.getLast()));
+      }
+      for (String visitor : visitors) {
+        try (RawClient client = servers.client(1)) {
+          client.ok("LOGIN", credentials(visitor));
+        }
+      }
+      while (!visitors.isEmpty()) {
+        JsonNode event = b.presence();
+        if (!event.path("online").asBoolean()) {
+          visitors.remove(event.path("username").asString());
+        }
+      }
+    }
+  }
+
   private static void assertPresence(String username, boolean online, RawClient client)
       throws IOException {
     JsonNode event = client.presence();
