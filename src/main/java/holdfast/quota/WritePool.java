@@ -33,7 +33,7 @@ public final class WritePool {
   private int borrowed;
   private long distanceSlots;
 
-  /// When a command was last applied, or the pool was last found unused.
+  /// When a command was last applied, or the pool last had a free slot.
   private long progressNanos = System.nanoTime();
 
   WritePool() {}
@@ -52,11 +52,8 @@ public final class WritePool {
 
   /// Returns whether another write may borrow slots.
   synchronized boolean hasSlot(long nowNanos) {
-    if (borrowed < SLOTS_MIN) {
-      progressNanos = nowNanos;
-      return true;
-    }
-    return borrowed < SLOTS_MIN + distanceSlots && applying.waitMs(nowNanos) == 0;
+    return borrowed < SLOTS_MIN
+        || (borrowed < SLOTS_MIN + distanceSlots && applying.waitMs(nowNanos) == 0);
   }
 
   /// Returns whether waiting for a slot is pointless, because the cluster commits nothing.
@@ -66,6 +63,9 @@ public final class WritePool {
 
   /// Records that `count` slots were borrowed, or returned if it is negative.
   synchronized void onBorrowed(int count) {
+    if (borrowed < SLOTS_MIN) {
+      progressNanos = System.nanoTime();
+    }
     borrowed += count;
   }
 }

@@ -144,6 +144,15 @@ final class QuotaTest {
   }
 
   @Test
+  void idleTimeDoesNotCountTowardsAStall() {
+    WritePool pool = quotas.writePool();
+    long now = System.nanoTime();
+    pool.onApplied(0, now - WritePool.STALL_NANOS);
+    var _ = quota.beginWrite(connection, Quota.REQUESTS_MAX * Quota.WRITE_SLOT_BYTES).orElseThrow();
+    assertFalse(pool.isStalled(now));
+  }
+
+  @Test
   void writesOfAnAccountWithSlowCommandsTakeMoreSlots() {
     for (int i = 0; i < 100; i++) {
       quotas.onApplied(1, 10 * Quota.WRITE_SLOT_NANOS, System.nanoTime());
