@@ -70,7 +70,7 @@ public sealed interface OkPayload {
   ///   survive if all files had enough copies
   /// @param fault the reason that this server cannot serve clients; other servers may still be able
   ///   to serve them
-  /// @param commitStall present if writes time out although there is a primary; it gives the reason
+  /// @param commitStall present if writes fail although there is a primary; it gives the reason
   /// @param signUp the registration mode, or `closed` while single sign-on is required
   record Status(
       List<ServerStatus> servers,

@@ -237,6 +237,11 @@ final class DiskFullIT {
       writer.ok("HISTORY", OWN_HISTORY);
       fill(ballast);
       ServerProcesses.await("DISK_FULL", () -> next(writer, number).equals("DISK_FULL"));
+      ServerProcesses.await(
+          "STATUS reports that nothing is committed",
+          () ->
+              next(writer, number).equals("DISK_FULL")
+                  && other.ok("STATUS", "{}").has("commit_stall"));
       for (Request kind : OTHER_WRITES) {
         JsonNode reply = other.ask(kind.type(), kind.payload());
         if (reply.path("type").asString().equals("ERROR")) {

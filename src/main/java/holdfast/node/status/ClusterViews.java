@@ -269,6 +269,11 @@ public final class ClusterViews {
     List<ServerStatus> rows = statusTable.rows(replica, own, monotonic.nanos());
     Optional<Condition> stall = commitWatch.update(primaryRow(replica, rows), monotonic.nanos());
     stall.filter(_ -> replica.role() == Role.PRIMARY).ifPresent(all::addFirst);
+    // A primary with a full disk rejects writes, so it holds no uncommitted entry.
+    Optional<Condition> full =
+        all.stream()
+            .filter(one -> one instanceof Condition.DiskFull && replica.role() == Role.PRIMARY)
+            .findFirst();
     current =
         new ClusterView(
             replica.role(),
@@ -292,7 +297,7 @@ public final class ClusterViews {
                     statusTable.conditions().warnings(monotonic.nanos()).stream())
                 .toList(),
             web(current.web(), replica.membership(), rows),
-            stall.map(Condition::text),
+            full.or(() -> stall).map(Condition::text),
             isSsoRequired ? Registration.CLOSED : registration);
     log(new ArrayList<>(all), why);
     return all;
