@@ -565,9 +565,9 @@ public record ServerConfig(
       }
       if (SHELL_PREFIX.matcher(value).lookingAt()) {
         throw entry.invalid(
-            "Holdfast, unlike a shell, does not expand ~, $ and quotes; write the full path, or ./"
+            "~, $ and quotes are not expanded in paths; write the full path, or ./"
                 + value
-                + " if the name really starts that way");
+                + " to use the name literally");
       }
       if (COMMENT.matcher(value).find()) {
         throw entry.invalid("a comment needs a line of its own");

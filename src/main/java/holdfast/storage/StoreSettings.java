@@ -7,9 +7,8 @@ import java.time.InstantSource;
 
 /// The limits and timing of the store.
 ///
-/// @param indexTailMax the limit on the part of the conversation index that exists only in memory.
-///   Each message and read mark counts as 1, and each index row adds to the count (see
-///   `Memtable.weight`). The open transaction may temporarily exceed the limit
+/// @param indexTailMax the maximum size of the conversation index's in-memory part, as measured by
+///   `Memtable.weight`. The open transaction may temporarily exceed it
 /// @param readsWaitingMax the number of reads that may wait for a reader thread; further reads are
 ///   rejected
 /// @param walBytesReserved the size to preallocate for the database's write-ahead log, or 0 for no

@@ -201,7 +201,7 @@ final class ServerConfigTest {
     assertMentions(
         errorOf(ONE + "data.dir=" + path + "\n"),
         "servers.properties:2: data.dir=" + path,
-        "shell",
+        "not expanded",
         "./" + path);
     assertEquals(temp.resolve(path), load(ONE + "data.dir=./" + path + "\n").dataDir());
   }

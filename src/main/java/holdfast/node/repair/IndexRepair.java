@@ -38,8 +38,8 @@ public final class IndexRepair implements Workers.Work {
   private final Duration delay;
   private final Runnable restartIfTolerated;
 
-  /// The number of the first request for a scrub round that this server made after it detected the
-  /// corrupt index.
+  /// Identifies this server's first request for a scrub round since it detected the corrupt index.
+  /// Only a round that started after this request can confirm the rows.
   private OptionalLong request = OptionalLong.empty();
 
   private long requestDueNanos = System.nanoTime();

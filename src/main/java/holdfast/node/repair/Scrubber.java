@@ -272,7 +272,7 @@ public final class Scrubber {
       requests.remove(peer);
       dueWithin(settings.delay());
     } else if (digests.isUndecided()) {
-      // The databases differ without a majority, and the reconnected peer's vote may break the tie.
+      // Checksum voting found no majority. Scrub again, because this peer may break the tie.
       dueWithin(settings.delay());
     }
   }
@@ -370,9 +370,8 @@ public final class Scrubber {
     private final long startNanos;
     private boolean isUrgent = isWanted;
 
-    /// The number of groups of equal databases that this round has found so far. Corrupt databases
-    /// are not counted.
-    private int versions = 1;
+    /// How many different databases this round has found so far, not counting corrupt ones.
+    private int distinctDatabases = 1;
 
     /// The current slice: the table's position in `SnapshotTables.ALL`, and the first key.
     private int table;
@@ -468,8 +467,8 @@ public final class Scrubber {
         }
         return kinds.indexOf(kind) + 1;
       });
-      if (kinds.size() > versions) {
-        versions = kinds.size();
+      if (kinds.size() > distinctDatabases) {
+        distinctDatabases = kinds.size();
         log.warn(
             "scrub: the rows of table {} differ between servers; comparing the remaining rows before any repair",
             SnapshotTables.ALL.get(table));
@@ -497,7 +496,9 @@ public final class Scrubber {
     private long sleepNanos(List<ScrubReply> responses) {
       long tookUs = responses.stream().mapToLong(ScrubReply::tookUs).max().orElse(0);
       int factor =
-          isUrgent || versions > 1 ? Math.min(1, settings.sleepFactor()) : settings.sleepFactor();
+          isUrgent || distinctDatabases > 1
+              ? Math.min(1, settings.sleepFactor())
+              : settings.sleepFactor();
       return factor * Math.min(RESPONSE_TIMEOUT_NANOS, TimeUnit.MICROSECONDS.toNanos(tookUs));
     }
 

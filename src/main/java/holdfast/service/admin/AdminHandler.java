@@ -244,14 +244,14 @@ public final class AdminHandler {
     if (!mayHaveLostEntries.holds()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "there is no loss to accept: server %s is not missing any log entries".formatted(self));
+          "server %s has lost no log entries, so this command is not needed".formatted(self));
     }
     Optional<ServerId> primary = views.current().primary();
     if (primary.isPresent()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
-          "there is no loss to accept: the primary, server %s, will send server %s its missing log entries"
-              .formatted(primary.get(), self));
+          "server %s will get its missing log entries from the primary, server %s, so this command is not needed"
+              .formatted(self, primary.get()));
     }
     replicaExecutor.run((driver, _) -> driver.acceptLoss());
     if (!await(() -> !mayHaveLostEntries.holds(), APPLY_TIMEOUT)) {

@@ -240,8 +240,7 @@ public final class Queries {
     names.requireParty(conversation, request.conversation(), login);
     if (message.sender() != login.account()) {
       throw new RequestRejectedException(
-          ErrorCode.FORBIDDEN,
-          "only the sender of a message can list the users that it did not reach");
+          ErrorCode.FORBIDDEN, "only the sender can see which users a message did not reach");
     }
     Set<Long> addressees = new LinkedHashSet<>();
     if (conversation.isRoom()) {

@@ -45,7 +45,7 @@ public final class DatabaseTrust {
   private final AtomicLong confirmed = new AtomicLong();
   private volatile Optional<String> corruption;
 
-  /// Reads the marks of a directory.
+  /// Reads the corruption markers in the data directory.
   public DatabaseTrust(DataDirectory data) throws IOException {
     this.data = data;
     Path marker = UNTRUSTED.file(data.main());
