@@ -52,7 +52,7 @@ one() {
   local begun=$EPOCHREALTIME
   "$holdfast" 3 --config "$file" > "$work_dir/one.txt" 2>&1 &
   local pid=$!
-  until grep -q 'serves clients' "$work_dir/one.txt"; do
+  until (: < /dev/tcp/127.0.0.1/28093) 2> /dev/null; do
     kill -0 "$pid"
     sleep 0.02
   done

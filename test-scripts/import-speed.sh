@@ -32,7 +32,7 @@ holdfast up > /dev/null
 # Each round kills the primary at the first progress line. Every other round also kills the importer, which must
 # otherwise continue.
 for round in $(seq "$kills"); do
-  primary=$(holdfast status | awk 'tolower($0) ~ /primary/ && $1 ~ /^[123]$/ { print $1; exit }')
+  primary=$(holdfast status --json | sed -n 's/.*"primary":"\([0-9]*\)".*/\1/p')
   : > "$work_dir/progress.txt"
   "${import[@]}" >> "$work_dir/progress.txt" 2>&1 &
   tool=$!

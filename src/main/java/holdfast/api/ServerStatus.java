@@ -15,8 +15,7 @@ import java.util.Optional;
 ///   is up to date
 /// @param clients the number of connections to the member's client port
 /// @param vitals the member's statistics; absent if it has never reported any
-/// @param why the reason that the member is not up, and what to do about it; phrased to follow the
-///   server's name in a sentence
+/// @param why the reason that the member is not up, and what to do about it
 /// @param distance the member's latency to the primary; absent if the round-trip time is short or
 ///   unknown
 public record ServerStatus(
@@ -35,20 +34,13 @@ public record ServerStatus(
     int clients,
     String version,
     @JsonUnwrapped Optional<ServerStats> vitals,
-    Optional<String> why,
+    @JsonUnwrapped Optional<NoLink> why,
     @JsonUnwrapped Optional<Distance> distance) {
   /// The network latency between a server and the primary.
   ///
   /// @param roundTripMs the measured round-trip time
   /// @param electionTimeoutMs the minimum election timeout, which adapts to the round-trip time
   public record Distance(long roundTripMs, long electionTimeoutMs) {}
-
-  /// The word with which the `why` text begins if a server's process is running, but the server is
-  /// not reported as `up`.
-  public static final String RUNS = "runs";
-
-  /// The `why` text for a server whose process is not running.
-  public static final String DOWN = "is down: start it";
 
   /// Returns the member that this entry describes, without its key.
   public Member member() {

@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.api.NoLink;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
@@ -7,7 +8,6 @@ import holdfast.chat.model.Registration;
 import holdfast.client.HostPort;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
-import holdfast.node.status.WarningText;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.UnreachableServers;
 import holdfast.replication.log.Member;
@@ -32,10 +32,6 @@ final class StatusTable {
   /// The shortest round-trip time that is shown. Shorter times are omitted because a busy machine
   /// alone can cause them, so they do not indicate that a server is far away.
   private static final long DISTANT_MS = 30;
-
-  /// The prefix with which a server explains why there is no primary. It is stripped, because the
-  /// summary line starts with the same words.
-  private static final String NO_PRIMARY = "no primary: ";
 
   /// A lag below this limit is shown in milliseconds. A longer lag is shown in seconds, minutes,
   /// hours or days.
@@ -204,7 +200,7 @@ final class StatusTable {
     boolean runs =
         status.of(server.member()).isPresent()
             || cause(server, causes).filter(UnreachableServers.Cause::runs).isPresent()
-            || server.why().map(why -> !why.equals(ServerStatus.DOWN)).orElse(false);
+            || server.why().filter(why -> !why.is(NoLink.Cause.DOWN)).isPresent();
     return downRow(
         server.serverId(),
         server.host(),
@@ -235,7 +231,7 @@ final class StatusTable {
             "server "
                 + server.serverId()
                 + " "
-                + server.why().orElseGet(() -> whyNotUp(server, view, status)));
+                + server.why().map(NoLink::text).orElseGet(() -> whyNotUp(server, view, status)));
       }
     }
   }
@@ -246,17 +242,15 @@ final class StatusTable {
   private static String whyNotUp(ServerStatus server, OkPayload.Status view, ClusterStatus status) {
     Optional<ClusterStatus.Response> response = status.of(server.member());
     if (response.isEmpty()) {
-      return ServerStatus.DOWN;
+      return NoLink.DOWN.text();
     }
     OkPayload.Status own = response.get().status();
-    List<String> reasons = own.why().map(List::of).orElseGet(() -> warnings(own));
-    String known = view.warning().orElse("");
-    String unknown =
-        reasons.stream()
-            .filter(reason -> !known.contains(WarningText.body(reason)))
-            .collect(Collectors.joining("; "));
-    return "is running, but does not acknowledge the primary's messages: "
-        + (reasons.isEmpty() ? "see its log" : unknown.isEmpty() ? "see the warning" : unknown);
+    // The primary's warnings are printed anyway, and normally include those of this server.
+    String hint =
+        view.warning().isPresent()
+            ? "see the warnings, and its log"
+            : own.warning().map(all -> all.replace("\n", "; ")).orElse("see its log");
+    return "is running, but does not acknowledge the primary's messages: " + own.why().orElse(hint);
   }
 
   /// Adds a line for each server that responds but is not a member of the cluster.
@@ -332,9 +326,9 @@ final class StatusTable {
   private static String summary(OkPayload.Status status) {
     long voters = status.servers().stream().filter(ServerStatus::voter).count();
     if (status.primary().isEmpty()) {
-      String why = status.why().orElse("no server is elected");
+
       return "no primary, so no writes: "
-          + (why.startsWith(NO_PRIMARY) ? why.substring(NO_PRIMARY.length()) : why)
+          + status.why().orElse("no server is elected")
           + " (quorum "
           + status.quorum()
           + " of "

@@ -205,11 +205,7 @@ final class LoginDialog {
           new Result.SignedIn(ChatClient.await(client.login(name, password)), isNew));
     } catch (ChatException.Rejected e) {
       if (e.code() == ErrorCode.BAD_CREDENTIALS) {
-        output.error(
-            (e.getMessage().contains("one-time")
-                    ? ConsoleTexts.failure(e)
-                    : "Wrong name or password.")
-                + (screen.echoes() ? "" : nextStep()));
+        output.error(ConsoleTexts.failure(e) + (screen.echoes() ? "" : nextStep()));
       } else if (e.code() == ErrorCode.PASSWORD_EXPIRED) {
         return replaceOneTimePassword(password);
       } else {

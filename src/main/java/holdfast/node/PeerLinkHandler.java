@@ -1,6 +1,7 @@
 package holdfast.node;
 
 import holdfast.api.ErrorCode;
+import holdfast.api.NoLink;
 import holdfast.node.members.ChangeResult;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
@@ -248,7 +249,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   }
 
   @Override
-  public void onNoLink(int peer, PeerLinks.NoLink why) {
+  public void onNoLink(int peer, NoLink why) {
     post(() -> driver.peerConditions().onNoLink(new ServerId(peer), why));
   }
 

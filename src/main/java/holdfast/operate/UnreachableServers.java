@@ -1,5 +1,6 @@
 package holdfast.operate;
 
+import holdfast.api.NoLink;
 import holdfast.api.ServerStatus;
 import holdfast.client.HostPort;
 import holdfast.config.ServerConfig;
@@ -128,7 +129,8 @@ public final class UnreachableServers {
         .view()
         .flatMap(view -> view.row(member))
         .flatMap(ServerStatus::why)
-        .filter(why -> why.startsWith(ServerStatus.RUNS));
+        .filter(why -> why.is(NoLink.Cause.MISCONFIGURED))
+        .map(NoLink::text);
   }
 
   /// Returns the process of a server on this machine, or empty if there is none.

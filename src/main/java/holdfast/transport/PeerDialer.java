@@ -1,6 +1,6 @@
 package holdfast.transport;
 
-import holdfast.api.ServerStatus;
+import holdfast.api.NoLink;
 import holdfast.util.ProcessEnd;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
@@ -193,10 +193,7 @@ final class PeerDialer {
       startingSinceNanos = OptionalLong.empty();
       // A `ConnectException` can also mean that the kernel timed out. Our connect timeout expires
       // long before the kernel's, so here it always means "connection refused".
-      report(
-          Level.INFO,
-          "connection refused: the peer's process is not running",
-          new PeerLinks.NoLink(false, ServerStatus.DOWN));
+      report(Level.INFO, "connection refused: the peer's process is not running", NoLink.DOWN);
       failures++;
       if (lostBootId.isPresent()) {
         // Deliver the peer's remaining frames before reporting its exit. A frame delivered
@@ -212,8 +209,8 @@ final class PeerDialer {
       report(
           Level.INFO,
           reason,
-          new PeerLinks.NoLink(
-              false,
+          new NoLink(
+              NoLink.Cause.UNREACHABLE,
               "cannot be reached at %s port %d (%s): check its machine, its firewall and the network"
                   .formatted(address.host(), address.port(), reason)));
       // If the attempt timed out, the timeout has already acted as a back-off, so retry soon.
@@ -227,14 +224,14 @@ final class PeerDialer {
   private void onHandshakeFailed(HandshakeException e) {
     boolean mayBeStarting = e.kind() == HandshakeException.Kind.POSSIBLY_STARTING;
     if (mayBeStarting && e.rejected().isPresent()) {
-      report(Level.INFO, e.getMessage(), new PeerLinks.NoLink(true, "is starting"));
+      report(Level.INFO, e.getMessage(), new NoLink(NoLink.Cause.STARTING, "is starting"));
     } else if (mayBeStarting && isWithinStartupTimeout()) {
       String state = "is starting or stopping, or runs another version of Holdfast";
-      report(Level.INFO, e.getMessage(), new PeerLinks.NoLink(true, state));
+      report(Level.INFO, e.getMessage(), new NoLink(NoLink.Cause.STARTING, state));
     } else {
       // This failure will persist until an operator fixes it.
-      String state = ServerStatus.RUNS + ", but is not linked: " + e.getMessage();
-      report(Level.WARN, e.getMessage(), new PeerLinks.NoLink(true, state));
+      String state = "runs, but is not linked: " + e.getMessage();
+      report(Level.WARN, e.getMessage(), new NoLink(NoLink.Cause.MISCONFIGURED, state));
     }
     failures++;
     e.rejected()
@@ -428,7 +425,7 @@ final class PeerDialer {
   }
 
   /// Logs why there is no link, and notifies the handler.
-  private void report(Level level, String reason, PeerLinks.NoLink why) {
+  private void report(Level level, String reason, NoLink why) {
     if (!stopped) {
       linkLog.onFailed(level, reason, System.nanoTime());
       handler.onNoLink(address.id(), why);

@@ -1,5 +1,6 @@
 package holdfast.transport;
 
+import holdfast.api.NoLink;
 import holdfast.transport.budget.ConnectionBudget;
 import holdfast.transport.budget.ConnectionLimit;
 import holdfast.transport.budget.Origin;
@@ -160,15 +161,6 @@ public final class PeerLinks implements AutoCloseable {
     /// The rejected server was removed from the cluster.
     public static final String REMOVED = "REMOVED";
   }
-
-  /// The reason why there is no link to a server.
-  ///
-  /// @param answers whether a process responded at the peer port, even if the handshake then
-  ///   failed. If true, the server is already running, so the operator should not be advised to
-  ///   start it.
-  /// @param text the explanation and what to do, worded to follow the server's name, such as "is
-  ///   starting"
-  public record NoLink(boolean answers, String text) {}
 
   /// Receives the events of the links, on the links' threads.
   public interface Handler {

@@ -21,6 +21,8 @@ public final class ErrorMessages {
   private static final String FILE = "/holdfast/web/core/errors.json";
   private static final Pattern FIELD = Pattern.compile("`([a-z][a-z_]*)`");
   private static final Pattern VALUE = Pattern.compile("\\{(\\w+)\\|(.+)}");
+
+  /// Matches the names of requests and fields, which mean nothing to users.
   private static final Pattern PROTOCOL_WORD =
       Pattern.compile("[A-Z]{4}|request_id|_ms\\b|\\btoken\\b|\\bseqs?\\b");
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.NoLink;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
@@ -92,12 +93,12 @@ final class StatusCommandTest {
     return row(id, role, up, Optional.empty());
   }
 
-  private ServerStatus row(int id, String role, boolean up, Optional<String> why) {
+  private ServerStatus row(int id, String role, boolean up, Optional<NoLink> why) {
     return row(id, role, up, why, Optional.empty());
   }
 
   private ServerStatus row(
-      int id, String role, boolean up, Optional<String> why, Optional<String> web) {
+      int id, String role, boolean up, Optional<NoLink> why, Optional<String> web) {
     return new ServerStatus(
         Integer.toString(id),
         "127.0.0.1",
@@ -410,7 +411,7 @@ final class StatusCommandTest {
   }
 
   /// @param why the primary's explanation for server 2, whose process runs on this machine
-  private String statusWithProcess(String why) throws Exception {
+  private String statusWithProcess(NoLink why) throws Exception {
     listeners.get(1).close();
     serve(
         1,
@@ -435,21 +436,29 @@ final class StatusCommandTest {
 
   @Test
   void startingLocalServerIsNotReportedAsDown() throws Exception {
-    String text = statusWithProcess(ServerStatus.DOWN);
+    String text = statusWithProcess(NoLink.DOWN);
     assertFalse(text.contains("start it"), text);
     assertTrue(text.contains("\nserver 2 is running (process "), text);
   }
 
   @Test
   void aLocalServerIsDescribedAsTheOthersReportIt() throws Exception {
-    String text = statusWithProcess("runs at 10.0.0.9, but does not answer");
+    String text = statusWithProcess(new NoLink(NoLink.Cause.MISCONFIGURED, "is at 10.0.0.9"));
+    assertTrue(text.endsWith("\nserver 2 is at 10.0.0.9\n"), text);
+  }
+
+  @Test
+  void reasonsOfRelease11AreRecognizedWithoutACode() throws Exception {
+    assertEquals(NoLink.DOWN, new NoLink("is down: start it", ""));
+    String text = statusWithProcess(new NoLink("runs at 10.0.0.9, but does not answer", ""));
     assertTrue(text.endsWith("\nserver 2 runs at 10.0.0.9, but does not answer\n"), text);
   }
 
   @Test
   void reasonForMissingLinkIsShown() throws IOException {
     listeners.get(1).close();
-    String why = "runs, but is not linked: its secret differs";
+    NoLink why =
+        new NoLink(NoLink.Cause.MISCONFIGURED, "runs, but is not linked: its secret differs");
     serve(
         1,
         TestPayloads.status(
@@ -464,7 +473,7 @@ final class StatusCommandTest {
     assertEquals(0, status());
     String text = out.toString().replaceAll(" +", " ");
     assertTrue(text.contains(" NO LINK - - - - -\n"), text);
-    assertTrue(text.endsWith("\nserver 2 " + why + "\n"), text);
+    assertTrue(text.endsWith("\nserver 2 " + why.text() + "\n"), text);
     assertTrue(text.lines().limit(3).allMatch(line -> line.length() <= 80), out::toString);
   }
 

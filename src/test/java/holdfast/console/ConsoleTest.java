@@ -135,7 +135,7 @@ class ConsoleTest {
   void wrongPasswordOfExistingAccountDoesNotSuggestRegister() {
     onlyExisting("alice");
     run("", "alice", "let me in please", "/quit");
-    assertMentions(printed().get(1), "Wrong");
+    assertMentions(printed().get(1), "As the test says");
     assertFalse(printed().get(1).contains("/register"));
   }
 
@@ -146,7 +146,7 @@ class ConsoleTest {
         Console.SUCCESS,
         run("", "bob", "let me in please", "/register", "let me in please", "/quit"));
     List<String> printed = printed();
-    assertMentions(printed.get(1), "Wrong", "/register bob");
+    assertMentions(printed.get(1), "As the test says", "/register bob");
     assertEquals("Welcome, bob. You are in #team.", printed.get(3));
   }
 

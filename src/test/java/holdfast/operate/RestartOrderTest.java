@@ -3,6 +3,7 @@ package holdfast.operate;
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.api.NoLink;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.api.TestPayloads;
@@ -45,7 +46,9 @@ final class RestartOrderTest {
         0,
         "",
         Optional.empty(),
-        up ? Optional.empty() : Optional.of("has another secret"),
+        up
+            ? Optional.empty()
+            : Optional.of(new NoLink(NoLink.Cause.MISCONFIGURED, "has another secret")),
         Optional.empty());
   }
 

@@ -124,7 +124,7 @@ final class LowBandwidthTest {
     Set<String> warnings = new TreeSet<>();
     while (primary.replica().matchIndex(third.id()) < last) {
       assertTrue(primary.replica().isUp(third.id()));
-      warnings.addAll(primary.view().warnings());
+      primary.view().warnings().forEach(warning -> warnings.add(warning.text()));
       world.scheduler().runUntil(world.scheduler().now() + 100 * Scheduler.MS);
     }
     assertTrue(warnings.size() > 5, warnings::toString);

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.NoLink;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestTypes;
 import holdfast.api.SampleRequests;
@@ -17,6 +18,7 @@ import holdfast.api.ServerStatus;
 import holdfast.api.TestPayloads;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.wire.ClientCodec.RequestFrame;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +91,22 @@ class ClientCodecTest {
   private static final OkPayload.HistoryMessage DELETED =
       new OkPayload.HistoryMessage(
           4, "bob", "", 5, none(0), true, none(0), Map.of(), none(), false);
+
+  @Test
+  void reasonForAMissingLinkIsReadWithOrWithoutItsCode() throws Exception {
+    String row = new String(Json.write(aStatus()), StandardCharsets.UTF_8).substring(1);
+    Map<String, NoLink> reasons =
+        Map.of(
+            "'why':'is down: start it'", NoLink.DOWN,
+            "'why':'is starting'", new NoLink("is starting", ""),
+            "'why':'runs late','why_code':'LATER'", new NoLink("runs late", "LATER"));
+    for (var reason : reasons.entrySet()) {
+      String json = "{" + reason.getKey().replace('\'', '"') + "," + row;
+      assertEquals(
+          Optional.of(reason.getValue()),
+          Json.read(ServerStatus.class, json.getBytes(StandardCharsets.UTF_8)).why());
+    }
+  }
 
   private static ServerStatus aStatus() {
     return new ServerStatus(

@@ -1,5 +1,6 @@
 package holdfast.node.status;
 
+import holdfast.api.NoLink;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.replication.PeerMessage;
@@ -8,7 +9,6 @@ import holdfast.replication.Role;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
-import holdfast.transport.PeerLinks;
 import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;
@@ -275,7 +275,7 @@ public final class ClusterStatusTable {
   private ServerStatus backupRow(Member member, Replica replica, Own own, long nowNanos) {
     boolean up = replica.isUp(member.id());
     LastAck last = lastAcks.get(member.id());
-    Optional<String> why = up ? Optional.empty() : noLink(member.id());
+    Optional<NoLink> why = up ? Optional.empty() : conditions.noLink(member.id());
     // For a server that is down, add the time since its last ack to the lag that it last reported.
     long silentMs =
         up
@@ -299,16 +299,12 @@ public final class ClusterStatusTable {
         why);
   }
 
-  private Optional<String> noLink(ServerId peer) {
-    return conditions.noLink(peer).map(PeerLinks.NoLink::text);
-  }
-
   /// Returns the row that this server, as a backup, shows for another member. The values come from
   /// the primary's last report. The member is shown as down if there is no primary now.
   private ServerStatus reportedRow(Member member, Replica replica) {
     ServerStatus last = reported.get(member.id().toString());
     if (last == null) {
-      return rowWithoutReport(member, false, 0, noLink(member.id()));
+      return rowWithoutReport(member, false, 0, conditions.noLink(member.id()));
     }
     boolean primaryKnown = replica.primary().isPresent();
     boolean isPrimary = replica.primary().equals(Optional.of(member.id()));
@@ -324,7 +320,7 @@ public final class ClusterStatusTable {
             last.clients(),
             last.version(),
             last.vitals(),
-            primaryKnown ? last.why() : noLink(member.id()))
+            primaryKnown ? last.why() : conditions.noLink(member.id()))
         .withDistance(last.distance());
   }
 
@@ -343,7 +339,7 @@ public final class ClusterStatusTable {
 
   /// Returns the row of a member whose state has never been reported.
   private static ServerStatus rowWithoutReport(
-      Member member, boolean up, long lagMs, Optional<String> why) {
+      Member member, boolean up, long lagMs, Optional<NoLink> why) {
     return row(member, Role.BACKUP.name(), 0, up, 0, 0, 0, lagMs, 0, "", Optional.empty(), why);
   }
 
@@ -359,7 +355,7 @@ public final class ClusterStatusTable {
       int clients,
       String version,
       Optional<ServerStats> stats,
-      Optional<String> why) {
+      Optional<NoLink> why) {
     return new ServerStatus(
         member.id().toString(),
         member.host(),

@@ -50,7 +50,7 @@ public record ClusterView(
     Optional<String> why,
     Optional<String> fault,
     boolean avoided,
-    List<String> warnings,
+    List<Warning> warnings,
     Map<ServerId, String> web,
     Optional<String> commitStall,
     Registration signUp) {
@@ -95,8 +95,8 @@ public record ClusterView(
   ///
   /// @param ownWarnings warnings about this server, in addition to those in this view
   public OkPayload.Status status(List<Condition> ownWarnings) {
-    List<String> all =
-        Stream.concat(warnings.stream(), ownWarnings.stream().map(Condition::text)).toList();
+    List<Warning> all =
+        Stream.concat(warnings.stream(), ownWarnings.stream().map(Warning::own)).toList();
     return new OkPayload.Status(
         servers,
         ClusterViews.name(primary),
@@ -105,7 +105,7 @@ public record ClusterView(
         failuresTolerated - failuresAwaitingFiles,
         solo,
         why,
-        WarningText.of(all),
+        Warning.join(all),
         avoided,
         failuresAwaitingFiles,
         fault,

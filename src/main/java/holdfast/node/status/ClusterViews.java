@@ -259,13 +259,8 @@ public final class ClusterViews {
         statusTable.isRescuing(replica, rescue) ? 0 : statusTable.failuresTolerated(replica);
     List<Condition> all = new ArrayList<>(diagnosis.warnings());
     int awaitingFiles = awaitingFiles(replica, tolerated, all);
-    Optional<Condition> why =
-        diagnosis
-            .waiting()
-            .or(() ->
-                statusTable
-                    .why(replica)
-                    .map(reason -> new Condition.NoPrimary(reason, diagnosis.advice())));
+    Optional<Condition.NoPrimary> noPrimary =
+        statusTable.why(replica).map(reason -> new Condition.NoPrimary(reason, diagnosis.advice()));
     List<ServerStatus> rows = statusTable.rows(replica, own, monotonic.nanos());
     Optional<Condition> stall = commitWatch.update(primaryRow(replica, rows), monotonic.nanos());
     stall.filter(_ -> replica.role() == Role.PRIMARY).ifPresent(all::addFirst);
@@ -289,17 +284,20 @@ public final class ClusterViews {
             tolerated,
             awaitingFiles,
             replica.isSolo(),
-            why.map(Condition::text),
+            diagnosis
+                .waiting()
+                .map(Condition::text)
+                .or(() -> noPrimary.map(Condition.NoPrimary::explanation)),
             diagnosis.fault().map(Condition::text),
             diagnosis.avoided(),
             Stream.concat(
-                    all.stream().map(Condition::text),
+                    all.stream().map(Warning::own),
                     statusTable.conditions().warnings(monotonic.nanos()).stream())
                 .toList(),
             web(current.web(), replica.membership(), rows),
             full.or(() -> stall).map(Condition::text),
             isSsoRequired ? Registration.CLOSED : registration);
-    log(new ArrayList<>(all), why);
+    log(new ArrayList<>(all), diagnosis.waiting().or(() -> noPrimary));
     return all;
   }
 

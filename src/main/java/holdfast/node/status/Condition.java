@@ -35,7 +35,7 @@ public sealed interface Condition {
   sealed interface SeenByPrimary extends Condition {}
 
   /// A condition whose text does not start with the server's name. The name is prepended when the
-  /// warning is sent to other servers; see [WarningText].
+  /// warning is sent to other servers; see [Warning].
   sealed interface Unattributed extends Condition {}
 
   /// Returns the log level: ERROR needs action now, WARN needs attention within a day, and INFO
@@ -555,6 +555,11 @@ public sealed interface Condition {
 
     @Override
     public String text() {
+      return "no primary: " + explanation();
+    }
+
+    /// Returns why there is no primary, and what to do.
+    String explanation() {
       return reason.text() + advice.map(more -> "; " + more.text()).orElse("");
     }
   }
@@ -588,7 +593,7 @@ public sealed interface Condition {
 
     @Override
     public String text() {
-      return "no primary: server %s reaches %d of %d voters, but an election needs %d%s%s"
+      return "server %s reaches %d of %d voters, but an election needs %d%s%s"
           .formatted(
               server,
               reachable,
@@ -604,7 +609,7 @@ public sealed interface Condition {
   record OneWayLinks(ServerId server, Member address, List<ServerId> peers) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s receives nothing from server %s, because connections to %s port %d do not get through; correct that address in servers.properties on all machines, or open that port to the other servers"
+      return "server %s receives nothing from server %s, because connections to %s port %d do not get through; correct that address in servers.properties on all machines, or open that port to the other servers"
           .formatted(server, ids(peers, ", "), address.host(), address.peerPort());
     }
   }
@@ -612,7 +617,7 @@ public sealed interface Condition {
   record Electing(ServerId server, int reachable, int quorum) implements Condition {
     @Override
     public String text() {
-      return "no primary: an election is in progress among %d reachable voters (quorum %d)"
+      return "an election is in progress among %d reachable voters (quorum %d)"
           .formatted(reachable, quorum);
     }
   }
@@ -622,7 +627,7 @@ public sealed interface Condition {
   record Abstaining(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s does not vote, because the end of its log was corrupt, and the available candidates may lack the writes that were stored there; start all servers, or see `check accept-loss %s`"
+      return "server %s does not vote, because the end of its log was corrupt, and the available candidates may lack the writes that were stored there; start all servers, or see `check accept-loss %s`"
           .formatted(server, server);
     }
   }
@@ -630,7 +635,7 @@ public sealed interface Condition {
   record JoiningTimeline(ServerId server, ServerId primary) implements Condition {
     @Override
     public String text() {
-      return "no primary: server %s is primary of a later timeline, and server %s is joining that timeline"
+      return "server %s is primary of a later timeline, and server %s is joining that timeline"
           .formatted(primary, server);
     }
   }

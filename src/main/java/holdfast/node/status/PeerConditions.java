@@ -1,9 +1,8 @@
 package holdfast.node.status;
 
-import holdfast.api.ServerStatus;
+import holdfast.api.NoLink;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.Peers;
 import java.util.HashSet;
@@ -29,7 +28,7 @@ public final class PeerConditions {
   static final long EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final ServerId self;
-  private final Map<ServerId, PeerLinks.NoLink> noLinks = new TreeMap<>();
+  private final Map<ServerId, NoLink> noLinks = new TreeMap<>();
 
   /// Maps each peer that this server has rejected to the reason for the rejection. An entry is
   /// removed when a link to that peer comes up.
@@ -48,13 +47,13 @@ public final class PeerConditions {
   private List<String> sent = List.of();
   private long sentNanos;
 
-  private record Received(List<String> warnings, long nanos) {}
+  private record Received(List<Warning> warnings, long nanos) {}
 
   public PeerConditions(ServerId self) {
     this.self = self;
   }
 
-  public void onNoLink(ServerId peer, PeerLinks.NoLink why) {
+  public void onNoLink(ServerId peer, NoLink why) {
     noLinks.put(peer, why);
   }
 
@@ -90,21 +89,25 @@ public final class PeerConditions {
   }
 
   /// Returns why there is no link to `peer`, or empty if no connection attempt has failed.
-  public Optional<PeerLinks.NoLink> noLink(ServerId peer) {
+  public Optional<NoLink> noLink(ServerId peer) {
     return Optional.ofNullable(noLinks.get(peer)).map(why -> refine(peer, why));
   }
 
-  private PeerLinks.NoLink refine(ServerId peer, PeerLinks.NoLink why) {
-    if (!why.answers() && inbound.containsKey(peer) && running.contains(peer)) {
-      return new PeerLinks.NoLink(
-          true,
-          ServerStatus.RUNS
-              + " at %s, but does not respond at the address that the other servers use for it: correct its entry in servers.properties on all machines, or open its peer port to the other servers"
-                  .formatted(inbound.get(peer)));
+  private NoLink refine(ServerId peer, NoLink why) {
+    if (isSilent(why) && inbound.containsKey(peer) && running.contains(peer)) {
+      return new NoLink(
+          NoLink.Cause.MISCONFIGURED,
+          "runs at %s, but does not respond at the address that the other servers use for it: correct its entry in servers.properties on all machines, or open its peer port to the other servers"
+              .formatted(inbound.get(peer)));
     }
-    return why.text().equals(ServerStatus.DOWN) && rejections.containsKey(peer)
-        ? new PeerLinks.NoLink(true, "is down. It was rejected: " + rejections.get(peer))
+    return why.is(NoLink.Cause.DOWN) && rejections.containsKey(peer)
+        ? new NoLink(NoLink.Cause.REJECTED, "is down. It was rejected: " + rejections.get(peer))
         : why;
+  }
+
+  /// Returns whether no process has responded at the peer port.
+  private static boolean isSilent(NoLink why) {
+    return why.is(NoLink.Cause.DOWN) || why.is(NoLink.Cause.UNREACHABLE);
   }
 
   /// Returns those of `servers` that are running but not connected, with the reasons.
@@ -112,7 +115,7 @@ public final class PeerConditions {
     SortedMap<ServerId, String> reasons = new TreeMap<>();
     for (ServerId server : servers) {
       noLink(server)
-          .filter(PeerLinks.NoLink::answers)
+          .filter(why -> !isSilent(why))
           .ifPresent(why -> reasons.put(server, why.text()));
     }
     return reasons;
@@ -121,11 +124,13 @@ public final class PeerConditions {
   // ---- warnings
 
   public void onWarnings(ServerId from, PeerFrame.Warnings frame, long nowNanos) {
-    received.put(from, new Received(frame.warnings(), nowNanos));
+    List<Warning> warnings =
+        frame.warnings().stream().map(line -> Warning.fromPeer(from, line)).toList();
+    received.put(from, new Received(warnings, nowNanos));
   }
 
   /// Returns the current warnings of the other servers.
-  List<String> warnings(long nowNanos) {
+  List<Warning> warnings(long nowNanos) {
     received.values().removeIf(one -> nowNanos - one.nanos() >= EXPIRY_NANOS);
     return received.values().stream().flatMap(one -> one.warnings().stream()).toList();
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.NoLink;
 import holdfast.node.status.Condition;
 import holdfast.node.status.PeerConditions;
 import holdfast.replication.log.Member;
@@ -69,8 +70,8 @@ final class BootstrapDecisionTest {
 
   @Test
   void serverWithADifferentSecretIsNamedAndBootstrapIsNotSuggested() {
-    PeerLinks.NoLink why =
-        new PeerLinks.NoLink(true, "runs, but is not linked: its secret differs");
+    NoLink why =
+        new NoLink(NoLink.Cause.MISCONFIGURED, "runs, but is not linked: its secret differs");
     conditions.onNoLink(new ServerId(1), why);
     conditions.onNoLink(new ServerId(3), why);
     assertMentions(message(), "server 2", "server 1", "secret differs", "server 3");

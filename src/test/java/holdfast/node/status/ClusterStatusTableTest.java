@@ -7,6 +7,7 @@ import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.NoLink;
 import holdfast.api.ServerStatus;
 import holdfast.api.TestPayloads;
 import holdfast.replication.Event;
@@ -16,7 +17,6 @@ import holdfast.replication.ReplicaSettings;
 import holdfast.replication.TestEvents;
 import holdfast.replication.log.ServerId;
 import holdfast.server.TestCore;
-import holdfast.transport.PeerLinks;
 import holdfast.wire.peer.PeerFrame;
 import java.util.List;
 import java.util.Optional;
@@ -100,9 +100,10 @@ final class ClusterStatusTableTest {
   void reasonForHavingNoPrimaryDistinguishesDownServersFromADifferentSecret() {
     core.step(new Event.PeerDied(TWO));
     PeerConditions conditions = table.conditions();
-    conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
+    conditions.onNoLink(TWO, NoLink.DOWN);
     conditions.onNoLink(
-        new ServerId(3), new PeerLinks.NoLink(true, "runs, but is not linked: its secret differs"));
+        new ServerId(3),
+        new NoLink(NoLink.Cause.MISCONFIGURED, "runs, but is not linked: its secret differs"));
     assertMentions(why(), "1 of 3", "needs 2", "start server 2", "server 3", "secret");
     conditions.onRejection(TWO, "its disk is not mounted");
     assertMentions(
@@ -113,7 +114,7 @@ final class ClusterStatusTableTest {
   void serverWithAWrongAddressIsNamedWithBothAddresses() {
     core.step(new Event.PeerDied(TWO));
     PeerConditions conditions = table.conditions();
-    conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
+    conditions.onNoLink(TWO, NoLink.DOWN);
     conditions.onInbound(TWO, Optional.of("10.0.0.9"));
     assertTrue(why().orElseThrow().contains("server 2 runs at 10.0.0.9, but"), why()::toString);
     table.linkUp(TWO);
@@ -130,9 +131,8 @@ final class ClusterStatusTableTest {
     PeerConditions conditions = table.conditions();
     conditions.onInbound(TWO, Optional.of("10.0.0.2"));
     table.linkDown(TWO);
-    conditions.onNoLink(TWO, new PeerLinks.NoLink(false, "is down: start it"));
-    assertEquals(
-        Optional.of("is down: start it"), conditions.noLink(TWO).map(PeerLinks.NoLink::text));
+    conditions.onNoLink(TWO, NoLink.DOWN);
+    assertEquals(Optional.of("is down: start it"), conditions.noLink(TWO).map(NoLink::text));
     conditions.onFrame(TWO);
     assertTrue(conditions.noLink(TWO).orElseThrow().text().contains("runs at 10.0.0.2, but"));
   }
@@ -171,7 +171,8 @@ final class ClusterStatusTableTest {
     PeerConditions conditions = table.conditions();
     conditions.onWarnings(TWO, new PeerFrame.Warnings(1, List.of("disk full at server 2")), 0);
     assertEquals(
-        List.of("disk full at server 2"), conditions.warnings(PeerConditions.EXPIRY_NANOS - 1));
+        List.of(new Warning(Optional.empty(), "disk full at server 2")),
+        conditions.warnings(PeerConditions.EXPIRY_NANOS - 1));
     assertEquals(List.of(), conditions.warnings(PeerConditions.EXPIRY_NANOS));
   }
 
