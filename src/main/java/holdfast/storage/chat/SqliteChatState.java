@@ -206,34 +206,22 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public void setCreator(long bot, long creator) {
-    if (hasCreators()) {
-      updateOneRow(updateAccount(bot, "creator = ?2").set(2, creator));
-    }
+    updateOneRow(updateAccount(bot, "creator = ?2").set(2, creator));
   }
 
   @Override
   public int createdCount(long account, AccountLimit limit) {
     return switch (limit) {
       case ARCHIVED_ROOMS ->
-          hasCreators()
-              ? count("SELECT count(*) FROM room WHERE archiver = ? AND archiver <> 0", account)
-              : 0;
+          count("SELECT count(*) FROM room WHERE archiver = ? AND archiver <> 0", account);
       case BANS -> count("SELECT count(*) FROM ban WHERE by = ?", account);
       case BOTS ->
-          hasCreators()
-              ? count("SELECT count(*) FROM account WHERE creator = ? AND creator <> 0", account)
-              : 0;
+          count("SELECT count(*) FROM account WHERE creator = ? AND creator <> 0", account);
       case INVITE_CODES ->
           count("SELECT count(*) FROM invite_code WHERE by = ? AND until > ?", account, time());
       // See `Webhook.isRevoked`.
       case WEBHOOKS -> count("SELECT count(*) FROM webhook WHERE by = ? AND low <> 0", account);
     };
-  }
-
-  /// Returns false for the database of an early build of 1.2. Such a database has reached command
-  /// version 3 without the columns `creator` and `archiver`.
-  private boolean hasCreators() {
-    return Schema.isAtLeast(main, Schema.VERSION_WITH_CREATORS);
   }
 
   @Override
@@ -682,9 +670,7 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public void setArchiver(long room, long account) {
-    if (hasCreators()) {
-      updateOneRow(updateRoom(room, "archiver = ?2").set(2, account));
-    }
+    updateOneRow(updateRoom(room, "archiver = ?2").set(2, account));
   }
 
   @Override

@@ -34,12 +34,8 @@ public final class Schema {
   /// The schema version of [#MAIN] in release 1.1. Among other tables, it adds `reply`.
   public static final int VERSION_1_1 = 2;
 
-  /// The first schema version of [#MAIN] in release 1.2. It adds the columns `original_time`,
-  /// `broadcast` and `identity`.
+  /// The schema version of [#MAIN] in release 1.2.
   public static final int VERSION_1_2 = 3;
-
-  /// The schema version of [#MAIN] that adds the columns `creator` and `archiver`.
-  public static final int VERSION_WITH_CREATORS = 5;
 
   /// The application id of files written by builds before release 1.0: "HOLD".
   private static final int BEFORE_VERSION_1 = 0x484F4C44;

@@ -177,7 +177,9 @@ final class SchemaSteps {
           AND reply.root_seq <> tree.root_seq;
       """;
 
-  /// Schema version 3, from release 1.2. See `Message` and `Account` for the columns.
+  /// Schema version 3, from release 1.2. See `Message`, `Account` and `AccountLimit` for the
+  /// columns. Unreleased builds of 1.2 wrote schema versions up to 5, which are rejected as
+  /// unknown.
   private static final Migration MAIN_3 =
       new Migration(
           Command.VERSION_1_2,
@@ -185,43 +187,24 @@ final class SchemaSteps {
               new Column("message", "original_time", "INTEGER", "0"),
               new Column("message", "broadcast", "INTEGER", "0"),
               new Column("reply", "broadcast", "INTEGER", "0"),
-              new Column("account", "identity", "TEXT", "''")),
+              new Column("account", "identity", "TEXT", "''"),
+              new Column("account", "creator", "INTEGER", "0"),
+              new Column("room", "archiver", "INTEGER", "0")),
           """
           -- Cast to a blob, because substr stops at a NUL in text. '*': see Account.SSO_PASSWORD_HASH.
           UPDATE account SET identity = CAST(substr(CAST(password_hash AS BLOB), 6) AS TEXT),
             password_hash = '*' WHERE password_hash GLOB 'oidc *';
           DROP INDEX account_by_identity;
           CREATE INDEX account_by_identity ON account(identity) WHERE identity <> '';
-          CREATE INDEX IF NOT EXISTS invitation_event ON room_event(room, account, id, by)
-            WHERE change = 'INVITED';
-          """);
-
-  /// Schema version 4, also from release 1.2. It is a separate step so that the databases of
-  /// earlier builds of 1.2, which lack these indexes, stay valid.
-  private static final Migration MAIN_4 =
-      new Migration(
-          Command.VERSION_1_2,
-          List.of(),
-          """
-          CREATE INDEX invite_code_by_expiry ON invite_code(until);
-          CREATE INDEX invite_code_by_creator ON invite_code(by);
-          """);
-
-  /// Schema version 5, also from release 1.2. See `AccountLimit` for the columns.
-  private static final Migration MAIN_5 =
-      new Migration(
-          Command.VERSION_1_2,
-          List.of(
-              new Column("account", "creator", "INTEGER", "0"),
-              new Column("room", "archiver", "INTEGER", "0")),
-          """
           CREATE INDEX account_by_creator ON account(creator) WHERE creator <> 0;
           CREATE INDEX room_by_archiver ON room(archiver) WHERE archiver <> 0;
           CREATE INDEX ban_by_creator ON ban(by);
           CREATE INDEX webhook_by_creator ON webhook(by);
-          DROP INDEX invite_code_by_creator;
+          CREATE INDEX invite_code_by_expiry ON invite_code(until);
           CREATE INDEX invite_code_by_creator ON invite_code(by, until);
           CREATE INDEX login_session_by_use ON login_session(account, ended, last_seen);
+          CREATE INDEX invitation_event ON room_event(room, account, id, by)
+            WHERE change = 'INVITED';
           CREATE INDEX kick_event ON room_event(account, room, id) WHERE change = 'KICKED';
           """);
 
@@ -254,7 +237,7 @@ final class SchemaSteps {
       """;
 
   static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
-  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4, MAIN_5);
+  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3);
   static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2);
   static final List<String> RESCUED = List.of(RESCUED_1);
 

@@ -24,6 +24,7 @@ import holdfast.storage.TableDigests;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.wire.CommandCodec;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -82,9 +83,20 @@ final class MigrationTest {
     fixture.reopen();
     assertEquals(2, Schema.versionOf(fixture.store.main));
     fixture.write(MIGRATE);
-    assertEquals(5, Schema.versionOf(fixture.store.main));
+    assertEquals(3, Schema.versionOf(fixture.store.main));
     fixture.reopen();
     Schema.MAIN.checkDefinitions(fixture.store.main);
+  }
+
+  /// A migration runs only when the command version is raised. A second migration for one command
+  /// version would therefore be skipped by the clusters that have already reached that version.
+  @Test
+  void noCommandVersionHasTwoMigrations() {
+    for (int version = Command.VERSION_1_2; version <= CommandCodec.VERSION; version++) {
+      int before = Schema.versionOf(fixture.store.main);
+      fixture.write(new Command.Members(TIME, false, version));
+      assertTrue(Schema.versionOf(fixture.store.main) <= before + 1, "command version " + version);
+    }
   }
 
   @Test
@@ -216,7 +228,7 @@ final class MigrationTest {
         parts.add(source.next(parts.getLast().to(), true).orElseThrow());
       }
     }
-    assertEquals(List.of(2, 0, 5, 0), parts.stream().limit(4).map(SnapshotPart::schema).toList());
+    assertEquals(List.of(2, 0, 3, 0), parts.stream().limit(4).map(SnapshotPart::schema).toList());
     try (StoreFixture receiver = receive(parts)) {
       assertEquals(digests(fixture.store), digests(receiver.store));
     }
@@ -242,7 +254,7 @@ final class MigrationTest {
         directory,
         DirectorySeeder.NewCluster.random(Instant.ofEpochMilli(TIME)));
     try (StoreFixture restored = new StoreFixture(directory)) {
-      assertEquals(isMigrated ? 5 : 2, Schema.versionOf(restored.store.main));
+      assertEquals(isMigrated ? 3 : 2, Schema.versionOf(restored.store.main));
       assertEquals(isMigrated ? 3 : 1, restored.store.chat().commandVersion());
       assertEquals(anna, restored.reads().accountOf(ANNA).orElseThrow().id());
     }
@@ -276,7 +288,7 @@ final class MigrationTest {
       file.writeInt(flipped);
     }
     fixture.reopen();
-    assertEquals(5, Schema.versionOf(fixture.store.main));
+    assertEquals(3, Schema.versionOf(fixture.store.main));
     assertEquals(before, digests(fixture.store));
   }
 
