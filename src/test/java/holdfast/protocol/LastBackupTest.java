@@ -25,7 +25,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -40,7 +39,6 @@ import tools.jackson.databind.JsonNode;
 final class LastBackupTest {
   private static final String WEB = "web.address=127.0.0.1:0";
   private static final String LINEARIZABLE = "'read':'linearizable'";
-  private static final int PNG_HEADER_BYTES = 24;
   private static final byte[] IMAGE = image(2_000);
 
   @TempDir private Path tempDir;
@@ -165,43 +163,6 @@ final class LastBackupTest {
     try (RawClient client = servers.client(servers.primary())) {
       await()
           .until(() -> client.ok("STATUS", "{}").path("warning").asString("").contains("--resume"));
-    }
-  }
-
-  /// The fixture was made by `backup --last` of the last build before version 1, and cannot be
-  /// regenerated.
-  @Test
-  void theLastBackupBeforeVersion1IsRestored() throws Exception {
-    unpack("/holdfast/storage/last-backup-before-1.zip");
-    try (TestServers servers = restore(tempDir.resolve("last.backup"), 3);
-        RawClient alice = login(servers, 1, "alice");
-        RawClient bob = login(servers, 2, "bob")) {
-      JsonNode garden = history(bob, "#garden");
-      assertEquals(List.of("tomatoes are ripe", "save me one, @alice", "", "look"), texts(garden));
-      assertTrue(garden.at("/0/reactions").toString().contains("🍅"), garden::toString);
-      assertTrue(garden.get(0).has("edited"), garden::toString);
-      assertEquals(1, garden.at("/1/reply_to").asInt());
-      String file = garden.at("/3/files/0/file").asString();
-      byte[] stored = download(servers, 2, link(bob, file));
-      // The test image of that build had a shorter header.
-      assertArrayEquals(
-          Arrays.copyOfRange(IMAGE, PNG_HEADER_BYTES, IMAGE.length),
-          Arrays.copyOfRange(stored, PNG_HEADER_BYTES, stored.length));
-      assertEquals(
-          List.of("hello bob", "grüß dich", "are you there?"), texts(history(bob, "@alice")));
-      JsonNode direct = bob.ok("CONVERSATIONS", "{}").at("/conversations/0");
-      assertEquals("@alice", direct.path("conversation").asString());
-      assertEquals(1, direct.path("unread").asInt());
-      assertEquals(
-          "Alice Liddell",
-          bob.ok("PROFILES", "{'usernames':['alice']}").at("/profiles/0/name").asString());
-      assertEquals("on", bob.ok("PREFERENCES", "{}").at("/preferences/mute.#garden").asString());
-      await().until(() -> !bob.ok("SEARCH", "{'query':'tomatoes'}").path("messages").isEmpty());
-
-      assertEquals(5, alice.ok("SEND", "{'to':'#garden','text':'we moved'}").path("seq").asInt());
-      FileClient.send(alice, "#garden", image(3_000));
-      alice.ok("KICK", "{'room':'#garden','username':'carol'}");
-      assertEquals(List.of("we moved", "look"), texts(history(bob, "#garden")).subList(4, 6));
     }
   }
 

@@ -94,18 +94,9 @@ public final class DirectorySeeder {
     OwnerOnly.createDirectory(directory);
     DataDirectory.create(database);
     try {
-      boolean isOld;
-      try (Sqlite source = Sqlite.openReadOnly(stateFile.file(), CACHE_KIB)) {
-        isOld = Schema.isBeforeVersion1(source);
-      }
-      if (!isOld) {
-        SnapshotFiles.copyDatabase(stateFile.file(), database);
-      }
+      SnapshotFiles.copyDatabase(stateFile.file(), database);
       String keySalt;
       try (Sqlite sqlite = Sqlite.open(database, CACHE_KIB, "journal_mode=DELETE")) {
-        if (isOld) {
-          OldBackup.convert(stateFile, sqlite);
-        }
         Schema.MAIN.upgrade(sqlite, database);
         sqlite.inTransaction(() -> assignCluster(sqlite, stateFile.time(), cluster));
         keySalt = SnapshotState.of(sqlite).keySalt();

@@ -12,14 +12,8 @@ import holdfast.storage.sqlite.Sqlite;
 public record SnapshotState(
     String clusterId, String keySalt, LogPosition position, long appliedId) {
   public static SnapshotState of(Sqlite sqlite) {
-    return of(sqlite, "applied_term");
-  }
-
-  /// @param term an SQL expression for the term of the last applied command
-  static SnapshotState of(Sqlite sqlite, String term) {
     return sqlite
-        .query(
-            "SELECT cluster_id, key_salt, %s, applied_index, applied_id FROM state".formatted(term))
+        .query("SELECT cluster_id, key_salt, applied_term, applied_index, applied_id FROM state")
         .first(row ->
             new SnapshotState(
                 row.getString(1),

@@ -39,12 +39,9 @@ public record StateFile(
       DirectorySeeder.checkStopped(file.toAbsolutePath().getParent());
     }
     try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {
-      boolean isOld = Schema.isBeforeVersion1(sqlite);
-      if (!isOld) {
-        Schema.MAIN.verifyKnown(sqlite, file);
-      }
+      Schema.MAIN.verifyKnown(sqlite, file);
       sqlite.checkPages();
-      SnapshotState state = isOld ? OldBackup.state(sqlite) : SnapshotState.of(sqlite);
+      SnapshotState state = SnapshotState.of(sqlite);
       if (state.position().index() == 0) {
         throw StoreException.rejected(file + " is empty");
       }

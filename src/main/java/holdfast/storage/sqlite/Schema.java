@@ -148,17 +148,6 @@ public final class Schema {
     create(sqlite, version);
   }
 
-  public static boolean isBeforeVersion1(Sqlite sqlite) {
-    return sqlite.number("PRAGMA application_id") == BEFORE_VERSION_1;
-  }
-
-  /// Returns the exception for a file that was written by a build before release 1.0.
-  public static StoreException beforeVersion1(Path file) {
-    return StoreException.rejected(
-        file
-            + " was written by a build of Holdfast older than release 1.0; run `backup --last` with the last pre-1.0 build, then run `restore` with the current release (see docs/CHANGELOG.md)");
-  }
-
   public static boolean isEmpty(Sqlite sqlite) {
     return sqlite.number("PRAGMA application_id") == 0
         && sqlite.number("PRAGMA user_version") == 0
@@ -259,10 +248,12 @@ public final class Schema {
   }
 
   private int knownVersion(Sqlite sqlite, Path file) throws StoreException {
-    if (isBeforeVersion1(sqlite)) {
-      throw beforeVersion1(file);
-    }
     long foundId = sqlite.number("PRAGMA application_id");
+    if (foundId == BEFORE_VERSION_1) {
+      throw StoreException.rejected(
+          file
+              + " was written by a build of Holdfast older than release 1.0; run `backup --last` with the last pre-1.0 build, then run `restore` with release 1.1.0 (see docs/CHANGELOG.md)");
+    }
     if (foundId != applicationId) {
       throw new StoreException(
           StoreException.Kind.REJECTED,
