@@ -7,10 +7,8 @@ import static holdfast.console.Arguments.number;
 import static holdfast.console.Arguments.openConversation;
 
 import holdfast.api.ClientRequest;
-import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
-import holdfast.client.ChatException;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.Words;
 import holdfast.console.SavedSessions.Unsent;
@@ -18,7 +16,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /// The commands for showing threads, muting threads and listing the user's mentions. This class
 /// also fetches the parent message that is quoted above a reply, and tells the user if someone they
@@ -41,18 +38,17 @@ final class ThreadCommands {
     String name = openConversation(chat);
     long seq = numbered ? number(words.first()) : newestThread(chat);
     if (action.isEmpty()) {
-      ask(
-          chat,
-          new ClientRequest.Replies(
-              PLAIN, name, seq, Optional.empty(), Optional.empty(), Commands.ROWS),
-          OkPayload.Replies.class,
+      chat.ask(
+          chat.client.ask(
+              new ClientRequest.Replies(
+                  PLAIN, name, seq, Optional.empty(), Optional.empty(), Commands.ROWS),
+              OkPayload.Replies.class),
           thread -> print(chat, name, seq, thread));
     } else {
       boolean unmutes = action.equals("unmute");
-      ask(
-          chat,
-          new ClientRequest.MuteThread(PLAIN, name, seq, unmutes),
-          OkPayload.Written.class,
+      chat.ask(
+          chat.client.ask(
+              new ClientRequest.MuteThread(PLAIN, name, seq, unmutes), OkPayload.Written.class),
           _ -> chat.out.info(unmutes ? "The thread is no longer muted." : "The thread is muted."));
     }
   }
@@ -62,10 +58,10 @@ final class ThreadCommands {
     boolean onlyUnread = rest.isEmpty();
     Search results = new Search(chat, Optional.empty(), "");
     chat.search = results;
-    ask(
-        chat,
-        new ClientRequest.Mentions(PLAIN, onlyUnread, Optional.empty(), Commands.ROWS),
-        OkPayload.Mentions.class,
+    chat.ask(
+        chat.client.ask(
+            new ClientRequest.Mentions(PLAIN, onlyUnread, Optional.empty(), Commands.ROWS),
+            OkPayload.Mentions.class),
         page -> {
           chat.out.response("MENTIONS", page);
           results.rows(
@@ -166,20 +162,5 @@ final class ThreadCommands {
       thread.messages().forEach(reply -> chat.printInThread(name, reply));
       chat.out.info("-- /reply " + root + " TEXT writes in this thread --");
     }
-  }
-
-  /// Sends a request that was added in release 1.1, and explains the failure if the server runs an
-  /// older release.
-  private static <T extends OkPayload> void ask(
-      Chat chat, ClientRequest request, Class<T> type, Consumer<T> done) {
-    chat.ask(
-        chat.client.ask(request, type),
-        done,
-        why ->
-            chat.error(
-                why instanceof ChatException.Rejected rejected
-                        && rejected.code() == ErrorCode.UNKNOWN_TYPE
-                    ? "A server is too old for this command; all servers must run release 1.1 or later."
-                    : ConsoleTexts.failure(why)));
   }
 }

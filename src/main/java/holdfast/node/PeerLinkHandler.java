@@ -83,8 +83,8 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     return rejection;
   }
 
-  /// Returns a rejection if one of the two servers is too old to read the commands in the other's
-  /// log. The older server would stop applying the log at the first command that it cannot read.
+  /// Returns a rejection if one of the two servers is too old: it runs an unsupported release, or
+  /// it cannot read the commands in the other's log and would stop applying them.
   private Optional<PeerLinks.Rejection> checkVersion(int peer, PeerIdentity presented) {
     Versions own = views.commandVersions();
     Versions other = presented.commandVersions();
@@ -93,7 +93,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     }
     return rejection(
         VERSION,
-        "server %s runs an older version of Holdfast, which cannot read this cluster's log: upgrade it to the version of the other servers"
+        "server %s runs an older version of Holdfast, which this cluster no longer supports: upgrade it to the version of the other servers"
             .formatted(other.max() < own.min() ? Integer.toString(peer) : self.toString()));
   }
 

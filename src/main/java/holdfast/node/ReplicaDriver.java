@@ -569,7 +569,6 @@ public final class ReplicaDriver {
           peerConditions().onWarnings(from, warnings, monotonic.nanos());
       case PeerFrame.DiskFull disk -> statusTable.onDisk(from, disk.full());
       case PeerFrame.Presence presence -> clients.onPresence(from, presence);
-      case PeerFrame.Obsolete _ -> {}
       case PeerFrame.ScrubFrame scrub -> scrubber.ifPresent(one -> one.onFrame(from, scrub));
       // PeerLinkHandler passes file frames directly to the file service.
       case PeerFrame.FileFrame _ -> {}

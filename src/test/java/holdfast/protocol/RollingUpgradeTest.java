@@ -1,35 +1,40 @@
 package holdfast.protocol;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.Command;
 import holdfast.config.ClusterSecret;
 import holdfast.config.LocalSecret;
+import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
+import holdfast.server.Server;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.PeerLinks.PeerKeys;
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.util.Backoff;
+import holdfast.util.Processes;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.DirectoryContent;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.TestIdentities;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests peer links from other versions to a server of this version. The test impersonates 1.0.0
-/// and a hypothetical next version.
+/// Tests peer links from other versions to a server of this version. The test impersonates 1.0.0,
+/// 1.1.0 and a hypothetical next version.
 final class RollingUpgradeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -78,19 +83,19 @@ final class RollingUpgradeTest {
     }
   }
 
-  private static HandshakeResult dial(TestServers servers, PeerIdentity presented, int from, int to)
+  private static HandshakeResult dial(ServerConfig config, PeerIdentity presented, int from, int to)
       throws Exception {
     Dialler dialler = new Dialler();
-    try (PeerLinks _ = links(servers, presented, from, to, dialler)) {
+    try (PeerLinks _ = links(config, presented, from, to, dialler)) {
       return dialler.awaitResult();
     }
   }
 
   /// Returns peer links that impersonate server `from` and dial server `to`.
   private static PeerLinks links(
-      TestServers servers, PeerIdentity presented, int from, int to, Dialler dialler)
+      ServerConfig config, PeerIdentity presented, int from, int to, Dialler dialler)
       throws Exception {
-    ClusterSecret secret = LocalSecret.forCommand(servers.config());
+    ClusterSecret secret = LocalSecret.forCommand(config);
     PeerLinks.Settings settings =
         new PeerLinks.Settings(
             from,
@@ -98,7 +103,7 @@ final class RollingUpgradeTest {
                 KeySalt::ofServer,
                 salt -> List.of(secret.key(ClusterSecret.Use.PEERS, salt.text())),
                 _ -> List.of()),
-            servers.config().clusterName(),
+            config.clusterName(),
             new PeerEncryption(Optional.empty()),
             1 << 20,
             1 << 20,
@@ -108,7 +113,7 @@ final class RollingUpgradeTest {
             new Backoff(Duration.ofMillis(20), Duration.ofSeconds(1)));
     PeerLinks links = new PeerLinks(settings, () -> presented, dialler);
     links.start("127.0.0.1", 0);
-    int port = servers.config().server(new ServerId(to)).peerPort();
+    int port = config.server(new ServerId(to)).peerPort();
     links.peers(List.of(new PeerLinks.PeerAddress(to, "127.0.0.1", port)));
     return links;
   }
@@ -119,7 +124,7 @@ final class RollingUpgradeTest {
     servers.as(servers.newUser("alice"), number).close();
     // A server reveals its identity even to an unknown peer that it rejects.
     PeerIdentity unknownPeer = TestIdentities.of(Optional.empty(), "key", "boot");
-    PeerIdentity identity = dial(servers, unknownPeer, 9, number).by().orElseThrow();
+    PeerIdentity identity = dial(servers.config(), unknownPeer, 9, number).by().orElseThrow();
     servers.server(number).close();
     return identity;
   }
@@ -142,39 +147,46 @@ final class RollingUpgradeTest {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
       PeerIdentity three = impersonate(servers, 3);
 
-      String rejection = dial(servers, upgraded(three, CommandCodec.VERSION + 1), 3, 1).text();
+      String rejection =
+          dial(servers.config(), upgraded(three, CommandCodec.VERSION + 1), 3, 1).text();
       assertTrue(rejection.startsWith("VERSION: server 1 runs an older version"), rejection);
-      HandshakeResult linked = dial(servers, upgraded(three, CommandCodec.VERSION), 3, 1);
+      HandshakeResult linked = dial(servers.config(), upgraded(three, CommandCodec.VERSION), 3, 1);
       assertEquals("linked", linked.text());
       assertEquals(PeerIdentity.FRAME_VERSION, linked.by().orElseThrow().frameVersion());
     }
   }
 
+  /// Servers without a cluster are at command version 1, which 1.0.0 can read.
   @Test
-  void probesOfVersion100AreIgnoredAndTheirLinkStaysOpen() throws Exception {
-    try (TestServers servers = TestServers.start(tempDir, 3)) {
-      int primary = servers.primary();
-      int backup = servers.backup();
-      Dialler dialler = new Dialler();
-      try (PeerLinks links =
-              links(servers, impersonate(servers, backup), backup, primary, dialler);
-          RawClient client = servers.client(primary)) {
-        assertEquals("linked", dialler.awaitResult().text());
-        String frames =
-            """
-            {"type":"PROBE","term":0,"server_id":"%1$d","payload":{"number":3,"writers":12,"trips":[{"server_id":"1","round_trip_us":90123}]}}
-            {"type":"PROBE_REPLY","term":0,"server_id":"%1$d","payload":{"number":3}}
-            {"type":"WARNINGS","term":0,"server_id":"%1$d","payload":{"warnings":["sent after the probes"]}}
-            """
-                .formatted(backup);
-        for (String frame : frames.lines().toList()) {
-          assertTrue(links.send(primary, (frame + "\n").getBytes(UTF_8)));
-        }
-        links.flush();
-        await()
-            .atMost(TIMEOUT)
-            .until(() -> client.ok("STATUS", "{}").toString().contains("sent after the probes"));
-      }
+  void version100IsRejectedEvenWhileItCouldReadTheLog() throws Exception {
+    Path file =
+        Files.writeString(
+            tempDir.resolve("servers.properties"),
+            "server.1=127.0.0.1:%d:%d\nserver.3=127.0.0.1:%d:%d\n"
+                .formatted(FreePorts.take(4).toArray()));
+    ServerConfig config =
+        ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off"));
+    try (Server _ =
+        Processes.withoutForks(() -> Server.start(config, new ServerId(1), TestServers.CHEAP))) {
+      HandshakeResult rejected = dial(config, release(1), 3, 1);
+      assertTrue(rejected.text().startsWith("VERSION: server 3 runs an older"), rejected::text);
+
+      HandshakeResult linked = dial(config, release(Command.VERSION_1_1), 3, 1);
+      assertEquals("linked", linked.text());
+      // A server of 1.0.0 makes the same check when this server dials it.
+      assertFalse(linked.by().orElseThrow().commandVersions().overlaps(new Versions(1, 1)));
     }
+  }
+
+  /// Returns the identity of a new server of the release that reads commands up to `newest`.
+  private static PeerIdentity release(int newest) {
+    return new PeerIdentity(
+        Optional.empty(),
+        "key",
+        "boot",
+        new Versions(1, newest),
+        1,
+        Optional.empty(),
+        DirectoryContent.EMPTY);
   }
 }

@@ -148,7 +148,7 @@ final class ScrubTest {
     try (RawClient operator = servers.operator(backup)) {
       assertEquals(0, operator.ok("CHECK", "{}").path("faults").size());
     }
-    assertFalse(Files.exists(database(backup).resolveSibling("snapshot.installed")));
+    assertFalse(Files.exists(fileOf(backup, "replaced.db")), "a snapshot was installed");
   }
 
   /// Each slice has a majority, but a snapshot of the primary would spread the primary's

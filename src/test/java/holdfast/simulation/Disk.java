@@ -308,7 +308,10 @@ class Disk implements Store {
 
   /// Adopts the content of a real store after a restart, and checks that it has lost nothing that
   /// was durable.
-  protected final void adopt(Store store, StoredLog stored) {
+  ///
+  /// @param hasInstalled whether the store has installed a snapshot, which may have replaced its
+  ///   log
+  protected final void adopt(Store store, StoredLog stored, boolean hasInstalled) {
     boolean moved = !Timeline.of(stored.hardState().term()).equals(Timeline.of(hardState.term()));
     MemoryLog found =
         new MemoryLog(
@@ -326,7 +329,7 @@ class Disk implements Store {
               || found.has(entry.position())
               || moved
               || entry.index() >= firstUnsynced
-              || installed(store),
+              || hasInstalled,
           "server %s had %s on disk, and has lost it",
           server.id(),
           entry);
@@ -338,16 +341,10 @@ class Disk implements Store {
     hardState = stored.hardState();
     applied = store.appliedIndex();
     savedCommit = store.savedCommitIndex();
-    if (installed(store)) {
+    if (hasInstalled) {
       world.invariants().installed();
-      snapshots.installed(store.snapshots().installed());
     }
     restarted();
-  }
-
-  /// Returns whether `store` has installed a new snapshot, which may have replaced its log.
-  private boolean installed(Store store) {
-    return store.snapshots().installed() != snapshots.installed();
   }
 
   /// Releases resources at the end of the run.
@@ -619,7 +616,6 @@ class Disk implements Store {
     applied = position.index();
     appliedId = snapshot.appliedId();
     digest = snapshot.runningDigest();
-    snapshots.installed(position.index());
     restarted();
   }
 

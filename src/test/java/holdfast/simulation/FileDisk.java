@@ -90,10 +90,24 @@ final class FileDisk extends Disk {
 
   @Override
   void open() {
+    Optional<Object> snapshot = inode("snapshot-ready.db");
     if (!isOpen) {
       openStore();
     }
-    adopt(store, store.storedLog(server.configured()));
+    // An installation renames the snapshot, which keeps its inode.
+    boolean hasInstalled = snapshot.isPresent() && snapshot.equals(inode("holdfast.db"));
+    adopt(store, store.storedLog(server.configured()), hasInstalled);
+  }
+
+  private Optional<Object> inode(String name) {
+    Path file = directory().resolve(name);
+    try {
+      return Files.exists(file)
+          ? Optional.of(Files.getAttribute(file, "fileKey"))
+          : Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

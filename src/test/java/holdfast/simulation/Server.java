@@ -5,6 +5,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.HandshakeFrame.Versions;
+import holdfast.wire.peer.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,9 +56,9 @@ final class Server {
     return commandVersion;
   }
 
-  /// Returns the command versions that it can read, starting with the one that its cluster uses.
+  /// Returns the command versions that it announces.
   Versions commandVersions() {
-    return new Versions(disk.chat().commandVersion(), commandVersion);
+    return PeerIdentity.commandsFor(disk.chat().commandVersion(), commandVersion);
   }
 
   /// Installs the next version, which takes effect at the next start.

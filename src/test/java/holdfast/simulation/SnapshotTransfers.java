@@ -38,7 +38,6 @@ final class SnapshotTransfers implements SnapshotStore {
   private final List<SnapshotPart> arrived = new ArrayList<>();
 
   private boolean ready;
-  private long installed;
 
   SnapshotTransfers(World world, Server server, Disk disk) {
     this.world = world;
@@ -94,11 +93,6 @@ final class SnapshotTransfers implements SnapshotStore {
   }
 
   // ---- receiving
-
-  @Override
-  public long installed() {
-    return installed;
-  }
 
   @Override
   public String reached() {
@@ -190,10 +184,6 @@ final class SnapshotTransfers implements SnapshotStore {
     arrived.clear();
     ready = false;
     return snapshot;
-  }
-
-  void installed(long index) {
-    installed = index;
   }
 
   /// Simulates a crash. A complete snapshot is synced, but an incomplete one may lose its last

@@ -36,7 +36,7 @@ public final class SnapshotTransfer {
 
   /// Simulates a crash during a snapshot installation.
   ///
-  /// @param steps the number of completed steps, 0 to 4
+  /// @param steps the number of completed steps, 0 to 3
   /// @param start opens and closes a copy of the directory, which supplies the results of those
   ///   steps
   public static void interruptInstall(Path directory, int steps, Consumer<Path> start)
@@ -56,14 +56,13 @@ public final class SnapshotTransfer {
             "INSERT INTO move VALUES (%d)".formatted(main.number("SELECT applied_id FROM state")));
       }
     }
-    for (String name :
-        List.of("rescued.db", "log", "snapshot.installed", "holdfast.db").subList(0, steps)) {
+    for (String name : List.of("rescued.db", "log", "holdfast.db").subList(0, steps)) {
       if (Files.exists(done.resolve(name))) {
         DataDirectory.deleteRecursively(directory.resolve(name));
         Files.move(done.resolve(name), directory.resolve(name));
       }
     }
-    if (steps == 4) {
+    if (steps == 3) {
       Files.delete(directory.resolve("snapshot-ready.db"));
     }
   }

@@ -13,9 +13,6 @@ import java.util.regex.Pattern;
 public record StoredFile(String id, long account, long size, String sha256) {
   public static final long BYTES_MAX = 100L << 20;
 
-  /// The largest file size that is accepted by release 1.0, in a command or in a frame.
-  public static final long BYTES_MAX_1_0 = 10L << 20;
-
   /// The minimum number of bytes charged against a quota for one file. Because of this minimum, a
   /// quota also limits the number of files.
   public static final long CHARGE_BYTES_MIN = 16L << 10;

@@ -532,7 +532,7 @@ public final class SnapshotManager {
       return true;
     }
     return offer.replaces()
-        ? databaseState().damaged() || store.snapshots().installed() < offer.logIndex()
+        ? databaseState().damaged()
         : !replica.matches(new LogPosition(offer.logTerm(), offer.logIndex()));
   }
 

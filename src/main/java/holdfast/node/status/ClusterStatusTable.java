@@ -377,9 +377,8 @@ public final class ClusterStatusTable {
   }
 
   /// Returns how many of the uploaded files each member has, as a log index: the member has every
-  /// file that the log references up to that index. Members that are down are omitted. A member
-  /// that runs release 1.0.0 reports no index, and is assumed to have all files. Called on the
-  /// primary.
+  /// file that the log references up to that index. Members that are down are omitted. Called on
+  /// the primary.
   SortedMap<ServerId, Long> filesIndexes(Replica replica, long own) {
     SortedMap<ServerId, Long> indexes = new TreeMap<>(Map.of(self, own));
     lastAcks.forEach((server, last) -> {

@@ -13,6 +13,7 @@ import holdfast.storage.Store;
 import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -39,7 +40,7 @@ public final class ClusterViews {
   private volatile Optional<byte[]> tokenKey;
   private volatile Optional<String> keySalt;
   private final ClusterTimeEstimate time;
-  private volatile Versions commandVersions;
+  private volatile int commandVersion;
   private volatile Registration registration = Registration.OPEN;
   private volatile boolean isSsoRequired;
   private volatile long lastIndex;
@@ -82,7 +83,7 @@ public final class ClusterViews {
     this.keySalt = store.keySalt();
     this.time = new ClusterTimeEstimate(store.chat().time(), monotonic);
     this.lastIndex = replica.last().index();
-    this.commandVersions = new Versions(store.chat().commandVersion(), commandVersionMax);
+    this.commandVersion = store.chat().commandVersion();
     this.current =
         new ClusterView(
             replica.role(),
@@ -176,10 +177,9 @@ public final class ClusterViews {
         pushProgress);
   }
 
-  /// Returns a range of command versions. The minimum is the command version that the cluster
-  /// currently uses. The maximum is the newest command version that this server can read.
+  /// Returns the command versions that this server announces to its peers.
   public Versions commandVersions() {
-    return commandVersions;
+    return PeerIdentity.commandsFor(commandVersion, commandVersionMax);
   }
 
   /// Returns true if the log records that every member can read this command version. Once true,
@@ -188,7 +188,7 @@ public final class ClusterViews {
   /// Most features need not call this, because `CommandVersions` rejects commands that are too new.
   /// Call it to choose a fallback while older members remain.
   public boolean mayLog(int version) {
-    return commandVersions.min() >= version;
+    return commandVersion >= version;
   }
 
   /// Returns the policy for signing up.
@@ -251,9 +251,7 @@ public final class ClusterViews {
     hasRescuedWrites = rescue.waiting() > 0;
     registration = Registration.ofPreference(store.chat().preference(0, Registration.PREFERENCE));
     isSsoRequired = store.chat().ssoPolicy().required();
-    if (commandVersions.min() < store.chat().commandVersion()) {
-      commandVersions = new Versions(store.chat().commandVersion(), commandVersionMax);
-    }
+    commandVersion = Math.max(commandVersion, store.chat().commandVersion());
     countPrimary(replica);
     int tolerated =
         statusTable.isRescuing(replica, rescue) ? 0 : statusTable.failuresTolerated(replica);

@@ -2,7 +2,6 @@ package holdfast.service.files;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
-import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.StoredFile;
 import holdfast.node.status.ClusterViews;
@@ -166,10 +165,6 @@ final class Uploads {
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "guests cannot send files; sign up first");
     }
-    rejectIf(
-        size > StoredFile.BYTES_MAX_1_0 && !views.mayLog(Command.VERSION_1_1),
-        "files larger than %d MiB can be sent once all servers run Holdfast 1.1"
-            .formatted(StoredFile.BYTES_MAX_1_0 >> 20));
     long dayAgo = views.time() - TimeUnit.DAYS.toMillis(1);
     FileRows.Usage usage = reads.files(rows -> rows.usage(account.id(), dayAgo));
     List<StoredFile> unsent = unsentOf(account.id());

@@ -30,7 +30,8 @@ public final class FileLinks {
 
   /// The total length of a link's fields in each release. Links of release 1.0 lack `session` and
   /// `begin`, and links of release 1.1 lack `begin`. A server issues links in the newest format
-  /// that all servers can read. Links in any format are accepted until they expire.
+  /// that all servers can read. Links in any format are accepted until they expire, because release
+  /// 1.1 issues links of release 1.0 while its cluster is at command version 1.
   private static final int FIELDS_BYTES_1_0 = 2 * Long.BYTES + Integer.BYTES + ID_BYTES;
 
   private static final int FIELDS_BYTES_1_1 = FIELDS_BYTES_1_0 + Long.BYTES;
@@ -86,15 +87,9 @@ public final class FileLinks {
 
     // The token key is always present here. It is missing only until the bootstrap entry is
     // applied, and no client can log in before that.
-    return PREFIX
-        + tokens.sign(views.tokenKey().orElseThrow(), Arrays.copyOf(fields, issuedBytes()));
-  }
-
-  private int issuedBytes() {
-    if (views.mayLog(Command.VERSION_1_2)) {
-      return FIELDS_BYTES;
-    }
-    return views.mayLog(Command.VERSION_1_1) ? FIELDS_BYTES_1_1 : FIELDS_BYTES_1_0;
+    byte[] key = views.tokenKey().orElseThrow();
+    int length = views.mayLog(Command.VERSION_1_2) ? FIELDS_BYTES : FIELDS_BYTES_1_1;
+    return PREFIX + tokens.sign(key, Arrays.copyOf(fields, length));
   }
 
   private int week() {

@@ -3,9 +3,7 @@ package holdfast.storage.snapshot;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.SpareSpace;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,10 +35,6 @@ final class SnapshotFiles {
     return data.file(READY);
   }
 
-  private Path installedMarker() {
-    return data.file("snapshot.installed");
-  }
-
   /// Returns the complete snapshot that awaits installation in `directory`, if any. The directory
   /// need not be locked.
   static Optional<Path> waitingIn(Path directory) {
@@ -51,26 +45,6 @@ final class SnapshotFiles {
   /// next startup.
   void markReady() throws IOException {
     rename(incoming(), ready());
-  }
-
-  /// Returns the last log index of the most recently installed snapshot, or 0 if there is none.
-  long installed() throws IOException {
-    if (!Files.exists(installedMarker())) {
-      return 0;
-    }
-    String index = Files.readString(installedMarker(), StandardCharsets.US_ASCII);
-    // A crash may have left the file empty.
-    return index.matches("[0-9]{1,18}") ? Long.parseLong(index) : 0;
-  }
-
-  void recordInstalled(long index) throws IOException {
-    DataDirectory.create(installedMarker());
-    try (FileChannel channel =
-        FileChannel.open(
-            installedMarker(), StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-      channel.write(ByteBuffer.wrap(Long.toString(index).getBytes(StandardCharsets.US_ASCII)));
-      channel.force(true);
-    }
   }
 
   /// Renames a file atomically and durably.

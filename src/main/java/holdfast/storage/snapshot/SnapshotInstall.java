@@ -84,7 +84,6 @@ public final class SnapshotInstall {
         position = adaptLog(own, copy, data, writes);
       }
       boolean hasRows = awaitUnused(data.main());
-      files.recordInstalled(position.index());
       DataDirectory.delete(data.search());
       Path kept = data.file(differs ? DatabaseTrust.REPLACED : DatabaseTrust.BEHIND);
       // Keep the current database under another name. The exception is a database that itself came

@@ -43,9 +43,6 @@ public interface SnapshotStore {
   ///   the log if any member is in another timeline or may start a new timeline
   Source source(long term, boolean withLog);
 
-  /// Returns the last log index of the most recently installed snapshot, or 0 if there is none.
-  long installed();
-
   /// Returns the cursor of the incoming snapshot, or an empty string if it has not begun.
   String reached() throws IOException;
 

@@ -29,7 +29,6 @@ public final class Snapshots implements SnapshotStore {
   private final SnapshotFiles files;
   private final LogFiles log;
   private final ConversationIndex index;
-  private final long installed;
 
   /// The open sources.
   private final Set<SnapshotSource> sources = ConcurrentHashMap.newKeySet();
@@ -37,14 +36,12 @@ public final class Snapshots implements SnapshotStore {
   /// The incoming snapshot, which is opened on first use.
   private Optional<SnapshotBuilder> incoming = Optional.empty();
 
-  public Snapshots(DataDirectory data, SpareSpace space, LogFiles log, ConversationIndex index)
-      throws IOException {
+  public Snapshots(DataDirectory data, SpareSpace space, LogFiles log, ConversationIndex index) {
     this.data = data;
     this.space = space;
     this.files = new SnapshotFiles(data);
     this.log = log;
     this.index = index;
-    this.installed = files.installed();
   }
 
   /// Deletes the previous process's leftover snapshot files. Must run before anything is written to
@@ -73,11 +70,6 @@ public final class Snapshots implements SnapshotStore {
   }
 
   // ---- receiving
-
-  @Override
-  public long installed() {
-    return installed;
-  }
 
   private SnapshotBuilder incoming() throws IOException {
     if (incoming.isEmpty()) {

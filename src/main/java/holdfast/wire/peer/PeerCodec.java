@@ -63,8 +63,6 @@ public final class PeerCodec {
       case PeerFrame.Warnings f -> bound(self, f.term(), f);
       case PeerFrame.ScrubFrame f -> bound(self, f.term(), f);
       case PeerFrame.FileFrame f -> bound(self, 0, f);
-      case PeerFrame.Obsolete _ ->
-          throw new IllegalArgumentException("cannot encode an obsolete frame");
     };
   }
 

@@ -81,7 +81,7 @@ public sealed interface PeerFrame {
   /// @param rescue counts the backup's writes from an earlier timeline, if it has any
   /// @param doubt known or suspected corruption of the backup's database, if any
   /// @param filesIndex the log index up to which the backup has all attached files, not counting
-  ///   files that are lost. Release 1.0.0 does not send this field
+  ///   files that are lost. Every supported release sends this field
   record Report(
       long lagMs,
       long time,
@@ -154,8 +154,7 @@ public sealed interface PeerFrame {
   ///   this entry, it needs no snapshot. If the receiver is on an earlier timeline, the primary
   ///   names the last entry before the start of the current timeline
   /// @param replaces true if the receiver's log is complete, and the snapshot only replaces its
-  ///   lost or corrupt database. `logIndex` is then 0, except that a primary running release 1.0.0
-  ///   sends the log index at which it decided to replace the database
+  ///   lost or corrupt database. `logIndex` is then 0
   record SnapshotOffer(
       @JacksonInject("term") long term, long logTerm, long logIndex, boolean replaces)
       implements PeerFrame {}
@@ -228,10 +227,6 @@ public sealed interface PeerFrame {
 
   /// `account` is typing in `conversation`.
   record Typing(long term, long account, ConversationId conversation) implements PeerFrame {}
-
-  /// A PROBE or PROBE_REPLY frame, which only release 1.0.0 sends. These types are recognized only
-  /// so that they can be ignored, because a frame of an unknown type would close the link.
-  record Obsolete() implements PeerFrame {}
 
   /// A frame of a scrub, in which the primary compares the database rows of all servers. Row keys
   /// are sent as decimal strings, because they use all 64 bits, which not every JSON parser can

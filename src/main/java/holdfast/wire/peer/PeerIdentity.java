@@ -5,6 +5,7 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import holdfast.chat.Command;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import java.util.Optional;
@@ -14,8 +15,7 @@ import java.util.Optional;
 /// @param clusterId the id of its cluster, or empty until it has applied the bootstrap entry
 /// @param memberKey the random identity of its data directory, 128 bits in hex
 /// @param bootId a random id that changes with every restart
-/// @param commandVersions the range of command versions that it can read. The lower bound is its
-///   cluster's current command version
+/// @param commandVersions the command versions that it requires and can read. See [#commandsFor]
 /// @param frameVersion the newest peer frame version that it can read
 /// @param address its listening address, if it announces one
 /// @param content a summary of its data directory
@@ -39,7 +39,7 @@ public record PeerIdentity(
   private static final int KEEPALIVE_VERSION = 2;
 
   /// The command versions that a server announces while it belongs to no cluster.
-  public static final Versions ALL_COMMANDS = new Versions(1, CommandCodec.VERSION);
+  public static final Versions ALL_COMMANDS = commandsFor(1, CommandCodec.VERSION);
 
   /// The number of leading digits of a cluster id that are shown in log and error messages.
   private static final int SHORT_ID = 8;
@@ -52,6 +52,16 @@ public record PeerIdentity(
       Versions commandVersions,
       DirectoryContent content) {
     this(clusterId, memberKey, bootId, commandVersions, FRAME_VERSION, Optional.empty(), content);
+  }
+
+  /// Returns the command versions that a server announces. Two servers connect only if their ranges
+  /// overlap. The range never includes command version 1, so servers of release 1.0.0 are rejected
+  /// even while the cluster still uses that version.
+  ///
+  /// @param inUse the cluster's current command version
+  /// @param newest the newest command version that the server can read
+  public static Versions commandsFor(int inUse, int newest) {
+    return new Versions(Math.max(inUse, Command.VERSION_1_1), newest);
   }
 
   /// Returns a copy that announces `own` as its address, or no address if `own` is empty.

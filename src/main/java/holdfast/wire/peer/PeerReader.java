@@ -27,7 +27,6 @@ final class PeerReader {
   private static final Set<Class<?>> NOT_BOUND =
       Set.of(
           PeerFrame.Core.class,
-          PeerFrame.Obsolete.class,
           PeerFrame.VoteResponse.class,
           PeerFrame.Forward.class,
           PeerFrame.Forwarded.class,
@@ -90,7 +89,6 @@ final class PeerReader {
       case "READ_INDEX_REPLY" -> Json.bind(PeerPayloads.ReadIndexReply.class, payload).frame(term);
       case "CHANGE" -> Json.bind(PeerPayloads.Change.class, payload).frame(term);
       case "TYPING" -> Json.bind(PeerPayloads.Typing.class, payload).frame(term);
-      case "PROBE", "PROBE_REPLY" -> Json.bind(PeerFrame.Obsolete.class, payload);
       default -> bound(type, term, payload);
     };
   }

@@ -48,10 +48,7 @@ export function Phone({ children }) {
     </section>`;
 }
 
-/**
- * Shows a link as a QR code, which the server encodes. Renders nothing if the server is on release 1.0, which does not
- * support the QR_CODE request.
- */
+/** Shows a link as a QR code, which the server encodes. Renders nothing if the request fails. */
 function Code({ text }) {
   const [rows, setRows] = useState(null);
   useEffect(() => {

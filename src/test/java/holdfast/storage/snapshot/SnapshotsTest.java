@@ -101,7 +101,6 @@ final class SnapshotsTest {
       String memberKey = receiver.memberKey();
       assertEquals(new LogPosition(StoreFixture.TERM, 400), receive(receiver, source.store));
       assertEquals(0, receiver.appliedIndex(), "nothing changes before the next start");
-      assertEquals(0, receiver.snapshots().installed());
       receiver.close();
       try (SqliteStore installed = receiver()) {
         assertHoldsTheModel(installed);
@@ -113,16 +112,8 @@ final class SnapshotsTest {
         assertEquals(new HardState(7, Optional.of(new ServerId(3))), log.hardState());
         assertEquals(new LogPosition(StoreFixture.TERM, 400), log.compacted());
         assertEquals(log.compacted(), log.last());
-        assertEquals(400, installed.snapshots().installed());
         assertEquals(
-            List.of(
-                "ballast",
-                "holdfast.db",
-                "lock",
-                "log",
-                "search.db",
-                "snapshot.installed",
-                "snapshot.unverified"),
+            List.of("ballast", "holdfast.db", "lock", "log", "search.db", "snapshot.unverified"),
             mainFiles());
       }
     }
@@ -265,7 +256,6 @@ final class SnapshotsTest {
         assertEquals(
             new LogPosition(StoreFixture.TERM, 55),
             same.storedLog(StoreFixture.membership(0, 1)).compacted());
-        assertEquals(0, same.snapshots().installed());
       }
     }
   }
@@ -313,7 +303,7 @@ final class SnapshotsTest {
   /// Every state of the directory that a crash during the install can leave.
   @Test
   void anInterruptedInstallationIsCompletedAtTheNextStartup() throws Exception {
-    for (int step = 0; step < 5; step++) {
+    for (int step = 0; step <= 3; step++) {
       Path directory = temp.resolve("cut" + step);
       String memberKey;
       try (StoreFixture source = new StoreFixture(temp.resolve("source" + step));

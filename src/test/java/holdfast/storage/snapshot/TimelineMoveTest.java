@@ -544,7 +544,7 @@ final class TimelineMoveTest {
   /// Every state of the directory that a crash during a move can leave.
   @Test
   void anInterruptedMoveIsCompletedByTheNextStart() throws Exception {
-    for (int step = 0; step <= 4; step++) {
+    for (int step = 0; step <= 3; step++) {
       Path directory = temp.resolve("loser" + step);
       try (TimelineServer winner = server("winner" + step)) {
         try (TimelineServer loser = new TimelineServer(directory)) {
