@@ -22,10 +22,6 @@ public final class RequestGate {
     stopping = true;
   }
 
-  public boolean isStopping() {
-    return stopping;
-  }
-
   /// Returns true if the replica thread is stalled, in which case almost no request can be served.
   public boolean isStalled() {
     return stalled;

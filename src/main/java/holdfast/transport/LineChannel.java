@@ -258,11 +258,6 @@ final class LineChannel implements ClientChannel {
   }
 
   @Override
-  public boolean isEncrypted() {
-    return socket.tls().isPresent();
-  }
-
-  @Override
   public Memory memory() {
     return reservation;
   }

@@ -139,11 +139,6 @@ final class CatchUpTest {
     }
 
     @Override
-    public boolean isEncrypted() {
-      return false;
-    }
-
-    @Override
     public void flush() {}
 
     @Override

@@ -13,9 +13,6 @@ public interface ClientChannel {
   /// Returns the client's address in the form used as the key for per-address limits.
   String origin();
 
-  /// Returns whether the client uses TLS.
-  boolean isEncrypted();
-
   /// Queues a response for the next [#flush]. Returns false, and sends no part of the frame, if the
   /// queue would exceed its limit or the connection is closing.
   boolean send(byte[] frame);

@@ -103,11 +103,6 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   }
 
   @Override
-  public boolean isEncrypted() {
-    return connection.isEncrypted();
-  }
-
-  @Override
   public Memory memory() {
     return connection.memory();
   }

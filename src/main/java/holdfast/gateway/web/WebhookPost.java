@@ -225,11 +225,6 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   }
 
   @Override
-  public boolean isEncrypted() {
-    return exchange.connection().isEncrypted();
-  }
-
-  @Override
   public Memory memory() {
     return exchange.connection().memory();
   }

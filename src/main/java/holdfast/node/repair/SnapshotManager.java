@@ -208,11 +208,6 @@ public final class SnapshotManager {
     return differing;
   }
 
-  /// Returns true if a member is receiving a snapshot or catching up after one.
-  public boolean isSending() {
-    return sending.isPresent() || catchingUp.isPresent();
-  }
-
   /// Starts and ends snapshot transfers. Returns an event that hands over the primary role if
   /// another voter's database is more likely to be correct, and empty otherwise.
   public Optional<Event> onTime(long nowNanos) {

@@ -55,15 +55,10 @@ public final class HandshakeSlots {
 
     /// Returns whether the handshake must be aborted: either it has timed out as a whole, or the
     /// client is slow to respond while other handshakes are waiting for a slot.
-    ///
-    /// @param isAwaited whether the server is waiting for the client
-    public boolean isOverdue(long nowNanos, boolean isAwaited) {
+    public boolean isOverdue(long nowNanos) {
       synchronized (HandshakeSlots.this) {
         if (!isTaken || isReleased) {
           return false;
-        }
-        if (!isAwaited) {
-          awaitedNanos = nowNanos;
         }
         return nowNanos - sinceNanos > HANDSHAKE_MAX_NANOS
             || (!waiting.isEmpty() && nowNanos - awaitedNanos > CLIENT_WAIT_MAX_NANOS);

@@ -188,7 +188,7 @@ public final class TlsPort {
     private int readHandshake(HandshakeSlots.Slot slot, byte[] bytes, int offset, int length)
         throws IOException {
       slot.awaitClient(System.nanoTime() - waitedNanos);
-      while (!slot.isOverdue(System.nanoTime(), true)) {
+      while (!slot.isOverdue(System.nanoTime())) {
         try {
           return in.read(bytes, offset, length);
         } catch (SocketTimeoutException _) {

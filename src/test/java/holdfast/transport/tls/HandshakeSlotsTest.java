@@ -53,13 +53,13 @@ final class HandshakeSlotsTest {
   void aHandshakeHasLessTimeWhileOthersWait() {
     HandshakeSlots.Slot first = takeAll().getFirst();
     long later = System.nanoTime() + TimeUnit.SECONDS.toNanos(3);
-    assertFalse(first.isOverdue(later, true));
+    assertFalse(first.isOverdue(later));
     slot("home");
-    assertTrue(first.isOverdue(later, true));
+    assertTrue(first.isOverdue(later));
     first.awaitClient(later);
-    assertFalse(first.isOverdue(later, true));
+    assertFalse(first.isOverdue(later));
     first.release();
-    assertFalse(first.isOverdue(later, true));
+    assertFalse(first.isOverdue(later));
   }
 
   @Test
@@ -67,10 +67,8 @@ final class HandshakeSlotsTest {
     HandshakeSlots.Slot honest = takeAll().getFirst();
     slot("home");
     long begin = System.nanoTime();
-    for (int second = 1; second <= 9; second++) {
-      assertFalse(honest.isOverdue(begin + TimeUnit.SECONDS.toNanos(second), false));
-    }
-    assertFalse(honest.isOverdue(begin + TimeUnit.MILLISECONDS.toNanos(9_500), true));
-    assertTrue(honest.isOverdue(begin + TimeUnit.MILLISECONDS.toNanos(10_100), true));
+    honest.awaitClient(begin + TimeUnit.SECONDS.toNanos(9));
+    assertFalse(honest.isOverdue(begin + TimeUnit.MILLISECONDS.toNanos(9_500)));
+    assertTrue(honest.isOverdue(begin + TimeUnit.MILLISECONDS.toNanos(10_100)));
   }
 }
