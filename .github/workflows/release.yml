@@ -13,7 +13,24 @@ defaults:
     shell: bash
 
 jobs:
+  changelog:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - name: Check that the changelog has a released section for the tag's version
+        run: |
+          version=${GITHUB_REF_NAME#v}
+          section=$(awk -v title="## $version" '/^## / { inside = ($0 == title); next } inside' docs/CHANGELOG.md)
+          if [[ -z $section || $section == *"Not released yet"* ]]; then
+            echo "::error file=docs/CHANGELOG.md::Give the changelog a section \"## $version\" with a date instead of \"Not released yet\"."
+            exit 1
+          fi
+
   ci:
+    needs: changelog
     uses: ./.github/workflows/ci.yml
     with:
       tier: all
@@ -42,10 +59,8 @@ jobs:
           distribution: temurin
           java-version: 25
       - run: ./setup_distributed.sh package
-      - name: Check that pom.xml and the changelog have the tag's version
-        run: |
-          ls "target/package/holdfast_${GITHUB_REF_NAME#v}_$ARCH.deb"
-          grep -Fx "## ${GITHUB_REF_NAME#v}" docs/CHANGELOG.md
+      - name: Check that pom.xml has the tag's version
+        run: ls "target/package/holdfast_${GITHUB_REF_NAME#v}_$ARCH.deb"
       - name: Build and test the image
         run: test-scripts/containers.sh
       - name: Push the image
@@ -90,6 +105,6 @@ jobs:
           cat target/package-*/SHA256SUMS >target/SHA256SUMS
           # The changelog's section, with links that work outside docs.
           awk -v title="## $version" '/^## / { inside = ($0 == title); next } inside' docs/CHANGELOG.md |
-            sed -E "s,\]\(([A-Z]+\.md),]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/\1,g" >target/notes.md
+            sed -E "s,\]\(((\.\./)?[A-Z]+\.md),]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/\1,g" >target/notes.md
           gh release create "$GITHUB_REF_NAME" --verify-tag --title "Holdfast $version" --notes-file target/notes.md \
             target/package-*/holdfast* target/SHA256SUMS
