@@ -22,7 +22,7 @@ Holdfast: a chat cluster that keeps working when servers fail.
   ./setup_distributed.sh status     show the primary, which servers are up, and how many more failures are tolerated
   ./setup_distributed.sh chat       chat in this terminal
   ./setup_distributed.sh down       stop the servers; messages are kept
-  ./setup_distributed.sh demo       five servers, two people chatting, two servers killed, nothing lost
+  ./setup_distributed.sh demo       five servers, two users chatting, two servers killed, nothing lost
 
 All commands (see `./setup_distributed.sh COMMAND --help` for details):
 

@@ -84,7 +84,7 @@ public final class Demo {
     printPage();
     pause();
 
-    narrator.chapter("2. Two people, on two servers, and some traffic");
+    narrator.chapter("2. Two users on different servers, and background traffic");
     Member other =
         drill.cluster().members().stream()
             .filter(member -> !member.id().equals(primary.id()))
@@ -101,7 +101,7 @@ public final class Demo {
       bob.send(alice, "On server " + describeServer(bob) + ". We still see the same messages.");
       pause();
 
-      narrator.chapter("3. The primary dies");
+      narrator.chapter("3. The primary crashes");
       String before = alice.server();
       Failover first = kill(alice, bob, "Can you still read this?");
       bob.send(alice, "Every word. Where are you now?");
@@ -109,19 +109,19 @@ public final class Demo {
       alice.send(
           bob,
           before.equals(alice.server())
-              ? "Still on server " + before + ": a different one died."
+              ? "Still on server " + before + ": a different one crashed."
               : "On server " + alice.server() + ". I just kept typing.");
       pause();
 
-      narrator.chapter("4. And the next one");
+      narrator.chapter("4. The new primary crashes, too");
       Failover second = kill(bob, alice, "There goes the next one. Still there, Alice?");
       alice.send(bob, "Still here, on server " + alice.server() + ".");
       pause();
       printServersUp();
-      bob.send(alice, "Two of five are dead, and we are still talking.");
+      bob.send(alice, "Two of five are down, and we are still talking.");
       pause();
 
-      narrator.chapter("5. Both come back");
+      narrator.chapter("5. Both servers restart");
       cue.await("restarts both");
       drill.restart(List.of(first.killed(), second.killed()));
       drill.awaitAllUp();
@@ -151,7 +151,7 @@ public final class Demo {
     cue.await("kills the primary, server " + drill.primary().id());
     narrator.say("Killing the primary with kill -9 in the middle of the traffic.");
     ClusterDrill.Crash crash = drill.killPrimary();
-    narrator.say("Server " + crash.id() + " is dead.");
+    narrator.say("Server " + crash.id() + " is down.");
     speaker.send(listener, words);
     Failover failover = drill.awaitFailover(crash);
     narrator.good(
@@ -202,7 +202,7 @@ public final class Demo {
     boolean passed = report.faults().isEmpty();
     if (passed) {
       narrator.good(
-          "All five hold the same messages in the same order. Each of the %s acknowledged ones is"
+          "All five hold the same messages in the same order. Each of the %s acknowledged messages is"
               .formatted(Narrator.grouped(drill.acknowledged().count())));
       narrator.good("there exactly once, in its sender's order.");
     } else {

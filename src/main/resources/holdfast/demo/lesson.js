@@ -58,7 +58,7 @@ export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
     return injectFault('kill', 'Kill', `Four of five keep running. Kill the new primary, too.`);
   }
   if (most === 2 && away.length === 2) {
-    return injectFault('kill', 'Kill', 'Three of five are left, just a majority. What happens if one more dies?');
+    return injectFault('kill', 'Kill', 'Three of five are left, just a majority. What happens if one more fails?');
   }
   if (away.length > 0) {
     return start(
@@ -73,7 +73,7 @@ export function nextStep({ conditions, actions, primary, gap, wasReplayed }) {
     return injectFault(
       'pause',
       'Pause',
-      `A dead server is noticed at once, because its connections break. Pause server ${primary}: it just stops responding. Compare the gap.`,
+      `A crashed server is noticed at once, because its connections break. Pause server ${primary}: it just stops responding. Compare the gap.`,
     );
   }
   if (!did.has('cut')) {
