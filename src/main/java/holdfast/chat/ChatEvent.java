@@ -3,6 +3,7 @@ package holdfast.chat;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,16 +30,14 @@ public sealed interface ChatEvent {
       long seq,
       long sender,
       long time,
-      String text,
+      MessageContent content,
       Optional<Long> replyTo,
       String requestId,
       long edited,
       boolean deleted,
-      Message.Kind kind,
-      List<Attachment> files,
+      boolean toAll,
       Optional<Long> root,
-      List<Long> notified,
-      boolean broadcast)
+      List<Long> notified)
       implements ChatEvent {
     /// Creates the event of a plain message that notifies no one. If `replyTo` is given, that
     /// message is also taken as the root of the thread.
@@ -59,16 +58,14 @@ public sealed interface ChatEvent {
           seq,
           sender,
           time,
-          text,
+          MessageContent.plain(text),
           replyTo,
           requestId,
           0,
           false,
-          Message.Kind.PLAIN,
-          List.of(),
+          false,
           replyTo,
-          List.of(),
-          false);
+          List.of());
     }
 
     /// Returns the event for a stored message, in the message's current state.
@@ -80,62 +77,33 @@ public sealed interface ChatEvent {
           message.seq(),
           message.sender(),
           message.time(),
-          message.text(),
+          message.content(),
           message.replyToSeq(),
           message.request().requestId(),
           message.edited(),
           message.deleted(),
-          message.kind(),
-          message.files(),
+          message.toAll(),
           root,
-          notified,
-          message.broadcast());
+          notified);
     }
 
     /// Returns a copy of this event that shows the message as edited to `newText` at `time`.
     public MessageSent withText(String newText, long time) {
-      return new MessageSent(
-          id,
-          part,
-          conversation,
-          seq,
-          sender,
-          this.time,
-          newText,
-          replyTo,
-          requestId,
-          time,
-          false,
-          kind,
-          files,
-          root,
-          notified,
-          broadcast);
+      return revised(content.with(newText, content.files()), time, false);
     }
 
     /// Returns a copy of this event in which the files with these ids are marked as removed.
     public MessageSent withFilesRemoved(List<String> ids) {
-      return new MessageSent(
-          id,
-          part,
-          conversation,
-          seq,
-          sender,
-          time,
-          text,
-          replyTo,
-          requestId,
-          edited,
-          deleted,
-          kind,
-          Attachment.markRemoved(files, ids),
-          root,
-          notified,
-          broadcast);
+      List<Attachment> files = Attachment.markRemoved(content.files(), ids);
+      return revised(content.with(content.text(), files), edited, deleted);
     }
 
     /// Returns a copy of this event that shows the message as deleted, without text or files.
     public MessageSent asTombstone() {
+      return revised(content.with("", List.of()), 0, true);
+    }
+
+    private MessageSent revised(MessageContent newContent, long editTime, boolean isDeleted) {
       return new MessageSent(
           id,
           part,
@@ -143,16 +111,14 @@ public sealed interface ChatEvent {
           seq,
           sender,
           time,
-          "",
+          newContent,
           replyTo,
           requestId,
-          0,
-          true,
-          kind,
-          List.of(),
+          editTime,
+          isDeleted,
+          toAll,
           root,
-          List.of(),
-          broadcast);
+          isDeleted ? List.of() : notified);
     }
   }
 

@@ -5,6 +5,7 @@ import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
@@ -237,7 +238,8 @@ final class ChatRules {
         return MessageRules.noSuchMessage(change);
       }
     }
-    if (!send.files().isEmpty() && isAnySent(send.files())) {
+    MessageContent content = send.content();
+    if (!content.files().isEmpty() && isAnySent(content.files())) {
       return change.reject(RejectionCode.BAD_REQUEST, Attachment.SENT_ALREADY);
     }
     long seq = state.lastSeq(conversation) + 1;
@@ -248,18 +250,15 @@ final class ChatRules {
             seq,
             sender,
             change.time(),
-            send.text(),
+            replyToSeq.isPresent() ? content : content.withoutBroadcast(),
             send.replyTo(),
             replyToSeq,
             send.request().stored(),
             0,
             false,
-            mentions.kindOf(change, send, sender),
-            send.files());
-    return mentions.add(
-        change,
-        send.broadcast() && replyToSeq.isPresent() ? message.asBroadcast() : message,
-        send.audience());
+            mentions.isToAll(change, send, sender),
+            0);
+    return mentions.add(change, message, send.audience());
   }
 
   private Outcome edit(ChatChange change, long actor, Command.Edit edit) {

@@ -13,6 +13,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Identity;
 import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
@@ -312,40 +313,21 @@ public sealed interface Command {
 
   record Unblock(long time, RequestKey request, long blocked) implements Write {}
 
-  /// Sends a message.
+  /// Sends a message. A majority of the voters had its attachments on disk before the command was
+  /// proposed.
   ///
   /// @param replyTo for a reply, the id of its parent message, which must be in the same
   ///   conversation
-  /// @param notice whether bots must not reply to the message
-  /// @param files the attachments; a majority of the voters had them on disk before the command was
-  ///   proposed
   /// @param audience the accounts to notify; if absent, the text is parsed for mentions as in
   ///   release 1.0.0
-  /// @param broadcast whether the reply is also shown outside its thread
   record Send(
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
-      String text,
+      @JsonUnwrapped MessageContent content,
       Optional<Long> replyTo,
-      @JsonInclude(NON_DEFAULT) boolean notice,
-      @JsonInclude(NON_EMPTY) List<Attachment> files,
-      @Since(VERSION_1_1) Optional<Audience> audience,
-      @Since(VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast)
-      implements Write {
-    /// Creates the command with `broadcast` set to false.
-    public Send(
-        long time,
-        RequestKey request,
-        ConversationId conversation,
-        String text,
-        Optional<Long> replyTo,
-        boolean notice,
-        List<Attachment> files,
-        Optional<Audience> audience) {
-      this(time, request, conversation, text, replyTo, notice, files, audience, false);
-    }
-  }
+      @Since(VERSION_1_1) Optional<Audience> audience)
+      implements Write {}
 
   /// Changes the text of one of the account's own messages.
   record Edit(
@@ -577,7 +559,7 @@ public sealed interface Command {
   /// Appends the message `seq` to a conversation that is being imported. The request key holds the
   /// sender's account, and a request id from `Message.importedRequestId`. `replyTo` is a seq rather
   /// than an id, because the parent may not be in the log yet when its reply is proposed.
-  /// `originalTime` and `broadcast` are as in `Message`.
+  /// `originalTime` is as in `Message`, and `broadcast` as in `MessageContent`.
   @Since(VERSION_1_1)
   record ImportMessage(
       long time,

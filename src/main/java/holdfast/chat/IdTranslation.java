@@ -274,12 +274,9 @@ public final class IdTranslation {
             send.time(),
             key,
             conversation.get(),
-            send.text(),
+            send.content(),
             replyTo,
-            send.notice(),
-            send.files(),
-            send.audience().map(this::audience),
-            send.broadcast()));
+            send.audience().map(this::audience)));
   }
 
   /// Translates the ids of the accounts to be notified of a message. An account without a

@@ -5,6 +5,7 @@ import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.RejectionCode;
@@ -175,16 +176,15 @@ final class ImportRules {
             next,
             command.request().account(),
             change.time(),
-            command.text(),
+            new MessageContent(
+                command.text(), command.notice(), command.files(), command.broadcast()),
             parent.map(Message::id),
             command.replyTo(),
             command.request().stored(),
             command.edited(),
             command.deleted(),
-            command.notice() ? Message.Kind.NOTICE : Message.Kind.PLAIN,
-            command.files(),
-            command.originalTime(),
-            command.broadcast()));
+            false,
+            command.originalTime()));
     // Imported reactions get negative ids. A reaction that is added later gets its command's id,
     // which is positive, so it sorts after them and cannot collide with them.
     long id = -command.reactions().size();

@@ -4,6 +4,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.Outcome;
 import java.util.List;
@@ -30,26 +31,21 @@ final class MentionRules {
     this.state = state;
   }
 
-  /// Returns the kind of a new message. A mention of all members is ignored if the message is a
-  /// notice, if its sender is a guest, or if the room has had another such mention within
+  /// Returns whether a new message mentions all members of its room. Such a mention is ignored if
+  /// the message is a notice, if its sender is a guest, or if the room has had another one within
   /// `MENTION_ALL_INTERVAL_MS`.
-  Message.Kind kindOf(ChatChange change, Command.Send send, long sender) {
-    if (send.notice()) {
-      return Message.Kind.NOTICE;
-    }
-    boolean isToAll =
-        send.conversation().isRoom()
-            && (send.audience().isPresent() ? send.audience().get().all() : namesAll(send.text()))
-            && state.account(sender).filter(Account::isGuest).isEmpty()
-            && mayMentionAll(change, send.conversation());
-    return isToAll ? Message.Kind.TO_ALL : Message.Kind.PLAIN;
+  boolean isToAll(ChatChange change, Command.Send send, long sender) {
+    MessageContent content = send.content();
+    return !content.notice()
+        && send.conversation().isRoom()
+        && (send.audience().isPresent() ? send.audience().get().all() : namesAll(content.text()))
+        && state.account(sender).filter(Account::isGuest).isEmpty()
+        && mayMentionAll(change, send.conversation());
   }
 
-  /// Returns the kind of a webhook's new message in `room`.
-  Message.Kind kindOf(ChatChange change, Command.PostWebhook post, ConversationId room) {
-    return post.audience().filter(Audience::all).isPresent() && mayMentionAll(change, room)
-        ? Message.Kind.NOTICE_TO_ALL
-        : Message.Kind.NOTICE;
+  /// Returns whether a webhook's new message mentions all members of `room`.
+  boolean isToAll(ChatChange change, Command.PostWebhook post, ConversationId room) {
+    return post.audience().filter(Audience::all).isPresent() && mayMentionAll(change, room);
   }
 
   private boolean namesAll(String text) {
@@ -91,13 +87,13 @@ final class MentionRules {
             .filter(account -> state.member(room, account).isPresent())
             .sorted()
             .toList();
-    if (message.kind().isToAll()) {
+    if (message.toAll()) {
       addMention(message, ChatState.ALL_MEMBERS);
     }
     notified.forEach(account -> addMention(message, account));
     if (audience.isPresent()) {
       boolean flagsAll =
-          message.kind().isToAll() && state.memberCount(room) <= MessageFlag.FLAGGED_MEMBERS_MAX;
+          message.toAll() && state.memberCount(room) <= MessageFlag.FLAGGED_MEMBERS_MAX;
       for (long account : flagsAll ? state.accountsIn(room) : notified) {
         if (account != message.sender()) {
           state.addFlag(account, MessageFlag.UNSEEN, message.id());
@@ -108,7 +104,7 @@ final class MentionRules {
   }
 
   private List<Long> namedInText(Message message) {
-    return message.kind().isToAll()
+    return message.toAll()
         ? List.of()
         : Mentions.namesIn(message.text()).stream()
             .flatMap(name -> state.accountNamed(name).stream())

@@ -3,6 +3,7 @@ package holdfast.chat;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomRole;
@@ -122,14 +123,14 @@ final class WebhookRules {
             state.lastSeq(room) + 1,
             sender,
             change.time(),
-            post.text(),
+            new MessageContent(post.text(), /* notice= */ true, List.of(), false),
             Optional.empty(),
             Optional.empty(),
             post.request().stored(),
             0,
             false,
-            mentions.kindOf(change, post, room),
-            List.of());
+            mentions.isToAll(change, post, room),
+            0);
     return mentions.add(change, message, post.audience());
   }
 }

@@ -392,10 +392,10 @@ public final class MattermostWriter {
             .put("edit_at", message.edited());
     if (message.deleted()) {
       post.putObject("props").put(DELETED, true);
-    } else if (message.kind().isNotice()) {
+    } else if (message.content().notice()) {
       post.putObject("props").put("from_bot", "true");
     }
-    if (message.broadcast()) {
+    if (message.content().broadcast()) {
       post.withObjectProperty("props").put(BROADCAST, true);
     }
     if (pins.contains(message.seq())) {

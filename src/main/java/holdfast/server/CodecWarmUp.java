@@ -8,6 +8,7 @@ import holdfast.api.ServerEvent;
 import holdfast.chat.Command;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.RequestKey;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.LogEntry;
@@ -77,10 +78,8 @@ final class CodecWarmUp {
                 0,
                 key,
                 ConversationId.room(1),
-                "a",
+                MessageContent.plain("a"),
                 Optional.empty(),
-                false,
-                List.of(),
                 Optional.of(new Audience(List.of(1L), false))));
     LogEntry entry = new LogEntry(1, 1, CommandCodec.stamp(body, 1));
     CommandCodec.decode(entry.command());

@@ -3,7 +3,6 @@ package holdfast.session;
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.Message;
 import holdfast.session.EventIndex.Party;
 import java.util.List;
 import java.util.Optional;
@@ -141,7 +140,7 @@ final class EventRing {
   /// Returns the text of a message or an edit, and an empty string for any other event.
   static String textOf(ChatEvent event) {
     return switch (event) {
-      case ChatEvent.MessageSent sent -> sent.text();
+      case ChatEvent.MessageSent sent -> sent.content().text();
       case ChatEvent.MessageEdited edited -> edited.text();
       case ChatEvent _ -> "";
     };
@@ -150,12 +149,11 @@ final class EventRing {
   private boolean isPlain(ChatEvent.MessageSent message) {
     return message.edited() == 0
         && !message.deleted()
-        && !message.broadcast()
-        && message.files().isEmpty()
+        && message.content().isPlain()
         && message.notified().isEmpty()
         && message.root().equals(message.replyTo())
-        && message.kind() == Message.Kind.PLAIN
-        && message.text().length() + message.requestId().length()
+        && !message.toAll()
+        && message.content().text().length() + message.requestId().length()
             <= characters.length / LARGE_DIVISOR;
   }
 
@@ -165,7 +163,7 @@ final class EventRing {
   }
 
   private void put(int slot, ChatEvent.MessageSent message) {
-    String text = message.text();
+    String text = message.content().text();
     String requestId = message.requestId();
     int begin = makeRoom(text.length() + requestId.length());
     text.getChars(0, text.length(), characters, begin);

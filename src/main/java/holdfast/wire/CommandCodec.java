@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import holdfast.api.ErrorCode;
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
+import holdfast.chat.model.MessageContent;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
@@ -72,12 +73,18 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   }
 
   /// Returns the lowest command version that a server must support to read `command`. That is the
-  /// highest `Since` value among the command's type and its non-default fields.
+  /// highest `Since` value among the command's type and its non-default fields, including those of
+  /// a message's content.
   static int versionNeeded(Object command) {
     int version = Math.max(1, since(command.getClass()));
     for (RecordShape.Component component : RecordShape.of(command.getClass()).components()) {
+      if (component.since() == 0 && component.accessor().getReturnType().isPrimitive()) {
+        continue;
+      }
       Object value = component.of(command);
-      if (!component.isDefault(value)) {
+      if (value instanceof MessageContent) {
+        version = Math.max(version, versionNeeded(value));
+      } else if (!component.isDefault(value)) {
         version = Math.max(version, component.since());
         Object content = value instanceof Optional<?> optional ? optional.orElseThrow() : value;
         if (content instanceof Enum<?> constant) {

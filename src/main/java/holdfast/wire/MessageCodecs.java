@@ -9,6 +9,7 @@ import holdfast.api.ServerEvent;
 import holdfast.chat.Command;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Audience;
+import holdfast.chat.model.MessageContent;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
@@ -95,12 +96,9 @@ final class MessageCodecs {
         required("time", time),
         common.request(),
         common.conversation(),
-        required("text", text),
+        new MessageContent(required("text", text), notice, files, broadcast),
         Optional.ofNullable(replyTo),
-        notice,
-        files,
-        Optional.ofNullable(audience),
-        broadcast);
+        Optional.ofNullable(audience));
   }
 
   /// Reads an audience. This avoids data binding for speed, because replies and messages with
@@ -123,12 +121,12 @@ final class MessageCodecs {
     json.writeStartObject();
     CommandFields.write(send.request(), json);
     CommandFields.write(send.conversation(), json);
-    json.writeStringProperty("text", send.text());
+    json.writeStringProperty("text", send.content().text());
     writeIfPresent("reply_to", send.replyTo(), json);
-    writeIfTrue("notice", send.notice(), json);
-    writeUnlessEmpty("files", send.files(), json);
+    writeIfTrue("notice", send.content().notice(), json);
+    writeUnlessEmpty("files", send.content().files(), json);
     send.audience().ifPresent(audience -> json.writePOJOProperty("audience", audience));
-    writeIfTrue("broadcast", send.broadcast(), json);
+    writeIfTrue("broadcast", send.content().broadcast(), json);
     json.writeEndObject();
   }
 

@@ -13,7 +13,6 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginId;
 import holdfast.chat.model.LoginSession;
-import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RejectionCode;
@@ -56,7 +55,7 @@ final class GuestRulesTest {
     long anna = guest("anna");
     long room = chat.create(anna, "#room").outcome().id();
     long message = chat.send(anna, ConversationId.room(room), "@all").outcome().id();
-    assertEquals(Message.Kind.PLAIN, chat.state.message(message).orElseThrow().kind());
+    assertFalse(chat.state.message(message).orElseThrow().toAll());
   }
 
   private ApplyResult register(String name, long guest) {

@@ -6,6 +6,7 @@ import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Identity;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
@@ -88,10 +89,8 @@ final class IdTranslationTest {
             9,
             by(1),
             ROOM,
-            "text",
+            MessageContent.plain("text"),
             Optional.empty(),
-            false,
-            List.of(),
             Optional.of(new Audience(List.of(2L, 7L), true)));
     Command.Send again =
         (Command.Send)

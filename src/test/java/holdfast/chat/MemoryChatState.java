@@ -14,6 +14,7 @@ import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.MessageChange;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
@@ -675,7 +676,7 @@ public final class MemoryChatState implements ChatState {
   public void editMessage(long message, String text, long edited) {
     Message old = existing(messageById, message);
     Check.that(!old.deleted() && edited == time, "%s is edited at %d", old, edited);
-    replace(old.withText(text, edited));
+    revise(old, old.content().with(text, old.files()), edited, false);
   }
 
   @Override
@@ -698,14 +699,33 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public void setFiles(long message, List<Attachment> files) {
-    replace(existing(messageById, message).withFiles(files));
+    Message old = existing(messageById, message);
+    revise(old, old.content().with(old.text(), files), old.edited(), old.deleted());
+  }
+
+  private void revise(Message old, MessageContent content, long edited, boolean deleted) {
+    replace(
+        new Message(
+            old.id(),
+            old.conversation(),
+            old.seq(),
+            old.sender(),
+            old.time(),
+            content,
+            old.replyTo(),
+            old.replyToSeq(),
+            old.request(),
+            edited,
+            deleted,
+            old.toAll(),
+            old.originalTime()));
   }
 
   @Override
   public void deleteMessage(long message) {
     Message old = existing(messageById, message);
     Check.that(!old.deleted(), "%s is deleted twice", old);
-    replace(old.asTombstone());
+    revise(old, old.content().with("", List.of()), 0, true);
     if (reactions.containsKey(message)) {
       remove(reactions, message);
     }

@@ -1,10 +1,12 @@
 package holdfast.chat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.MessageFlag;
 import java.util.List;
 import java.util.Optional;
@@ -34,10 +36,8 @@ final class MentionRulesTest {
             chat.now(),
             ChatBench.request(sender, "send-" + chat.lastId(), text),
             room,
-            text,
+            MessageContent.plain(text),
             replyTo,
-            false,
-            List.of(),
             audience);
     return (ChatEvent.MessageSent) chat.apply(send).events().getFirst();
   }
@@ -57,9 +57,9 @@ final class MentionRulesTest {
     assertEquals(List.of(bob), send(alice, "`@bob`", none, Optional.empty()).notified());
     assertEquals(
         List.of(), send(alice, "@x ".repeat(8) + "@bob", none, Optional.empty()).notified());
-    assertEquals(Message.Kind.PLAIN, send(alice, "@channel", none, Optional.empty()).kind());
+    assertFalse(send(alice, "@channel", none, Optional.empty()).toAll());
     ChatEvent.MessageSent toAll = send(alice, "`@all` @bob", none, Optional.empty());
-    assertEquals(Message.Kind.TO_ALL, toAll.kind());
+    assertTrue(toAll.toAll());
     assertEquals(List.of(), toAll.notified());
     assertEquals(List.of(), chat.state.flagged(bob, MessageFlag.UNSEEN));
   }
@@ -75,9 +75,9 @@ final class MentionRulesTest {
 
   @Test
   void individualMentionsStillCountWhenMentioningAllIsDenied() {
-    assertEquals(Message.Kind.TO_ALL, send("one", new Audience(List.of(), true)).kind());
+    assertTrue(send("one", new Audience(List.of(), true)).toAll());
     ChatEvent.MessageSent again = send("two", new Audience(List.of(bob), true));
-    assertEquals(Message.Kind.PLAIN, again.kind());
+    assertFalse(again.toAll());
     assertEquals(List.of(bob), again.notified());
   }
 

@@ -1,6 +1,7 @@
 package holdfast.chat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatMachine.ApplyResult;
@@ -237,18 +238,18 @@ final class MessageRulesTest {
 
   @Test
   void allMembersAreMentionedAtMostOnceAMinute() {
-    assertEquals(Message.Kind.TO_ALL, kindOf(sent(alice, room, "@All: lunch?")));
-    assertEquals(Message.Kind.PLAIN, kindOf(sent(alice, room, "@here now!")));
+    assertTrue(isToAll(sent(alice, room, "@All: lunch?")));
+    assertFalse(isToAll(sent(alice, room, "@here now!")));
     chat.pass(60_000);
-    assertEquals(Message.Kind.TO_ALL, kindOf(sent(alice, room, "@here now!")));
+    assertTrue(isToAll(sent(alice, room, "@here now!")));
     chat.pass(60_000);
-    assertEquals(Message.Kind.PLAIN, kindOf(sent(alice, direct, "@all")));
-    assertEquals(Message.Kind.PLAIN, kindOf(sent(alice, room, "mail all@example.org")));
+    assertFalse(isToAll(sent(alice, direct, "@all")));
+    assertFalse(isToAll(sent(alice, room, "mail all@example.org")));
     assertEquals(2, chat.state.mentionsAfter(ChatState.ALL_MEMBERS, room, 0));
   }
 
-  private Message.Kind kindOf(long message) {
-    return chat.state.message(message).orElseThrow().kind();
+  private boolean isToAll(long message) {
+    return chat.state.message(message).orElseThrow().toAll();
   }
 
   @Test

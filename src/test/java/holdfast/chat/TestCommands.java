@@ -3,6 +3,7 @@ package holdfast.chat;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.RequestKey;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +61,12 @@ public final class TestCommands {
       boolean notice,
       List<Attachment> files) {
     return new Command.Send(
-        time, request, conversation, text, replyTo, notice, files, Optional.empty());
+        time,
+        request,
+        conversation,
+        new MessageContent(text, notice, files, false),
+        replyTo,
+        Optional.empty());
   }
 
   public static Command.Delete delete(

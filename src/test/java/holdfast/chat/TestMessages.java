@@ -2,8 +2,8 @@ package holdfast.chat;
 
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.RequestKey;
-import java.util.List;
 import java.util.Optional;
 
 /// Creates stored messages for tests.
@@ -26,13 +26,13 @@ public final class TestMessages {
         seq,
         sender,
         time,
-        text,
+        MessageContent.plain(text),
         replyTo,
         replyToSeq,
         request,
         0,
         false,
-        Message.Kind.PLAIN,
-        List.of());
+        false,
+        0);
   }
 }

@@ -69,7 +69,7 @@ final class EventRingTest {
   /// Returns at least the characters that count towards the capacity.
   private static int characters(ChatEvent event) {
     return event instanceof ChatEvent.MessageSent m
-        ? m.text().length() + m.requestId().length()
+        ? m.content().text().length() + m.requestId().length()
         : 0;
   }
 

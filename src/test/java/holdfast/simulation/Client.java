@@ -9,6 +9,7 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
@@ -502,7 +503,7 @@ final class Client {
         key ->
             time ->
                 new Command.Send(
-                    time, key, conversation, text, replyTo, false, List.of(), audience));
+                    time, key, conversation, MessageContent.plain(text), replyTo, audience));
   }
 
   /// Marks a message as read or seen, or mutes its thread.

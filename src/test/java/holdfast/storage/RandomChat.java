@@ -7,6 +7,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
@@ -113,12 +114,13 @@ public final class RandomChat {
         time,
         request,
         conversation,
-        "re",
+        new MessageContent(
+            "re",
+            random.nextInt(4) == 0,
+            List.of(),
+            model.state().commandVersion() >= Command.VERSION_1_2 && requests % 3 == 0),
         Optional.of(messageIn(conversation)),
-        random.nextInt(4) == 0,
-        List.of(),
-        Optional.of(audience).filter(_ -> random.nextInt(4) > 0),
-        model.state().commandVersion() >= Command.VERSION_1_2 && requests % 3 == 0);
+        Optional.of(audience).filter(_ -> random.nextInt(4) > 0));
   }
 
   private Command flag(RequestKey request, ConversationId conversation) {

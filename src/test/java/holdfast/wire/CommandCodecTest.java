@@ -16,6 +16,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.Identity;
 import holdfast.chat.model.LoginId;
 import holdfast.chat.model.LoginSession;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
@@ -67,12 +68,9 @@ public class CommandCodecTest {
             TIME,
             PLAIN,
             ConversationId.room(9),
-            "yes",
+            new MessageContent("yes", false, List.of(), true),
             Optional.of(7L),
-            false,
-            List.of(),
-            Optional.empty(),
-            true));
+            Optional.empty()));
     all.add(new Command.SetProfile(TIME, BY_ALICE, Optional.of("Zoë"), "zoe", Optional.of("")));
     all.add(
         TestCommands.send(
@@ -102,8 +100,9 @@ public class CommandCodecTest {
     Optional<Audience> nobody = Optional.of(new Audience(List.of(), false));
     Optional<Audience> some = Optional.of(new Audience(List.of(3L, LARGE_ID), true));
     return List.of(
-        new Command.Send(TIME, PLAIN, room, "`@bob`", Optional.empty(), false, List.of(), nobody),
-        new Command.Send(TIME, PLAIN, room, "@all", Optional.of(7L), false, List.of(), some),
+        new Command.Send(
+            TIME, PLAIN, room, MessageContent.plain("`@bob`"), Optional.empty(), nobody),
+        new Command.Send(TIME, PLAIN, room, MessageContent.plain("@all"), Optional.of(7L), some),
         new Command.PostWebhook(TIME, PLAIN, DIGEST, "down", some),
         new Command.SsoRegister(
             TIME,

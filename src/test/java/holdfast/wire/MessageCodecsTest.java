@@ -11,6 +11,7 @@ import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginId;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.PeerMessage;
@@ -107,6 +108,13 @@ final class MessageCodecsTest {
         Object[] values = full.clone();
         values[i] = component.absent().get();
         samples.add(type.cast(shape.constructor().newInstance(values)));
+      }
+      if (full[i] instanceof MessageContent) {
+        for (MessageContent content : samples(MessageContent.class)) {
+          Object[] values = full.clone();
+          values[i] = content;
+          samples.add(type.cast(shape.constructor().newInstance(values)));
+        }
       }
     }
     return samples;

@@ -13,82 +13,36 @@ import java.util.Optional;
 /// @param request the key that identifies a retry of the SEND
 /// @param edited the time of the last EDIT, or 0 if it was never edited
 /// @param deleted whether only a tombstone without text and files is left
+/// @param toAll whether the message mentions all members of its room, as with `@all`
 /// @param originalTime when an imported message was originally sent, or 0 if the message was not
 ///   imported. It is also 0 for a message imported before command version 3, whose original time is
 ///   stored in its request id
-/// @param broadcast whether a reply is also shown outside its thread
 public record Message(
     long id,
     ConversationId conversation,
     long seq,
     long sender,
     long time,
-    String text,
+    MessageContent content,
     Optional<Long> replyTo,
     Optional<Long> replyToSeq,
     RequestKey request,
     long edited,
     boolean deleted,
-    Message.Kind kind,
-    List<Attachment> files,
-    long originalTime,
-    boolean broadcast) {
+    boolean toAll,
+    long originalTime) {
   /// The prefix of an imported message's request id. The prefix contains a tab, which is not
   /// allowed in a client's request id, so clients cannot pass off their messages as imported.
   public static final String IMPORTED_ID_PREFIX = "import\t";
 
-  /// The kinds of message. Their ordinals are stored in the database, so the order must not change.
-  public enum Kind {
-    PLAIN,
-    /// A message that bots must not reply to, which prevents loops between bots.
-    NOTICE,
-    /// A message that mentions all members of the room, as with `@all`.
-    TO_ALL,
-    /// A webhook's notice that mentions all members of the room.
-    NOTICE_TO_ALL;
-
-    /// Returns whether bots must not reply to the message.
-    public boolean isNotice() {
-      return this == NOTICE || this == NOTICE_TO_ALL;
-    }
-
-    /// Returns whether the message mentions all members of its room.
-    public boolean isToAll() {
-      return this == TO_ALL || this == NOTICE_TO_ALL;
-    }
+  /// Returns the message's current text.
+  public String text() {
+    return content.text();
   }
 
-  /// Creates a message that has no original time and is not a broadcast.
-  public Message(
-      long id,
-      ConversationId conversation,
-      long seq,
-      long sender,
-      long time,
-      String text,
-      Optional<Long> replyTo,
-      Optional<Long> replyToSeq,
-      RequestKey request,
-      long edited,
-      boolean deleted,
-      Message.Kind kind,
-      List<Attachment> files) {
-    this(
-        id,
-        conversation,
-        seq,
-        sender,
-        time,
-        text,
-        replyTo,
-        replyToSeq,
-        request,
-        edited,
-        deleted,
-        kind,
-        files,
-        0,
-        false);
+  /// Returns the message's current attachments.
+  public List<Attachment> files() {
+    return content.files();
   }
 
   /// Returns the fields that the rules check.
@@ -140,87 +94,6 @@ public record Message(
     } catch (NumberFormatException e) {
       return time;
     }
-  }
-
-  /// Returns a copy with a new text, edited at `time`.
-  public Message withText(String newText, long time) {
-    return new Message(
-        id,
-        conversation,
-        seq,
-        sender,
-        this.time,
-        newText,
-        replyTo,
-        replyToSeq,
-        request,
-        time,
-        false,
-        kind,
-        files,
-        originalTime,
-        broadcast);
-  }
-
-  /// Returns a copy with other attachments.
-  public Message withFiles(List<Attachment> newFiles) {
-    return new Message(
-        id,
-        conversation,
-        seq,
-        sender,
-        time,
-        text,
-        replyTo,
-        replyToSeq,
-        request,
-        edited,
-        deleted,
-        kind,
-        newFiles,
-        originalTime,
-        broadcast);
-  }
-
-  /// Returns a copy of this reply that is also shown outside its thread. Storing it requires
-  /// command version 3.
-  public Message asBroadcast() {
-    return new Message(
-        id,
-        conversation,
-        seq,
-        sender,
-        time,
-        text,
-        replyTo,
-        replyToSeq,
-        request,
-        edited,
-        deleted,
-        kind,
-        files,
-        originalTime,
-        true);
-  }
-
-  /// Returns the tombstone that replaces this message when it is deleted.
-  public Message asTombstone() {
-    return new Message(
-        id,
-        conversation,
-        seq,
-        sender,
-        time,
-        "",
-        replyTo,
-        replyToSeq,
-        request,
-        0,
-        true,
-        kind,
-        List.of(),
-        originalTime,
-        broadcast);
   }
 
   /// An account's emoji reaction to a message.

@@ -189,7 +189,7 @@ final class ImportRequests {
         message.replyToSeq(),
         message.edited(),
         message.deleted(),
-        message.kind().isNotice(),
+        message.content().notice(),
         found.reactions().stream()
             .map(one ->
                 new ImportedReaction(
@@ -200,7 +200,7 @@ final class ImportRequests {
                 new ClientRequest.SentFile(
                     file.content().id(), file.name(), Optional.empty(), 0, 0))
             .toList(),
-        message.broadcast());
+        message.content().broadcast());
   }
 
   // ---- writes

@@ -507,12 +507,12 @@ public final class Queries {
             : Optional.empty(),
         /* senderDeleted= */ nameCache.isDeleted(message.sender()),
         /* guest= */ nameCache.isGuest(message.sender()),
-        /* notice= */ message.kind().isNotice(),
+        /* notice= */ message.content().notice(),
         /* files= */ OkPayload.FileInfo.of(message.files()),
-        /* all= */ message.kind().isToAll(),
+        /* all= */ message.toAll(),
         /* root= */ shown.root(),
         /* notifies= */ accountNames(shown.notified()),
-        /* broadcast= */ message.broadcast(),
+        /* broadcast= */ message.content().broadcast(),
         /* thread= */ shown
             .thread()
             .map(thread ->

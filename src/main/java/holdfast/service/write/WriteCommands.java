@@ -12,6 +12,7 @@ import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.Webhook;
@@ -162,16 +163,10 @@ public final class WriteCommands {
         conversation.isRoom()
             ? audiences.ofMessage(send.text(), send.notice() ? Optional.empty() : parent)
             : Optional.empty();
+    boolean broadcast = send.broadcast() && conversation.isRoom();
+    MessageContent content = new MessageContent(send.text(), send.notice(), attachments, broadcast);
     return new Command.Send(
-        UNSTAMPED,
-        key,
-        conversation,
-        send.text(),
-        parent.map(Message::id),
-        send.notice(),
-        attachments,
-        audience,
-        send.broadcast() && conversation.isRoom());
+        UNSTAMPED, key, conversation, content, parent.map(Message::id), audience);
   }
 
   private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)

@@ -7,6 +7,7 @@ import holdfast.chat.model.Identity;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
@@ -22,6 +23,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,7 +49,7 @@ public final class ChatRows {
 
   /// The select list for `readMessage`; see `ACCOUNT_COLUMNS`. The query must not select any other
   /// column, because `readMessage` infers the schema version from the number of columns.
-  static final String MESSAGE_COLUMNS = "*";
+  public static final String MESSAGE_COLUMNS = "*";
 
   /// Selects a message's column `deleted`. That column is stored behind the text, so reading it
   /// directly would load every page of a long text. A deleted message has no text.
@@ -61,7 +63,12 @@ public final class ChatRows {
   private static final List<RoomRole> ROLES =
       List.of(RoomRole.MEMBER, RoomRole.MODERATOR, RoomRole.OWNER);
 
-  static final List<Message.Kind> KINDS = List.of(Message.Kind.values());
+  // The bits of the column `message.notice`.
+  private static final int NOTICE_BIT = 1;
+  private static final int TO_ALL_BIT = 2;
+
+  /// The largest valid value of the column `message.notice`.
+  public static final int NOTICE_COLUMN_MAX = NOTICE_BIT | TO_ALL_BIT;
 
   private static final Pattern WORDS = Pattern.compile(" ");
 
@@ -295,7 +302,14 @@ public final class ChatRows {
         row.getLong(7));
   }
 
-  static Message readMessage(ResultSet row) throws SQLException {
+  /// Returns the value of the column `message.notice`.
+  static int noticeColumn(Message message) {
+    return (message.content().notice() ? NOTICE_BIT : 0) | (message.toAll() ? TO_ALL_BIT : 0);
+  }
+
+  /// Reads a row of `MESSAGE_COLUMNS`.
+  public static Message readMessage(ResultSet row) throws SQLException {
+    int bits = Objects.checkIndex(row.getInt(15), NOTICE_COLUMN_MAX + 1);
     long sender = row.getLong(5);
     boolean isMigrated = row.getMetaData().getColumnCount() > MESSAGE_COLUMNS_BEFORE_3;
     return new Message(
@@ -304,7 +318,11 @@ public final class ChatRows {
         row.getLong(4),
         sender,
         row.getLong(6),
-        row.getString(7),
+        new MessageContent(
+            row.getString(7),
+            (bits & NOTICE_BIT) != 0,
+            FilesColumn.decode(row.getString(16)),
+            isMigrated && row.getBoolean(18)),
         unlessZero(row.getLong(8)),
         unlessZero(row.getLong(9)),
         new RequestKey(
@@ -314,10 +332,8 @@ public final class ChatRows {
             new Digest(row.getLong(11), row.getLong(12))),
         row.getLong(13),
         row.getBoolean(14),
-        KINDS.get(row.getInt(15)),
-        FilesColumn.decode(row.getString(16)),
-        isMigrated ? row.getLong(17) : 0,
-        isMigrated && row.getBoolean(18));
+        (bits & TO_ALL_BIT) != 0,
+        isMigrated ? row.getLong(17) : 0);
   }
 
   /// Returns the code of a role in the database. Higher roles have higher codes.

@@ -974,10 +974,10 @@ public final class SqliteChatState implements ChatState {
     // set neither field are inserted without these columns, because the columns do not exist before
     // schema version 3.
     PreparedQuery addMessage =
-        message.originalTime() != 0 || message.broadcast()
+        message.originalTime() != 0 || message.content().broadcast()
             ? main.query(ADD_MESSAGE_3)
                 .set(17, message.originalTime())
-                .set(18, message.broadcast() ? 1 : 0)
+                .set(18, message.content().broadcast() ? 1 : 0)
             : main.query(ADD_MESSAGE);
     addMessage
         .with(
@@ -992,7 +992,7 @@ public final class SqliteChatState implements ChatState {
         .set(9, message.replyToSeq().orElse(0L))
         .set(11, message.request().payload().high())
         .set(12, message.request().payload().low())
-        .set(13, ChatRows.KINDS.indexOf(message.kind()))
+        .set(13, ChatRows.noticeColumn(message))
         .set(14, message.files().isEmpty() ? "" : FilesColumn.encode(message.files()))
         .set(15, message.edited())
         .set(16, message.deleted() ? 1 : 0);
@@ -1007,7 +1007,7 @@ public final class SqliteChatState implements ChatState {
         message.seq(),
         message.replyToSeq().orElse(0L),
         message.sender(),
-        message.broadcast());
+        message.content().broadcast());
   }
 
   @Override

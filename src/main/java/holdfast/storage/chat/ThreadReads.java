@@ -199,13 +199,13 @@ public final class ThreadReads {
       return isAhead;
     }
     boolean isNamed = messageRows.notified(message).contains(account);
-    if (message.broadcast()) {
+    if (message.content().broadcast()) {
       return isAhead
           && (isNamed
-              || message.kind().isToAll()
+              || message.toAll()
               || root(message).filter(root -> isMuted(account, root)).isEmpty());
     }
-    boolean mayLackFlag = isNamed ? !hasFlags : message.kind().isToAll();
+    boolean mayLackFlag = isNamed ? !hasFlags : message.toAll();
     return messageRows.hasFlag(account, MessageFlag.UNSEEN, message.id())
         || (mayLackFlag && isAhead);
   }

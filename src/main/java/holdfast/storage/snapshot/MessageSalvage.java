@@ -1,7 +1,7 @@
 package holdfast.storage.snapshot;
 
 import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.Message;
+import holdfast.storage.chat.ChatRows;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.FilesColumn;
@@ -50,7 +50,7 @@ final class MessageSalvage {
                 "DELETE FROM message WHERE "
                     + INVALID_LOCATION
                     + " OR sender < 1 OR notice NOT BETWEEN 0 AND ?")
-            .with(Message.Kind.values().length - 1)
+            .with(ChatRows.NOTICE_COLUMN_MAX)
             .update();
     if (invalid > 0) {
       losses.add("table message: invalid rows were dropped (rows affected: %d)".formatted(invalid));

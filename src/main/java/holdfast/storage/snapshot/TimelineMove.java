@@ -3,26 +3,20 @@ package holdfast.storage.snapshot;
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
 import holdfast.chat.dedup.DedupEntry;
-import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
-import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
+import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ImportRows;
-import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
-import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -93,15 +87,12 @@ final class TimelineMove {
   private void rescueAfter(LogPosition common, SqliteRescuedWrites.Sink into) {
     LogPosition start = entries.start();
     old.prepare(
-            """
-            SELECT id, time, sender, request_id, payload_high, payload_low, low, high, text, reply_to,
-              notice, files, %s FROM message WHERE id > ? AND id <= ? AND deleted = 0 AND %s
-              ORDER BY id
-            """
-                .formatted(ReplyIndex.broadcastColumn(old), ImportRows.NOT_IMPORTED))
+            "SELECT %s FROM message WHERE id > ? AND id <= ? AND deleted = 0 AND %s ORDER BY id"
+                .formatted(ChatRows.MESSAGE_COLUMNS, ImportRows.NOT_IMPORTED))
         .with(idOf(common), idOf(start))
         .visit(row -> {
-          into.add(row.getLong(1), writes.commandOf(sendOf(row)), Optional.empty());
+          Message message = ChatRows.readMessage(row);
+          into.add(message.id(), writes.commandOf(sendOf(message)), Optional.empty());
           return true;
         });
     long index = Math.max(common.index(), start.index());
@@ -172,21 +163,14 @@ final class TimelineMove {
   }
 
   /// Reconstructs the SEND command of a message, with its current text.
-  private static Command.Send sendOf(ResultSet row) throws SQLException {
+  private static Command.Send sendOf(Message message) {
     return new Command.Send(
-        row.getLong(2),
-        new RequestKey(
-            row.getLong(3),
-            Optional.empty(),
-            row.getString(4),
-            new Digest(row.getLong(5), row.getLong(6))),
-        new ConversationId(row.getLong(7), row.getLong(8)),
-        row.getString(9),
-        Optional.of(row.getLong(10)).filter(id -> id > 0),
-        List.of(Message.Kind.values()).get(row.getInt(11)).isNotice(),
-        FilesColumn.decode(row.getString(12)),
-        Optional.empty(),
-        row.getBoolean(13));
+        message.time(),
+        message.request(),
+        message.conversation(),
+        message.content(),
+        message.replyTo(),
+        Optional.empty());
   }
 
   private static long idOf(LogPosition position) {

@@ -205,7 +205,7 @@ public final class ChatModel {
   /// Returns the mentions of `account`, newest first.
   public List<ShownMessage> mentions(long account, boolean unseenOnly) {
     return state.messages().reversed().stream()
-        .filter(m -> m.kind().isToAll() || state.notified(m).contains(account))
+        .filter(m -> m.toAll() || state.notified(m).contains(account))
         .filter(m -> !unseenOnly || state.flagged(account, MessageFlag.UNSEEN).contains(m.id()))
         .filter(m ->
             state
@@ -242,7 +242,7 @@ public final class ChatModel {
   /// broadcasts.
   public List<Message> mainView(long account, ConversationId conversation) {
     return shownTo(account, conversation).stream()
-        .filter(m -> !conversation.isRoom() || m.replyTo().isEmpty() || m.broadcast())
+        .filter(m -> !conversation.isRoom() || m.replyTo().isEmpty() || m.content().broadcast())
         .toList();
   }
 

@@ -155,7 +155,7 @@ final class MigrationTest {
     assertEquals(Optional.of(old), fixture.reads().messageAt(room, 1));
     Message added = fixture.store.chat().messageAt(room, seq).orElseThrow();
     assertEquals(ORIGINAL_TIME + 1, added.sentAt());
-    assertTrue(added.isImported() && added.broadcast());
+    assertTrue(added.isImported() && added.content().broadcast());
     assertEquals(Optional.of(added), fixture.reads().messageAt(room, seq));
   }
 

@@ -100,7 +100,9 @@ final class SqliteRescuedWritesTest {
     submitAll();
     assertEquals(
         List.of("on both sides", "alone"),
-        unreplayable().stream().map(row -> ((Command.Send) row.command()).text()).toList());
+        unreplayable().stream()
+            .map(row -> ((Command.Send) row.command()).content().text())
+            .toList());
     assertEquals(
         StoreFixture.LIMITS.requestsKept() + 2, winner.store.reads().lastSeq(notes), "each once");
   }
@@ -193,7 +195,7 @@ final class SqliteRescuedWritesTest {
             SqliteRescuedWrites.UNTRANSLATABLE),
         unreplayable().stream().map(UnreplayableWrite::reason).toList());
     UnreplayableWrite secret = unreplayable().get(2);
-    assertEquals("secret", ((Command.Send) secret.command()).text());
+    assertEquals("secret", ((Command.Send) secret.command()).content().text());
     assertEquals(List.of(secret), loser.store.rescuedWrites().unreplayable(2, 1), "in pages");
     // The note comes after "here".
     Reads reads = loser.store.reads();

@@ -79,7 +79,7 @@ final class TimelineMoveTest {
   }
 
   private static List<String> texts(List<RescuedCommand> rescued) {
-    return rescued.stream().map(r -> ((Command.Send) r.command()).text()).toList();
+    return rescued.stream().map(r -> ((Command.Send) r.command()).content().text()).toList();
   }
 
   private static List<String> notes(TimelineServer server) {

@@ -9,6 +9,7 @@ import holdfast.chat.TestCommands;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.RequestKey;
 import holdfast.storage.StoreFixture;
@@ -181,7 +182,7 @@ final class ThreadIndexTest {
     while (commands.size() < max + 2) {
       commands.add(
           new Command.Send(
-              1, request(ALICE), ROOM, "@bob", Optional.empty(), false, List.of(), toBob));
+              1, request(ALICE), ROOM, MessageContent.plain("@bob"), Optional.empty(), toBob));
     }
     fixture.write(commands);
     assertEquals(max, fixture.store.main.number("SELECT count(*) FROM message_flag"));
