@@ -125,7 +125,7 @@ function checkPage({ chat }, { state }) {
   assert.deepEqual(shown, stored.slice(-shown.length));
   const { lastSeq, readSeq } = state.conversations.find(each => each.name === ROOM);
   const [expected] = chat.CONVERSATIONS(state.me, { timeline: true }).conversations;
-  assert.deepEqual([lastSeq, readSeq, unreadOf(state, ROOM).timeline], [expected.last_seq, expected.read_seq, expected.unread_seqs]);
+  assert.deepEqual([lastSeq, readSeq, unreadOf(state, ROOM).mainView], [expected.last_seq, expected.read_seq, expected.unread_seqs]);
 }
 
 for (const seed of SEEDS) test(`nothing is lost, duplicated or reordered, seed ${seed}`, () => run(seed));

@@ -27,7 +27,7 @@ class Model {
       seq: all.length + 1,
       sender,
       root,
-      isInTimeline: !root || isBroadcast || name === '@bob',
+      isInMainView: !root || isBroadcast || name === '@bob',
       isPassed: sender === 'alice',
       isUnseen: name !== '@bob' && sender !== 'alice' && Boolean(mentionsAlice || isAnswer),
     };
@@ -42,13 +42,13 @@ class Model {
   expected(name) {
     const seqs = condition => this.drawn(name).filter(one => !one.isDeleted && condition(one)).map(one => one.seq);
     const mentions = seqs(one => one.isUnseen);
-    const all = seqs(one => one.isUnseen || (one.isInTimeline && !one.isPassed));
+    const all = seqs(one => one.isUnseen || (one.isInMainView && !one.isPassed));
     return { all, mentions, alerts: this.muted.has(name) ? [] : this.notifiesOfAll.has(name) ? all : mentions };
   }
 
   // The read position moves up to the first unread message after `seq`.
   readThrough(name, seq) {
-    const next = this.drawn(name).find(one => one.seq > seq && one.isInTimeline && !one.isPassed && !one.isDeleted);
+    const next = this.drawn(name).find(one => one.seq > seq && one.isInMainView && !one.isPassed && !one.isDeleted);
     this.messages[name].filter(one => one.seq < (next?.seq ?? Infinity)).forEach(one => (one.isPassed = true));
   }
 }
@@ -99,12 +99,12 @@ async function run(seed) {
   const model = new Model();
   const drawn = (device, messages) => messages.filter(one => !isIgnored(device.state.preferences, one.sender)).map(one => one.seq);
   const see = (name, seqs) => seqs.forEach(seq => (model.messages[name][seq - 1].isUnseen = false));
-  const readTimeline = async (device, name, count = Infinity) => {
+  const readMainView = async (device, name, count = Infinity) => {
     await within(device.open(name));
     while (device.state.open.hasOlder) await within(device.loadOlder());
     while (device.state.open.hasNewer) await within(device.loadNewer());
     const all = drawn(device, device.state.open.messages);
-    const expected = model.drawn(name).filter(one => one.isInTimeline).map(one => one.seq);
+    const expected = model.drawn(name).filter(one => one.isInMainView).map(one => one.seq);
     assert.deepEqual(all, expected);
     const shown = all.slice(0, count);
     device.markShown(shown, { isAtEnd: shown.length === all.length });
@@ -119,10 +119,10 @@ async function run(seed) {
     see(name, shown);
     return shown;
   };
-  // Reading a thread also moves the read position past its messages that are in the timeline.
+  // Reading a thread also moves the read position past its messages that are in the main view.
   const passThread = (name, shown) => {
     const next = model.expected(name).all.map(seq => model.messages[name][seq - 1])
-      .find(one => one.isInTimeline && !one.isPassed && !shown.includes(one.seq));
+      .find(one => one.isInMainView && !one.isPassed && !shown.includes(one.seq));
     model.messages[name].filter(one => one.seq < (next?.seq ?? Infinity)).forEach(one => (one.isPassed = true));
   };
 
@@ -153,7 +153,7 @@ async function run(seed) {
       message.isDeleted = true;
       write(message.sender, 'DELETE', asSender(name, message));
     },
-    // Sending must not mark the timeline as read, although servers move the read position.
+    // Sending must not mark the main view as read, although servers move the read position.
     ownPost: async (name, device) => {
       await within(device.send('mine', { to: name }));
       const mine = model.post(name, 'alice', {});
@@ -167,8 +167,8 @@ async function run(seed) {
       passThread(name, []);
       reply.isPassed = model.messages[name].every(one => one.isPassed);
     },
-    read: (name, device) => readTimeline(device, name),
-    readSome: (name, device) => readTimeline(device, name, 1 + random(model.messages[name].length + 1)),
+    read: (name, device) => readMainView(device, name),
+    readSome: (name, device) => readMainView(device, name, 1 + random(model.messages[name].length + 1)),
     readThread: async (name, device, message) => {
       if (message) passThread(name, await readThread(device, name, (message.root ?? message).seq));
     },
@@ -205,7 +205,7 @@ async function run(seed) {
   // One device reads exactly the messages that it shows as unread.
   const [reader] = devices;
   for (const name of NAMES.filter(one => unreadOf(reader.state, one).count > 0)) {
-    await readTimeline(reader, name);
+    await readMainView(reader, name);
     for (const { message } of unreadOf(reader.state, name).mentions) await readThread(reader, name, message.root);
   }
   await clock.advance(SETTLE_MS);
@@ -221,9 +221,9 @@ test('jumping past unread messages does not mark them as read', async () => {
   for (const text of ['one', 'two', 'three', 'four']) bob.send(text);
   await clock.advance(500);
   alice.markShown([2, 3]);
-  assert.deepEqual(unreadOf(alice.state, ROOM).timeline, [1, 2, 3, 4]);
+  assert.deepEqual(unreadOf(alice.state, ROOM).mainView, [1, 2, 3, 4]);
   alice.markShown([1, 2]);
-  assert.deepEqual(unreadOf(alice.state, ROOM).timeline, [3, 4]);
+  assert.deepEqual(unreadOf(alice.state, ROOM).mainView, [3, 4]);
 });
 
 test('the end on the screen marks the messages above as read only if the user skipped them', async () => {
@@ -231,9 +231,9 @@ test('the end on the screen marks the messages above as read only if the user sk
   for (const text of ['one', 'two', 'three', 'four']) bob.send(text);
   await clock.advance(500);
   alice.markShown([3, 4], { isAtEnd: true });
-  assert.deepEqual(unreadOf(alice.state, ROOM).timeline, [1, 2, 3, 4]);
+  assert.deepEqual(unreadOf(alice.state, ROOM).mainView, [1, 2, 3, 4]);
   alice.markShown([3, 4], { isAtEnd: true, hasSkipped: true });
-  assert.deepEqual(unreadOf(alice.state, ROOM).timeline, []);
+  assert.deepEqual(unreadOf(alice.state, ROOM).mainView, []);
 });
 
 test('a truncated unread list is read from the first unread message', async () => {
@@ -287,7 +287,7 @@ test('a reply that waited for a connection leaves the messages of that time unre
   await clock.advance(5_000);
   const page = alice.reload();
   await clock.advance(1_000);
-  assert.deepEqual(unreadOf(page.state, ROOM).timeline, [2]);
+  assert.deepEqual(unreadOf(page.state, ROOM).mainView, [2]);
 });
 
 test('after a reload a room opens at its first unread message', async () => {

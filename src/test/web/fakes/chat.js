@@ -1,6 +1,6 @@
 const rejection = (code, message = code.toLowerCase()) => ({ error: { code, message, retry: false } });
 
-const isInTimeline = (found, message) => !found.key.startsWith('#') || !message.root || message.broadcast;
+const isInMainView = (found, message) => !found.key.startsWith('#') || !message.root || message.broadcast;
 
 // A minimal chat state machine that follows PROTOCOL.md: one state shared by all fake servers, and its event log.
 export class Chat {
@@ -224,7 +224,7 @@ export class Chat {
     const unread = found.messages.slice(read);
     const { preferences } = this.accounts.get(account);
     const ignored = (preferences.ignore ?? '').split(' ');
-    const drawn = found.messages.filter(each => !timeline || (isInTimeline(found, each) && !ignored.includes(each.sender)));
+    const drawn = found.messages.filter(each => !timeline || (isInMainView(found, each) && !ignored.includes(each.sender)));
     const from = Math.min(read + 1, Number(preferences[`unread.${found.nameFor(account)}`] ?? Infinity));
     const last = drawn.at(-1);
     const isMention = each => !each.deleted && each.notifies.includes(account);
@@ -249,7 +249,7 @@ export class Chat {
     let skipped = 0;
     while (page.length < limit && skipped < this.skippedMax && page.length + skipped < all.length) {
       const message = nearestFirst[page.length + skipped];
-      if (!timeline || this.isOld || isInTimeline(found, message)) page.push(message);
+      if (!timeline || this.isOld || isInMainView(found, message)) page.push(message);
       else skipped++;
     }
     const next = page.length === 0 ? nearestFirst[skipped - 1]?.seq : undefined;

@@ -5,7 +5,7 @@ import { Drafts } from './drafts.js';
 import { browserEnvironment } from './environment.js';
 import { Files } from './files.js';
 import { Mentions } from './mentions.js';
-import { fromServer, isInTimeline, own } from './messages.js';
+import { fromServer, isInMainView, own } from './messages.js';
 import { Outbox } from './outbox.js';
 import { Profiles } from './profiles.js';
 import { Requests } from './requests.js';
@@ -18,7 +18,7 @@ import { Storage } from './storage.js';
 import { Store } from './store.js';
 import { Sync } from './sync.js';
 import { Thread } from './thread.js';
-import { Timeline } from './timeline.js';
+import { MainView } from './main-view.js';
 import { Timers } from './timers.js';
 import { firstUnreadSeq, markedUnread, positionAfter, unreadMentions } from './unread.js';
 import { Writes } from './writes.js';
@@ -60,7 +60,7 @@ class Client {
   #sync;
   #files;
   #writes;
-  #timeline;
+  #mainView;
   #thread;
   #mentions;
   #alerts;
@@ -109,7 +109,7 @@ class Client {
     this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records => this.#writes.resume(records));
     this.#files = new Files(env, this.#store, this.#requests);
     this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read, this.#files);
-    this.#timeline = new Timeline(
+    this.#mainView = new MainView(
       this.#store,
       read,
       name => this.#sync.whenListed(name),
@@ -414,7 +414,7 @@ class Client {
     }
     // Before the first load nothing can be outdated: the requests for an open conversation are still in flight.
     const reloads = this.#isLoaded
-      ? [this.#timeline.reload(login.reset), this.#thread.reload(login.reset), this.#room.refresh()]
+      ? [this.#mainView.reload(login.reset), this.#thread.reload(login.reset), this.#room.refresh()]
       : [];
     this.#isLoaded = true;
     Promise.all([...reloads, this.#sync.load(login), this.#mentions.load()]).catch(() => {});
@@ -452,24 +452,24 @@ class Client {
   // Opens a conversation. Errors from loading the room's details are ignored, because the HISTORY request reports the
   // same problem.
   async open(name, seq = null) {
-    const isShown = this.#timeline.open(name, seq);
+    const isShown = this.#mainView.open(name, seq);
     this.#room.load().catch(() => {});
     await isShown;
   }
 
   // Resolves to the seq of the thread's root if message `seq` is a reply that appears only in its thread. Resolves to
-  // null if the message appears in the timeline.
+  // null if the message appears in the main view.
   async threadOf(name, seq) {
     if (!name.startsWith('#') || loadedOf(this.state, name)?.messages.some(one => one.seq === seq)) return null;
     const { messages } = await this.request('HISTORY', { conversation: name, before: seq + 1, limit: 1 });
     const message = messages.map(fromServer).find(one => one.seq === seq);
-    return message && !isInTimeline(name, message) ? message.root : null;
+    return message && !isInMainView(name, message) ? message.root : null;
   }
 
   // Marks the open conversation as unread from `seq` on. The mark is a private preference. The read position does not
   // move, so other users still see these messages as read.
   markUnread(seq) {
-    this.#timeline.showUnreadFrom(seq);
+    this.#mainView.showUnreadFrom(seq);
     return this.setPreference(`unread.${this.state.open.name}`, String(seq));
   }
 
@@ -541,23 +541,23 @@ class Client {
   }
 
   close() {
-    this.#timeline.close();
+    this.#mainView.close();
   }
 
   loadOlder() {
-    return this.#timeline.loadOlder();
+    return this.#mainView.loadOlder();
   }
 
   loadNewer() {
-    return this.#timeline.loadNewer();
+    return this.#mainView.loadNewer();
   }
 
   showNewest() {
-    return this.#timeline.showNewest();
+    return this.#mainView.showNewest();
   }
 
   loadQuoted(seq) {
-    return this.#timeline.loadQuoted(seq);
+    return this.#mainView.loadQuoted(seq);
   }
 
   wantProfile(username) {
@@ -600,15 +600,15 @@ class Client {
 
   // ---- writing
 
-  // Sends a message. The text may be empty if there are `attachments` (see Files.keep). With `inThread`, the timeline
-  // does not scroll. With `isBroadcast`, a reply in a room also appears in the timeline.
+  // Sends a message. The text may be empty if there are `attachments` (see Files.keep). With `inThread`, the main view
+  // does not scroll. With `isBroadcast`, a reply in a room also appears in the main view.
   async send(
     text,
     { replyTo = null, isBroadcast = false, attachments = [], inThread = false, to = this.state.open.name } = {},
   ) {
     // A user who writes while catching up stays in place.
     const isCatchingUp = firstUnreadSeq(this.state, to) !== null;
-    const keepsPlace = isCatchingUp || !isInTimeline(to, { replyTo, isBroadcast });
+    const keepsPlace = isCatchingUp || !isInMainView(to, { replyTo, isBroadcast });
     if (isCatchingUp) this.#keepUnread(to);
     else if (replyTo === null) this.clearUnreadMark(to);
     const requestId = this.#writes.send(to, text, { replyTo, isBroadcast, attachments });
@@ -616,10 +616,10 @@ class Client {
     this.#typedAt = -Infinity;
     if (to !== this.state.open?.name) return;
     if (inThread) await this.#thread.showNewest();
-    else if (!keepsPlace) await this.#timeline.showNewest();
+    else if (!keepsPlace) await this.#mainView.showNewest();
   }
 
-  // Keeps the timeline's unread messages unread when the user writes. Every SEND moves the sender's read position to
+  // Keeps the main view's unread messages unread when the user writes. Every SEND moves the sender's read position to
   // the end of the conversation, so this method sets the unread mark on the first of them.
   #keepUnread(name) {
     const from = firstUnreadSeq(this.state, name);
@@ -642,7 +642,7 @@ class Client {
   async remove(seq, whom = 'everyone') {
     const { name } = this.state.open;
     await this.#writes.write('DELETE', { conversation: name, seq, for: whom });
-    if (whom === 'me') this.#timeline.hide(name, seq);
+    if (whom === 'me') this.#mainView.hide(name, seq);
   }
 
   react(seq, emoji, remove = false) {

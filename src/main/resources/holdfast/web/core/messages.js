@@ -74,10 +74,10 @@ export function fromOutbox(record, me) {
 export const isFor = ({ sender, deleted, notifies, notifiesAll }, me) =>
   sender !== me && !deleted && (notifiesAll || notifies.includes(me));
 
-// Returns whether a message appears in the main timeline. In a room, a reply appears only in its thread unless it is a
+// Returns whether a message appears in the main view. In a room, a reply appears only in its thread unless it is a
 // broadcast.
 /** @param {string} name @param {{ replyTo: number, isBroadcast: boolean }} message */
-export const isInTimeline = (name, { replyTo, isBroadcast }) =>
+export const isInMainView = (name, { replyTo, isBroadcast }) =>
   !name.startsWith('#') || replyTo === null || isBroadcast;
 
 // Removes the messages of the `ignored` accounts. A thread's root is replaced by an empty placeholder instead of being

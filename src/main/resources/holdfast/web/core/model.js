@@ -2,7 +2,7 @@
 
 /** @import { Message } from './messages.js' */
 
-// Servers list at most this many unread messages per timeline. If a list reaches this limit, older unread
+// Servers list at most this many unread messages per main view. If a list reaches this limit, older unread
 // messages may be missing from it.
 export const UNREAD_LISTED_MAX = 100;
 
@@ -148,7 +148,7 @@ export function fromConversation(item, draft) {
     name: item.conversation,
     lastSeq: item.last_seq,
     readSeq: item.read_seq,
-    /** @type {number[]} Ascending seqs of the timeline's newest messages that may be unread. See unread.js. */
+    /** @type {number[]} Ascending seqs of the main view's newest messages that may be unread. See unread.js. */
     recentSeqs: item.unread_seqs ?? seqsUpTo(item.last_seq, Math.min(item.unread, UNREAD_LISTED_MAX)),
     // The seq at which the server stopped its backward search for unread messages, or 0 if the search was complete.
     // Unread messages at or below this seq may be missing from `recentSeqs`.

@@ -4,7 +4,7 @@ import {
   change,
   trim,
   fromServer,
-  isInTimeline,
+  isInMainView,
   merge,
   MESSAGES_MAX,
   react,
@@ -183,7 +183,7 @@ function onMessage(state, event, isWatched) {
   }
   const known = conversationOf(state, name);
   const message = fromServer(event);
-  const isVisible = isInTimeline(name, message) && !isIgnored(state.preferences, sender);
+  const isVisible = isInMainView(name, message) && !isIgnored(state.preferences, sender);
   let next = state;
   if (known && seq > known.lastSeq) {
     const { deleted } = message;
@@ -200,7 +200,7 @@ function onMessage(state, event, isWatched) {
     next = readUpTo(state, name, seq);
   }
   if (!loadedOf(next, name)) return next;
-  const startsUnread = isVisible && !isWatched && !isOwn && unreadOf(state, name).timeline.length === 0;
+  const startsUnread = isVisible && !isWatched && !isOwn && unreadOf(state, name).mainView.length === 0;
   next = withReply(
     changeLoaded(next, name, open => received(open, message, startsUnread)),
     name,
@@ -218,7 +218,7 @@ function received(open, arrived, startsUnread) {
   const isNewer = seq > (sent.at(-1)?.seq ?? 0);
   const isFull = open.isReadingBack && sent.length >= MESSAGES_MAX;
   const typing = open.typing.includes(sender) ? open.typing.filter(name => name !== sender) : open.typing;
-  if (!isInTimeline(open.name, arrived)) {
+  if (!isInMainView(open.name, arrived)) {
     const isItsUnsentCopy = one => one.seq === null && one.requestId === arrived.requestId;
     const hasCopy = open.messages.some(isItsUnsentCopy);
     return { ...open, typing, messages: hasCopy ? open.messages.filter(one => !isItsUnsentCopy(one)) : open.messages };
@@ -242,7 +242,7 @@ export function inMessages(state, name, edit) {
   return changeLoaded(state, name, open => ({ ...open, messages: edit(open.messages) }));
 }
 
-// Changes every copy of a conversation's messages: in the timeline, the open thread, the quotes and the pins.
+// Changes every copy of a conversation's messages: in the main view, the open thread, the quotes and the pins.
 /** @param {State} state @param {(messages: Message[]) => Message[]} edit @returns {State} */
 export function inAllMessages(state, name, edit) {
   return changeLoaded(state, name, open => ({

@@ -4,27 +4,27 @@ import { UNREAD_LISTED_MAX } from './model.js';
 // The definition of "unread". Badges, the tab title, the mentions list and notifications all derive from `unreadOf`.
 //
 // A message is unread if it is neither deleted nor from an ignored account, and
-// - it is in its conversation's timeline, after the read position; or
+// - it is in its conversation's main view, after the read position; or
 // - it notified this account and has not been on the screen (MENTIONS, MARK_SEEN).
 // A reply that is only in its thread can meet only the second condition, so threads need no read position.
 
 /**
  * @typedef {object} Unread The unread messages of one conversation.
- * @property {number[]} timeline The seqs after the read position, ascending.
- * @property {boolean} isTruncated Whether older unread messages may be missing from `timeline`.
+ * @property {number[]} mainView The seqs after the read position, ascending.
+ * @property {boolean} isTruncated Whether older unread messages may be missing from `mainView`.
  * @property {Mention[]} mentions The unread messages that notified this account, oldest first.
- * @property {number} count The number of messages that are in `timeline`, in `mentions` or in both.
+ * @property {number} count The number of messages that are in `mainView`, in `mentions` or in both.
  * @property {number[]} alerts The seqs of the messages that trigger a notification and are counted in the tab title.
  */
 
 /** @type {Unread} */
-const NOTHING = { timeline: [], isTruncated: false, mentions: [], count: 0, alerts: [] };
+const NOTHING = { mainView: [], isTruncated: false, mentions: [], count: 0, alerts: [] };
 
 export const isIgnored = (preferences, sender) => (preferences.ignore ?? '').split(' ').includes(sender);
 
 export const isMuted = (preferences, name) => preferences[`mute.${name}`] !== undefined;
 
-// Returns whether every message in the timeline triggers a notification, not only mentions.
+// Returns whether every message in the main view triggers a notification, not only mentions.
 export const wantsAll = (preferences, name) => !name.startsWith('#') || preferences[`notify.${name}`] === 'all';
 
 // Returns the `seq` from which the user has marked a conversation as unread, or null.
@@ -57,16 +57,16 @@ export const alertCount = state => [...byConversation(state).values()].reduce((s
 /** @param {State} state */
 export const unreadMentions = state => [...byConversation(state).values()].flatMap(one => one.mentions);
 
-// Returns the seq from which a conversation's timeline is unread, or null if it is read.
+// Returns the seq from which a conversation's main view is unread, or null if it is read.
 /** @param {State} state */
 export function firstUnreadSeq(state, name) {
-  const { timeline, isTruncated } = unreadOf(state, name);
+  const { mainView, isTruncated } = unreadOf(state, name);
   return isTruncated
     ? positionOf(
         state.conversations.find(one => one.name === name),
         state.preferences,
       ) + 1
-    : (timeline[0] ?? null);
+    : (mainView[0] ?? null);
 }
 
 // Returns the seqs of a thread's unread replies, ascending.
@@ -90,7 +90,7 @@ function byConversation(state) {
 
 /** @param {State} state */
 function compute({ conversations, mentions: { items }, preferences }) {
-  const timelines = new Map(
+  const mainViews = new Map(
     conversations.map(one => {
       const position = positionOf(one, preferences);
       return [one.name, one.recentSeqs.filter(seq => seq > position)];
@@ -100,21 +100,21 @@ function compute({ conversations, mentions: { items }, preferences }) {
   // Servers do not track who has seen those, so they count as unread if they come after the read position.
   const notified = items.filter(
     ({ conversation, message, isUnseen, isUntracked }) =>
-      (isUnseen || (isUntracked && timelines.get(conversation)?.includes(message.seq))) &&
+      (isUnseen || (isUntracked && mainViews.get(conversation)?.includes(message.seq))) &&
       !isIgnored(preferences, message.sender),
   );
   const unsearched = new Set(
     conversations.filter(one => one.unsearchedSeq > positionOf(one, preferences)).map(one => one.name),
   );
   const result = new Map();
-  for (const name of new Set([...timelines.keys(), ...notified.map(item => item.conversation)])) {
-    const timeline = timelines.get(name) ?? [];
+  for (const name of new Set([...mainViews.keys(), ...notified.map(item => item.conversation)])) {
+    const mainView = mainViews.get(name) ?? [];
     const mentions = notified.filter(item => item.conversation === name).sort((a, b) => a.message.seq - b.message.seq);
     const mentioned = mentions.map(item => item.message.seq);
-    const all = [...new Set([...timeline, ...mentioned])];
+    const all = [...new Set([...mainView, ...mentioned])];
     const alerts = isMuted(preferences, name) ? [] : wantsAll(preferences, name) ? all : mentioned;
-    const isTruncated = timeline.length >= UNREAD_LISTED_MAX || unsearched.has(name);
-    result.set(name, { timeline, isTruncated, mentions, count: all.length, alerts });
+    const isTruncated = mainView.length >= UNREAD_LISTED_MAX || unsearched.has(name);
+    result.set(name, { mainView, isTruncated, mentions, count: all.length, alerts });
   }
   return result;
 }
@@ -123,7 +123,7 @@ function compute({ conversations, mentions: { items }, preferences }) {
  * Computes the read position after the user has seen the messages `shown` (ascending seqs) of the open conversation.
  * Returns null if advancing the position would skip unread messages, unless the user has skipped them by scrolling or
  * jumping to the end (`hasSkipped`). That the end is on the screen (`isAtEnd`) is not enough. The position also advances
- * past messages that the timeline does not display, such as thread replies.
+ * past messages that the main view does not display, such as thread replies.
  *
  * @param {State} state
  * @param {number[]} shown
@@ -134,7 +134,7 @@ export function positionAfter(state, shown, { inThread = false, isAtEnd = false,
   if (!conversation || open.status !== 'ready') return null;
   const unread = unreadOf(state, open.name);
   const before = next => (next ?? conversation.lastSeq + 1) - 1;
-  if (inThread) return unread.isTruncated ? null : before(unread.timeline.find(seq => !shown.includes(seq)));
+  if (inThread) return unread.isTruncated ? null : before(unread.mainView.find(seq => !shown.includes(seq)));
 
   const rendered = open.messages.filter(one => one.seq && !isIgnored(preferences, one.sender)).map(one => one.seq);
   const last = shown.at(-1) ?? 0;
@@ -142,7 +142,7 @@ export function positionAfter(state, shown, { inThread = false, isAtEnd = false,
   const isUnreadAbove = (firstUnreadSeq(state, open.name) ?? Infinity) <= above;
   if (isUnreadAbove && (!hasSkipped || open.hasNewer)) return null;
   if (isAtEnd && !open.hasNewer)
-    return before((conversation.isEstimated ? rendered : unread.timeline).find(seq => seq > last));
+    return before((conversation.isEstimated ? rendered : unread.mainView).find(seq => seq > last));
   if (shown.length === 0) return null;
-  return unread.isTruncated ? last : before(unread.timeline.find(seq => seq > last));
+  return unread.isTruncated ? last : before(unread.mainView.find(seq => seq > last));
 }

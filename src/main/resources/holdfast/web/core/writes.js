@@ -1,5 +1,5 @@
 import { namesOf } from './files.js';
-import { fromOutbox, fromServer, isInTimeline, merge, withUnsent } from './messages.js';
+import { fromOutbox, fromServer, isInMainView, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
 import { conversationOf, inMessages, withReply } from './state.js';
 
@@ -175,7 +175,7 @@ export class Writes {
     };
     const { open } = this.#store.state;
     const isShown = open?.name === conversation && !open.messages.some(each => each.seq === seq);
-    if (isShown && isInTimeline(conversation, message) && (!open.hasNewer || open.isGoingToEnd)) {
+    if (isShown && isInMainView(conversation, message) && (!open.hasNewer || open.isGoingToEnd)) {
       this.#store.set(inMessages(this.#store.state, conversation, messages => merge(messages, [message])));
     }
     this.#store.set(withReply(this.#store.state, conversation, message));

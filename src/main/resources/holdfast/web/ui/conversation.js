@@ -49,8 +49,8 @@ export function Conversation({ name, address }) {
  * above the read position.
  */
 function Missed({ name, openRoot }) {
-  const { timeline, mentions } = useChat(state => unreadOf(state, name));
-  const missed = mentions.filter(({ message }) => !timeline.includes(message.seq) && message.root !== openRoot);
+  const { mainView, mentions } = useChat(state => unreadOf(state, name));
+  const missed = mentions.filter(({ message }) => !mainView.includes(message.seq) && message.root !== openRoot);
   if (missed.length === 0) return null;
   const address = messageAddress(name, missed[0].message);
   const refollow = () => location.hash === address && dispatchEvent(new HashChangeEvent('hashchange'));

@@ -4,7 +4,7 @@
 // the screen are marked as read only after the user has scrolled or jumped to the end (`hasSkipped`).
 
 /** @import { Open } from '../core/model.js' */
-import { isInTimeline, withoutIgnored } from '../core/messages.js';
+import { isInMainView, withoutIgnored } from '../core/messages.js';
 import { conversationOf } from '../core/state.js';
 import { firstUnreadSeq, positionOf, unreadOf } from '../core/unread.js';
 import { Component, html } from '/lib/preact.js';
@@ -90,11 +90,11 @@ export class Log extends Component {
     const before = previous.open.messages;
     if (before === open.messages && previous.address === address) return;
     const last = open.messages.at(-1);
-    // Sending does not move the timeline if unread messages would be skipped, or for a reply written in the thread.
+    // Sending does not move the main view if unread messages would be skipped, or for a reply written in the thread.
     const keepsPlace =
       !this.props.root &&
       (firstUnreadSeq(client.state, open.name) !== null ||
-        (last?.replyTo && (address.panel === 'thread' || !isInTimeline(open.name, last))));
+        (last?.replyTo && (address.panel === 'thread' || !isInMainView(open.name, last))));
     const wrote = last?.status === 'sending' && last.key !== before.at(-1)?.key && !keepsPlace;
     if (previous.address !== address && address.seq) this.place();
     else if (wrote) this.scrollToEnd();
@@ -241,8 +241,8 @@ export class Log extends Component {
   announce(before) {
     const last = before.findLast(message => message.seq)?.seq ?? 0;
     const { open, root, ignored } = this.props;
-    // A reply that is visible in both the thread and the timeline is announced only by the timeline.
-    const isElsewhere = message => root && !hidesConversation('thread') && isInTimeline(open.name, message);
+    // A reply that is visible in both the thread and the main view is announced only by the main view.
+    const isElsewhere = message => root && !hidesConversation('thread') && isInMainView(open.name, message);
     const isSilent = ({ sender }) => sender === client.state.me || ignored.split(' ').includes(sender);
     const fresh = open.messages.filter(
       message => message.seq > last && message.text && !isSilent(message) && !isElsewhere(message),
@@ -306,8 +306,8 @@ function firstOnScreen(messages, target, firstUnread) {
 /** Renders the messages, with date separators and the unread divider. With `isPartial`, renders only one screen. */
 function rows({ open, root, address, peerReadSeq, ignored, editing, actions }, isPartial) {
   const { me } = client.state;
-  // An unsent reply appears only in its thread. A failed one also appears in the timeline, so that the user notices it.
-  const belongsHere = message => root || isInTimeline(open.name, message) || message.error;
+  // An unsent reply appears only in its thread. A failed one also appears in the main view, where the user notices it.
+  const belongsHere = message => root || isInMainView(open.name, message) || message.error;
   // While loading, the messages may be only a part of the first page.
   const isComplete = message => open.status !== 'loading' || message.seq === null;
   const ignoredNames = ignored.split(' ');
@@ -383,7 +383,7 @@ function Beginning({ open }) {
 }
 
 function ToNewest({ name, run }) {
-  const unread = useChat(state => unreadOf(state, name).timeline.length);
+  const unread = useChat(state => unreadOf(state, name).mainView.length);
   return html`
     <button type="button" class="to-newest ${unread > 0 ? 'some' : ''}" onClick=${run}>
       <${Icon} name="down" size=${16} />${unread > 0 ? `${badge(unread)} new ${unread === 1 ? 'message' : 'messages'}` : 'Newest messages'}

@@ -2,7 +2,7 @@
 // page shows them while it is open. Otherwise the servers push them to the service worker.
 
 import { deviceStorage } from '../core/storage.js';
-import { isInTimeline } from '../core/messages.js';
+import { isInMainView } from '../core/messages.js';
 import { alertCount, unreadOf } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, realName, senderName, errorMessage, title, useChat } from './client.js';
@@ -198,7 +198,7 @@ async function closeNotifications(name) {
 }
 
 async function isShown(name, message) {
-  const place = isInTimeline(name, message) ? name : `${name}/${message.root}`;
+  const place = isInMainView(name, message) ? name : `${name}/${message.root}`;
   const { held: locks = [] } = (await navigator.locks?.query()) ?? {};
   return held.includes(place) || locks.some(lock => lock.name === lockName(place));
 }

@@ -1,6 +1,6 @@
 /** @import { Open, State } from './model.js' */
 /** @import { Store } from './store.js' */
-import { trim, fromServer, isInTimeline, merge, sentMessages, withUnsent } from './messages.js';
+import { trim, fromServer, isInMainView, merge, sentMessages, withUnsent } from './messages.js';
 import { opened, UNREAD_LISTED_MAX } from './model.js';
 import { conversationOf, inAllMessages } from './state.js';
 import { firstUnreadSeq, isIgnored, unreadOf } from './unread.js';
@@ -12,7 +12,7 @@ const KEPT_MAX = 8;
 
 // Loads the history of the open conversation, page by page. Each opening of a conversation gets a new `visit` number,
 // and responses that belong to an earlier one are ignored.
-export class Timeline {
+export class MainView {
   #store;
   #read;
   #unsentOf;
@@ -165,7 +165,7 @@ export class Timeline {
     const unread = unreadOf(state, open.name);
     return unread.isTruncated
       ? this.#loadAround(open, firstUnreadSeq(state, open.name))
-      : this.#history(open, { limit: PAGE + unread.timeline.length }, toEnd);
+      : this.#history(open, { limit: PAGE + unread.mainView.length }, toEnd);
   }
 
   // Loads a conversation whose unread messages are not known yet, as after a reload of the page. Instead of waiting for
@@ -211,11 +211,11 @@ export class Timeline {
     }
   }
 
-  // Reads a page of the timeline, and keeps reading until a page contains a message to show. A page can consist
-  // entirely of thread replies, which the timeline does not show. Servers skip only a limited number of those replies
+  // Reads a page of the main view, and keeps reading until a page contains a message to show. A page can consist
+  // entirely of thread replies, which the main view does not show. Servers skip only a limited number of those replies
   // per request, and servers on release 1.1 do not skip them at all.
   async #history({ name, visit }, range, apply) {
-    const shown = messages => messages.map(fromServer).filter(message => isInTimeline(name, message));
+    const shown = messages => messages.map(fromServer).filter(message => isInMainView(name, message));
     const { messages, more, next } = await this.#read(
       'HISTORY',
       { conversation: name, ...range, timeline: true },
