@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 ///
 /// Not thread-safe.
 final class BackgroundThrottle {
-  /// The length of a pause on a nearly idle server, as a multiple of the preceding work.
+  /// A pause lasts as long as the work before it, times a factor. This is the factor when idle.
   static final int IDLE_FACTOR = 1;
 
   /// The pause factor on a server with moderate write load.
@@ -34,8 +34,8 @@ final class BackgroundThrottle {
   /// enough.
   static final long SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
-  /// The upper limit on a slice's duration for the purpose of computing the pause. A slice takes
-  /// longer than this only if the process was suspended or the disk hung.
+  /// A longer slice counts as this long, so that a suspended process or a hung disk does not cause
+  /// a very long pause.
   static final long WORK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// How often the rate of new rows is measured.
