@@ -568,7 +568,11 @@ final class UserCommand extends ConfiguredCommand {
       ask(
           new UserAdmin.SetRegistration(OperatorClient.idempotentHeader(), registration),
           OkPayload.Written.class);
-      printLine(Registration.of(registration).orElseThrow().description());
+      Registration mode = Registration.of(registration).orElseThrow();
+      printLine(mode.description());
+      if (mode != Registration.CLOSED && options.load().oidc().isPresent()) {
+        printLine("while `sso required` is in effect, nobody can sign up with a password");
+      }
       return 0;
     }
   }
