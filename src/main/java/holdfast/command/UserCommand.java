@@ -47,7 +47,7 @@ import picocli.CommandLine.Unmatched;
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true)
 final class UserCommand extends ConfiguredCommand {
-  private static final String ROW = "%-32s  %-20s  %-20s  %-16s  %s%n";
+  private static final String ROW = "%-32s  %-23s  %-23s  %-16s  %s%n";
 
   /// Number of accounts or invite codes requested per page.
   private static final int PAGE = 200;
