@@ -264,7 +264,7 @@ public final class Schema {
     if (found < 1 || found > version()) {
       throw new StoreException(
           StoreException.Kind.REJECTED,
-          "%s has schema version %d, but this program supports up to %d: start the version of Holdfast that wrote the file, or a newer release"
+          "%s has schema version %d, but this program supports up to %d. It was written by a later release or by an unreleased build: start the version of Holdfast that wrote the file"
               .formatted(file, found, version()));
     }
     return Math.toIntExact(found);
