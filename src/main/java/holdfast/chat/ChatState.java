@@ -209,6 +209,19 @@ public interface ChatState {
   /// deleted or becomes unreadable.
   void addFlag(long account, MessageFlag flag, long message);
 
+  /// Sets the `UNSEEN` flag on a new message. Before command version 3, this is the same as
+  /// `addFlag`.
+  ///
+  /// From that version on, a busy thread cannot displace other flags. The flags of replies are
+  /// grouped by `thread` and `isNamed`. If the limit is exceeded, one flag is removed from a group
+  /// that has several: preferably a group without `isNamed`, then the largest, then that of the
+  /// oldest thread. The group keeps its newest flag and, if possible, its oldest, where the user
+  /// will start to read. Only if there is no such group is the oldest of all flags removed.
+  ///
+  /// @param thread the id of the root if the message is a reply; otherwise 0
+  /// @param isNamed whether the reply mentions the account, which may merely follow the thread
+  void addUnseen(long account, long message, long thread, boolean isNamed);
+
   /// Removes a flag, if it is set.
   void removeFlag(long account, MessageFlag flag, long message);
 

@@ -282,7 +282,11 @@ public final class IdTranslation {
   /// Translates the ids of the accounts to be notified of a message. An account without a
   /// translation is left out, so that the message itself can still be replayed.
   private Audience audience(Audience audience) {
-    return new Audience(existing(audience.accounts()), audience.all());
+    return new Audience(
+        existing(audience.accounts()),
+        audience.all(),
+        audience.thread() == 0 ? 0 : ids.apply(audience.thread()).orElse(0L),
+        existing(audience.named()));
   }
 
   private Optional<Command.Write> react(Command.React react, RequestKey key) {

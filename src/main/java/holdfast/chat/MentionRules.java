@@ -96,7 +96,8 @@ final class MentionRules {
           message.toAll() && state.memberCount(room) <= MessageFlag.FLAGGED_MEMBERS_MAX;
       for (long account : flagsAll ? state.accountsIn(room) : notified) {
         if (account != message.sender()) {
-          state.addFlag(account, MessageFlag.UNSEEN, message.id());
+          boolean isNamed = message.toAll() || audience.get().named().contains(account);
+          state.addUnseen(account, message.id(), audience.get().thread(), isNamed);
         }
       }
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import holdfast.api.ErrorCode;
 import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
+import holdfast.chat.model.Audience;
 import holdfast.chat.model.MessageContent;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
@@ -74,7 +75,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// Returns the lowest command version that a server must support to read `command`. That is the
   /// highest `Since` value among the command's type and its non-default fields, including those of
-  /// a message's content.
+  /// a message's content and audience.
   static int versionNeeded(Object command) {
     int version = Math.max(1, since(command.getClass()));
     for (RecordShape.Component component : RecordShape.of(command.getClass()).components()) {
@@ -89,6 +90,8 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
         Object content = value instanceof Optional<?> optional ? optional.orElseThrow() : value;
         if (content instanceof Enum<?> constant) {
           version = Math.max(version, since(constant));
+        } else if (content instanceof Audience) {
+          version = Math.max(version, versionNeeded(content));
         }
       }
     }

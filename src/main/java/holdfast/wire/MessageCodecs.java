@@ -107,14 +107,18 @@ final class MessageCodecs {
     JsonValues.expectObject(parser);
     List<Long> accounts = List.of();
     boolean all = false;
+    long thread = 0;
+    List<Long> named = List.of();
     while (JsonValues.nextField(parser)) {
       switch (parser.currentName()) {
         case "accounts" -> accounts = JsonValues.list(parser, JsonValues::count);
         case "all" -> all = JsonValues.bool(parser);
+        case "thread" -> thread = JsonValues.count(parser);
+        case "named" -> named = JsonValues.list(parser, JsonValues::count);
         default -> parser.skipChildren();
       }
     }
-    return new Audience(accounts, all);
+    return new Audience(accounts, all, thread, named);
   }
 
   static void writeCommand(Command.Send send, JsonGenerator json) {

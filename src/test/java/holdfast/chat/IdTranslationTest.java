@@ -91,11 +91,12 @@ final class IdTranslationTest {
             ROOM,
             MessageContent.plain("text"),
             Optional.empty(),
-            Optional.of(new Audience(List.of(2L, 7L), true)));
+            Optional.of(new Audience(List.of(2L, 7L), true, 5, List.of(2L, 7L))));
     Command.Send again =
         (Command.Send)
             translated(send, id -> Optional.of(id + 100).filter(_ -> id != 7)).orElseThrow();
-    assertEquals(Optional.of(new Audience(List.of(102L), true)), again.audience());
+    assertEquals(
+        Optional.of(new Audience(List.of(102L), true, 105, List.of(102L))), again.audience());
   }
 
   @Test

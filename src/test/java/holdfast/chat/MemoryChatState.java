@@ -40,6 +40,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The chat tables in memory, for tests and the simulation. Each new row is checked against earlier
@@ -66,6 +67,9 @@ public final class MemoryChatState implements ChatState {
 
   private record Flag(long account, MessageFlag flag, long message) {}
 
+  /// The group of a flag; see `addUnseen`.
+  private record FlagGroup(long thread, boolean isNamed) {}
+
   private record SessionKey(long account, long id) {}
 
   private final Journal journal;
@@ -74,7 +78,7 @@ public final class MemoryChatState implements ChatState {
   private final Map<Block, Boolean> blocks = new HashMap<>();
   private final Map<PreferenceName, String> preferences = new HashMap<>();
   private final Map<Saved, Boolean> saved = new HashMap<>();
-  private final Map<Flag, Boolean> flags = new HashMap<>();
+  private final Map<Flag, FlagGroup> flags = new HashMap<>();
   private final Map<SessionKey, LoginSession> sessions = new HashMap<>();
   private final Map<Digest, InviteCode> codes = new HashMap<>();
 
@@ -1044,7 +1048,33 @@ public final class MemoryChatState implements ChatState {
     if (before.size() == flag.messagesMax() && !before.contains(message)) {
       removeFlag(account, flag, before.getFirst());
     }
-    put(flags, new Flag(account, flag, message), true);
+    put(flags, new Flag(account, flag, message), new FlagGroup(0, false));
+  }
+
+  @Override
+  public void addUnseen(long account, long message, long thread, boolean isNamed) {
+    MessageFlag flag = MessageFlag.UNSEEN;
+    if (commandVersion() < Command.VERSION_1_2) {
+      addFlag(account, flag, message);
+      return;
+    }
+    put(flags, new Flag(account, flag, message), new FlagGroup(thread, isNamed));
+    List<Long> all = flagged(account, flag);
+    if (all.size() > flag.messagesMax()) {
+      Map<FlagGroup, List<Long>> groups =
+          all.stream().collect(Collectors.groupingBy(id -> flags.get(new Flag(account, flag, id))));
+      long displaced =
+          groups.keySet().stream()
+              .filter(group -> group.thread() != 0 && groups.get(group).size() > 1)
+              .min(
+                  Comparator.comparing(FlagGroup::isNamed)
+                      .thenComparingInt(group -> -groups.get(group).size())
+                      .thenComparingLong(FlagGroup::thread))
+              .map(groups::get)
+              .map(ids -> ids.get(ids.size() == 2 ? 0 : 1))
+              .orElse(all.getFirst());
+      removeFlag(account, flag, displaced);
+    }
   }
 
   @Override

@@ -95,6 +95,22 @@ public class CommandCodecTest {
     return all;
   }
 
+  @Test
+  void anAudienceWithAThreadNeedsVersion3() throws Exception {
+    Audience audience = new Audience(List.of(3L, LARGE_ID), false, 7, List.of(3L));
+    Command.Send reply =
+        new Command.Send(
+            TIME,
+            PLAIN,
+            ConversationId.room(9),
+            MessageContent.plain("@bob"),
+            Optional.of(7L),
+            Optional.of(audience));
+    byte[] encoded = CommandCodec.stamp(CommandCodec.body(reply), TIME);
+    assertEquals(Command.VERSION_1_2, CommandCodec.versionOf(encoded));
+    assertEquals(reply, CommandCodec.decode(encoded));
+  }
+
   private static List<Command.Write> writesOfVersion2() {
     ConversationId room = ConversationId.room(9);
     Optional<Audience> nobody = Optional.of(new Audience(List.of(), false));

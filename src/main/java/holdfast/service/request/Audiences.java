@@ -53,9 +53,17 @@ public final class Audiences {
       return Optional.empty();
     }
     Audience mentioned = mentionedIn(text);
+    return Optional.of(parent.map(message -> ofReply(mentioned, message)).orElse(mentioned));
+  }
+
+  private Audience ofReply(Audience mentioned, Message parent) {
+    ThreadReads.Context thread =
+        reads.threadContext(parent, MENTION_WINDOW_REPLIES, SMALL_ROOM_MEMBERS_MAX);
     List<Long> accounts = new ArrayList<>(mentioned.accounts());
-    parent.map(this::followers).ifPresent(accounts::addAll);
-    return Optional.of(new Audience(accounts, mentioned.all()));
+    accounts.addAll(followers(thread));
+    return views.mayLog(Command.VERSION_1_2)
+        ? new Audience(accounts, mentioned.all(), thread.root().id(), mentioned.accounts())
+        : new Audience(accounts, mentioned.all());
   }
 
   /// Returns the audience of a webhook's post. An `@all` in the text is ignored, because the post
@@ -66,12 +74,9 @@ public final class Audiences {
         : Optional.empty();
   }
 
-  /// Returns the followers of the thread of `parent`: its participants, the users who were
-  /// mentioned in it, and in a small room the members who want all messages. Omits those who have
-  /// muted the thread.
-  private List<Long> followers(Message parent) {
-    ThreadReads.Context thread =
-        reads.threadContext(parent, MENTION_WINDOW_REPLIES, SMALL_ROOM_MEMBERS_MAX);
+  /// Returns the followers of a thread: its participants, the users who were mentioned in it, and
+  /// in a small room the members who want all messages. Omits those who have muted the thread.
+  private List<Long> followers(ThreadReads.Context thread) {
     Set<Long> involved = new HashSet<>(thread.participants());
     Set<Long> mentioned = new LinkedHashSet<>();
     if (views.mayLog(Command.VERSION_1_2)) {

@@ -529,6 +529,43 @@ public final class SqliteChatState implements ChatState {
     main.query("INSERT OR IGNORE INTO message_flag(account, flag, message) VALUES (?, ?, ?)")
         .with(account, MessageRows.codeOf(flag), message)
         .update();
+    removeOldestFlagIfFull(account, flag, message);
+  }
+
+  @Override
+  public void addUnseen(long account, long message, long thread, boolean isNamed) {
+    MessageFlag flag = MessageFlag.UNSEEN;
+    if (!Schema.isAtLeast(main, Schema.VERSION_1_2)) {
+      addFlag(account, flag, message);
+      return;
+    }
+    int code = MessageRows.codeOf(flag);
+    main.query(
+            "INSERT INTO message_flag(account, flag, message, thread, named) VALUES (?, ?, ?, ?, ?)")
+        .with(account, code, message, thread, isNamed ? 1 : 0)
+        .update();
+    if (count("SELECT count(*) FROM message_flag WHERE account = ? AND flag = ?", account, code)
+        <= flag.messagesMax()) {
+      return;
+    }
+    main.query(
+            """
+            SELECT iif(size = 2, oldest, (SELECT min(message) FROM message_flag
+                WHERE account = ?1 AND flag = ?2 AND message > oldest
+                  AND thread = busiest.thread AND named = busiest.named))
+              FROM (SELECT thread, named, count(*) AS size, min(message) AS oldest FROM message_flag
+                WHERE account = ?1 AND flag = ?2 AND thread <> 0 GROUP BY thread, named
+                HAVING size > 1 ORDER BY named, size DESC, thread LIMIT 1) AS busiest
+            """)
+        .with(account, code)
+        .first(row -> row.getLong(1))
+        .ifPresentOrElse(
+            reply -> removeFlag(account, flag, reply),
+            () -> removeOldestFlagIfFull(account, flag, message));
+  }
+
+  /// Enforces `MessageFlag.messagesMax` after `message` has got the flag.
+  private void removeOldestFlagIfFull(long account, MessageFlag flag, long message) {
     main.query(
             """
             DELETE FROM message_flag WHERE account = ?1 AND flag = ?2 AND message = (

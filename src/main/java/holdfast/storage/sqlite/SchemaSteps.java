@@ -177,9 +177,9 @@ final class SchemaSteps {
           AND reply.root_seq <> tree.root_seq;
       """;
 
-  /// Schema version 3, from release 1.2. See `Message`, `Account` and `AccountLimit` for the
-  /// columns. Unreleased builds of 1.2 wrote schema versions up to 5, which are rejected as
-  /// unknown.
+  /// Schema version 3, from release 1.2. See `Message`, `Account`, `AccountLimit` and
+  /// `ChatState.addUnseen` for the columns. Unreleased builds of 1.2 wrote schema versions up to 5,
+  /// which are rejected as unknown.
   private static final Migration MAIN_3 =
       new Migration(
           Command.VERSION_1_2,
@@ -189,7 +189,9 @@ final class SchemaSteps {
               new Column("reply", "broadcast", "INTEGER", "0"),
               new Column("account", "identity", "TEXT", "''"),
               new Column("account", "creator", "INTEGER", "0"),
-              new Column("room", "archiver", "INTEGER", "0")),
+              new Column("room", "archiver", "INTEGER", "0"),
+              new Column("message_flag", "thread", "INTEGER", "0"),
+              new Column("message_flag", "named", "INTEGER", "0")),
           """
           -- Cast to a blob, because substr stops at a NUL in text. '*': see Account.SSO_PASSWORD_HASH.
           UPDATE account SET identity = CAST(substr(CAST(password_hash AS BLOB), 6) AS TEXT),

@@ -24,6 +24,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -188,5 +190,47 @@ final class ThreadIndexTest {
     assertEquals(max, fixture.store.main.number("SELECT count(*) FROM message_flag"));
     assertEquals(
         BEFORE_FIRST + 3, fixture.store.main.number("SELECT min(message) FROM message_flag"));
+  }
+
+  @Test
+  void aBusyThreadDisplacesOnlyItsOwnUnreadMarks() {
+    int max = MessageFlag.UNSEEN.messagesMax();
+    fixture.write(List.of(toBob(0, false), toBob(0, false)));
+    fixture.write(new Command.Members(1, false, Command.VERSION_1_2));
+    long quiet = BEFORE_FIRST + 1;
+    long busy = BEFORE_FIRST + 2;
+    fixture.write(List.of(toBob(quiet, false), toBob(quiet, false)));
+    fixture.write(List.of(toBob(busy, false), toBob(busy, true), toBob(busy, true)));
+    fixture.write(Stream.generate(() -> toBob(busy, false)).limit(max).toList());
+    fixture.write(toBob(0, false));
+
+    List<Long> expected = new ArrayList<>(LongStream.rangeClosed(1, max + 8).boxed().toList());
+    expected.subList(7, 15).clear();
+    assertEquals(expected, unseenSeqs());
+
+    // Replies that name the account do not displace other marks, either.
+    fixture.write(Stream.generate(() -> toBob(busy, true)).limit(2L * max).toList());
+    assertEquals(max, unseenSeqs().size());
+    assertEquals(List.of(1L, 2L, 4L, 6L, max + 7L, max + 8L), unseenSeqs().subList(0, 6));
+  }
+
+  /// Returns a message that notifies bob. It is a reply to the message `root`, unless that is 0.
+  private Command toBob(long root, boolean isNamed) {
+    Audience audience = new Audience(List.of(BOB), false, root, isNamed ? List.of(BOB) : List.of());
+    return new Command.Send(
+        1,
+        request(ALICE),
+        ROOM,
+        MessageContent.plain("text"),
+        Optional.of(root).filter(id -> id != 0),
+        Optional.of(audience));
+  }
+
+  private List<Long> unseenSeqs() {
+    return fixture
+        .store
+        .main
+        .query("SELECT seq FROM message_flag JOIN message ON id = message ORDER BY seq")
+        .list(row -> row.getLong(1));
   }
 }
