@@ -82,8 +82,8 @@ final class Chat {
   /// Maximum number of messages in one MARK_SEEN (PROTOCOL, Requests).
   private static final int SEEN_MAX = 64;
 
-  /// Prefix of the preferences with which the web client marks a conversation as unread.
-  private static final String UNREAD = "unread.";
+  /// Prefix of the preferences that mark a conversation as unread.
+  static final String UNREAD = "unread.";
 
   /// How long after the last input the user is still assumed to be watching the console.
   private static final long WATCHING_MS = 60_000;
@@ -491,6 +491,7 @@ final class Chat {
       Conversation known = conversation(one.conversation());
       known.lastSeq = Math.max(known.lastSeq, one.lastSeq());
       known.mentions = Math.max(known.mentions, one.mentions());
+      known.markedSeq = unreadMark(one.conversation());
       known.read(one.readSeq());
       learnTitle(one.conversation(), one.options().title().orElse(""));
     }
@@ -608,25 +609,41 @@ final class Chat {
     synchronized (this) {
       Conversation here = conversation(name);
       here.loading = isTerminal();
+      here.readSeq = here.position();
       limit = isTerminal() ? Math.clamp(here.unread() + 1, 2 * OPENED_MIN, OPENED_MAX) : OPENED_MIN;
     }
-    clearUnreadFlag(name);
+    markUnread(name, Optional.empty());
     ask(
         client.history(name, limit),
         page -> print(name, page, false),
         why -> onOpenFailed(name, ConsoleTexts.failure(why)));
   }
 
-  private void clearUnreadFlag(String name) {
+  /// Marks a conversation as unread from `seq` on, or removes its mark if `seq` is empty.
+  void markUnread(String name, Optional<Long> seq) {
+    Optional<String> value = seq.map(String::valueOf);
     synchronized (this) {
-      if (preferences.remove(UNREAD + name) == null) {
+      if (seq.isEmpty() && !preferences.containsKey(UNREAD + name)) {
         return;
       }
+      onUnreadMark(name, value);
     }
     askQuietly(
-        new ClientRequest.SetPreference(PLAIN, UNREAD + name, Optional.empty()),
+        new ClientRequest.SetPreference(PLAIN, UNREAD + name, value),
         OkPayload.Written.class,
         _ -> {});
+  }
+
+  /// Records the value of a conversation's unread mark, or that it has none.
+  synchronized void onUnreadMark(String name, Optional<String> value) {
+    preferences.compute(UNREAD + name, (_, _) -> value.map(List::of).orElse(null));
+    Optional.ofNullable(conversations.get(name)).ifPresent(one -> one.markedSeq = unreadMark(name));
+  }
+
+  /// Returns the seq from which a conversation is marked as unread, or 0.
+  private long unreadMark(String name) {
+    String value = String.join(" ", words(UNREAD + name));
+    return value.matches("\\d{1,15}") ? Long.parseLong(value) : 0;
   }
 
   /// Opens a conversation, unless the user is in the middle of typing.
@@ -896,8 +913,10 @@ final class Chat {
   /// for the status line and for completion.
   void start(String welcome, Optional<OkPayload.Conversations> all, Saved saved, String opened) {
     out.info(welcome);
-    if (isTerminal()) {
+    if (!isScript()) {
       all.ifPresent(this::learn);
+    }
+    if (isTerminal()) {
       saved.drafts().forEach((name, text) -> conversation(name).draft = text);
       askQuietly(
           new ClientRequest.Preferences(PLAIN),
@@ -922,6 +941,9 @@ final class Chat {
   private synchronized void applyPreference(String name, String value) {
     if (name.startsWith(Commands.MUTE)) {
       conversation(name.substring(Commands.MUTE.length())).muted = true;
+    } else if (name.startsWith(UNREAD)) {
+      onUnreadMark(name.substring(UNREAD.length()), Optional.of(value));
+      refresh();
     } else {
       words(name, List.of(value.split(" ")));
     }

@@ -794,6 +794,7 @@ final class Commands {
           text,
           () -> {
             if (!chat.isTerminal()) {
+              chat.outbox.showUnread(name);
               chat.open(name);
             } else if (chat.current().isEmpty()) {
               chat.enter(name);

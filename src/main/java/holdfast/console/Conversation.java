@@ -37,6 +37,10 @@ final class Conversation {
   /// The seq of the newest message that this account has read.
   long readSeq;
 
+  /// The seq from which the conversation is marked as unread, or 0. Sending moves `readSeq` to the
+  /// end, so only this mark can keep earlier messages unread.
+  long markedSeq;
+
   /// Number of unread messages that mention the user.
   long mentions;
 
@@ -56,13 +60,18 @@ final class Conversation {
 
   long typingUntil;
 
+  /// Returns the seq after which messages are unread.
+  long position() {
+    return markedSeq == 0 ? readSeq : Math.min(readSeq, markedSeq - 1);
+  }
+
   long unread() {
-    return Math.max(0, lastSeq - readSeq);
+    return Math.max(0, lastSeq - position());
   }
 
   void read(long seq) {
     readSeq = Math.max(readSeq, seq);
-    if (readSeq >= lastSeq) {
+    if (unread() == 0) {
       mentions = 0;
     }
   }

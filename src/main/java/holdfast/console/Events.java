@@ -106,6 +106,8 @@ final class Events implements ChatClient.Listener {
           chat.read(name, seq);
         }
       }
+      case ServerEvent.Preference(var name, var value) when name.startsWith(Chat.UNREAD) ->
+          chat.onUnreadMark(name.substring(Chat.UNREAD.length()), value);
       case ServerEvent.Room room -> onRoom(chat, room);
       case ServerEvent.Announcement(var text, var time, _) -> {
         chat.out.info("Announcement, " + chat.dates().dayAndTime(time) + ": " + text);

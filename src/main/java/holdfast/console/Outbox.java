@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -128,27 +129,47 @@ final class Outbox {
     }
   }
 
-  /// Prints the unread messages of a conversation that is not open. It is called before sending to
-  /// that conversation, because sending marks its messages as read. Does nothing unless the console
-  /// is on a terminal.
+  /// Prints the first unread messages of a conversation that is not open, and marks the others as
+  /// unread. It is called before sending to that conversation, because sending marks its messages
+  /// as read. Does nothing in a script.
   void showUnread(String name) {
     long read;
-    int unread;
+    long last;
     synchronized (chat) {
       Conversation there = chat.conversation(name);
-      read = there.readSeq;
-      unread = (int) Math.min(there.unread(), UNREAD_MAX);
+      read = there.position();
+      last = there.lastSeq;
     }
-    if (chat.isTerminal() && !name.equals(chat.current()) && unread > 0) {
-      chat.ask(
-          chat.client.ask(
-              header ->
-                  new ClientRequest.History(
-                      header, name, Optional.empty(), Optional.of(read), unread),
-              OkPayload.History.class),
-          page -> chat.print(name, page.messages()),
-          _ -> {});
+    if (chat.isScript() || name.equals(chat.current()) || read >= last) {
+      return;
     }
+    int limit = (int) Math.min(last - read, UNREAD_MAX);
+    chat.ask(
+        chat.client.ask(
+            header ->
+                new ClientRequest.History(header, name, Optional.empty(), Optional.of(read), limit),
+            OkPayload.History.class),
+        page -> printUnread(name, page, last),
+        _ -> chat.markUnread(name, Optional.of(read + 1)));
+  }
+
+  /// @param last the seq of the newest unread message
+  private void printUnread(String name, OkPayload.History page, long last) {
+    long printed =
+        page.more() && !page.messages().isEmpty() ? page.messages().getLast().seq() : last;
+    synchronized (chat) {
+      // Without a terminal, the messages that arrived as events were already printed in full.
+      Set<Long> known = chat.isTerminal() ? Set.of() : chat.conversation(name).messages.keySet();
+      chat.print(
+          name,
+          page.messages().stream()
+              .filter(one -> one.seq() <= last && !known.contains(one.seq()))
+              .toList());
+    }
+    if (printed < last) {
+      chat.out.info("%s has %d more unread.".formatted(name, last - printed));
+    }
+    chat.markUnread(name, Optional.of(printed + 1).filter(seq -> seq <= last));
   }
 
   /// Returns the text to send: at a terminal, emoji names are expanded.

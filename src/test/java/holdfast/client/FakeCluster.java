@@ -220,6 +220,7 @@ public final class FakeCluster implements AutoCloseable {
         messages.stream()
             .filter(m -> m.conversation().equals(asked.conversation()))
             .filter(m -> asked.before().isEmpty() || m.seq() < asked.before().get())
+            .filter(m -> m.seq() > asked.after().orElse(0L))
             .map(m ->
                 new OkPayload.HistoryMessage(
                     m.seq(),
@@ -231,8 +232,9 @@ public final class FakeCluster implements AutoCloseable {
                     m.requestId(),
                     false))
             .toList();
-    int from = Math.max(0, all.size() - asked.limit());
-    return new OkPayload.History(all.subList(from, all.size()), from > 0);
+    int count = Math.min(all.size(), asked.limit());
+    int from = asked.after().isPresent() ? 0 : all.size() - count;
+    return new OkPayload.History(all.subList(from, from + count), count < all.size());
   }
 
   private static OkPayload.Conversations conversations() {

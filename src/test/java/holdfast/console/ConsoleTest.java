@@ -26,6 +26,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,11 +54,17 @@ class ConsoleTest {
   }
 
   private int run(String user, String... lines) {
+    return run(Optional.empty(), user, lines);
+  }
+
+  /// @param secrets present if a user types the lines, rather than a program
+  private int run(
+      Optional<Function<String, Optional<String>>> secrets, String user, String... lines) {
     Screen screen =
         new Screen.Plain(
             new BufferedReader(new StringReader(String.join("\n", lines) + "\n")),
             new PrintWriter(out, true),
-            Optional.empty());
+            secrets);
     ClientSettings settings =
         new ClientSettings(List.of(server.address()), "test", ClientFixture.LONG_TIMEOUTS);
     return new Console(
@@ -121,6 +128,16 @@ class ConsoleTest {
             "No earlier messages in #team."),
         printed().subList(1, 7));
     assertEquals(2, server.next(ClientRequest.MarkRead.class).seq());
+  }
+
+  @Test
+  void writingToAConversationPrintsWhatWasUnreadAtSignIn() {
+    for (int seq = 1; seq <= 9; seq++) {
+      world.add("@bob", "bob", "news " + seq, Optional.empty());
+    }
+    run(Optional.of(_ -> Optional.of("correct horse")), "alice", "/msg bob agreed");
+    assertMentions(out.toString(), "news 8", "news 9");
+    assertFalse(out.toString().contains("news 7"), out::toString);
   }
 
   @Test

@@ -201,6 +201,20 @@ class TerminalScreenTest {
   }
 
   @Test
+  void writingToAnotherConversationKeepsUnreadWhatItDoesNotPrint() throws Exception {
+    type("/query bob\r");
+    shown.await("-- @bob --");
+    for (int i = 1; i <= 103; i++) {
+      world.add("#plans", "carol", "plan " + i, Optional.empty());
+    }
+    shown.await("#plans 103");
+    type("/msg #plans agreed\r");
+    shown.await("#plans has 3 more unread");
+    // The count includes the user's own message.
+    shown.await("#plans 4");
+  }
+
+  @Test
   void directMessagesAndMentionsElsewhereAreShownWithTheirSender() throws Exception {
     type("/query bob\r");
     shown.await("-- @bob --");

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /// Tests the IRCv3 extensions, such as labels, history, read markers and reactions.
@@ -153,6 +155,38 @@ class IrcExtensionsTest {
       client.expect(
           marker + "timestamp=" + time,
           ":holdfast FAIL MARKREAD NEED_MORE_PARAMS :Missing parameters");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "batch, 50, PING x, ''",
+    "batch, 51, PING x, 1",
+    "batch draft/chathistory, 5, PING x, 1",
+    "batch draft/chathistory, 5, CHATHISTORY LATEST NAME * 4, 1",
+    "batch draft/chathistory, 5, CHATHISTORY LATEST NAME * 5, ''",
+    "batch draft/chathistory, 5, CHATHISTORY AFTER NAME timestamp=2020-01-01T00:00:00.000Z 2, 3",
+    "draft/chathistory draft/read-marker, 5, MARKREAD NAME timestamp=2999-01-01T00:00:00.000Z, ''"
+  })
+  void writingKeepsUnreadWhatTheClientHasNotReceived(
+      String capabilities, int unread, String command, String mark) throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    TestServers.TestUser bob = servers.newUser("bob");
+    try (RawClient sender = servers.as(bob, 1);
+        RawClient web = servers.as(alice, 1)) {
+      for (int i = 0; i < unread; i++) {
+        sender.ok("SEND", "{'to':'@%s','text':'news'}".formatted(alice.name()));
+      }
+      try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), capabilities + " echo-message")) {
+        client.send(command.replace("NAME", bob.name()), "PRIVMSG " + bob.name() + " :agreed");
+        client.until("agreed");
+      }
+      assertEquals(
+          mark,
+          web.ok("PREFERENCES", "{}")
+              .path("preferences")
+              .path("unread.@" + bob.name())
+              .asString(""));
     }
   }
 

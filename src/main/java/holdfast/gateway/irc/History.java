@@ -107,6 +107,7 @@ final class History {
     try {
       EventLines lines = EventLines.of(reply.client());
       List<HistoryMessage> found = new History(reply, conversation.get()).find(what, from, limit);
+      reply.client().markers().onSent(conversation.get(), found);
       batch(
           reply,
           List.of("chathistory", target),

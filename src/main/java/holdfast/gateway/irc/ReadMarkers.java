@@ -1,6 +1,12 @@
 package holdfast.gateway.irc;
 
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.OkPayload.HistoryMessage;
+import holdfast.api.RequestHeader;
 import holdfast.gateway.irc.Reply.RejectedException;
+import holdfast.service.request.UnreadPreferences;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,13 +16,72 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ReadMarkers {
   private final Map<String, Marker> markers = new ConcurrentHashMap<>();
 
+  /// For each conversation, the messages that were unread at sign-in and that the client has not
+  /// received. Later messages reach it as events.
+  private final Map<String, Range> unsent = new ConcurrentHashMap<>();
+
+  /// The seqs from `first` to `last`.
+  private record Range(long first, long last) {
+    /// Removes the seqs `from` to `to` if they cover an end of this range. Returns empty if nothing
+    /// remains.
+    Optional<Range> without(long from, long to) {
+      return Optional.of(
+              new Range(
+                  from <= first ? Math.max(first, to + 1) : first,
+                  to >= last ? Math.min(last, from - 1) : last))
+          .filter(rest -> rest.first <= rest.last);
+    }
+  }
+
   /// @param time the timestamp that the client sent, or empty to use the message's time
   private record Marker(long seq, Optional<String> time) {}
 
   private static final Marker NOTHING_READ = new Marker(0, Optional.empty());
 
   int size() {
-    return markers.size();
+    return markers.size() + unsent.size();
+  }
+
+  /// Records that the client has not received the unread messages of a conversation.
+  void expect(OkPayload.Conversation row) {
+    if (row.unread() > 0) {
+      unsent.put(row.conversation(), new Range(row.readSeq() + 1, row.lastSeq()));
+    }
+  }
+
+  /// Records that the client has received a page of history.
+  void onSent(String conversation, List<HistoryMessage> page) {
+    if (!page.isEmpty()) {
+      forget(conversation, page.getFirst().seq(), page.getLast().seq());
+    }
+  }
+
+  private void forget(String conversation, long from, long to) {
+    unsent.computeIfPresent(conversation, (_, range) -> range.without(from, to).orElse(null));
+  }
+
+  /// Sets the conversation's unread mark on the first unread message that the client has not
+  /// received, if any. Call it before sending, which marks the whole conversation as read.
+  void keepUnread(Reply reply, String conversation) throws RejectedException {
+    Range range = unsent.get(conversation);
+    if (range == null) {
+      return;
+    }
+    Map<String, String> preferences =
+        reply
+            .request(
+                new ClientRequest.Preferences(RequestHeader.PLAIN), OkPayload.Preferences.class)
+            .preferences();
+    if (range.first
+        < UnreadPreferences.marks(preferences).getOrDefault(conversation, Long.MAX_VALUE)) {
+      reply.tryRequest(
+          new ClientRequest.SetPreference(
+              RequestHeader.PLAIN,
+              UnreadPreferences.MARK_PREFIX + conversation,
+              Optional.of(Long.toString(range.first))),
+          OkPayload.class);
+    }
+    unsent.remove(conversation);
   }
 
   /// Records a marker from the cluster. Returns false if it is not newer than the current one.
@@ -40,6 +105,7 @@ final class ReadMarkers {
       return false;
     }
     markers.put(conversation, marker);
+    forget(conversation, 0, marker.seq());
     return true;
   }
 

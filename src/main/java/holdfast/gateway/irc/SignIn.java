@@ -431,6 +431,9 @@ final class SignIn {
       new RoomCommands(reply).topicAndNames(room);
     }
     boolean tracksOwnCursor = client.has(Capability.CHATHISTORY);
+    if (tracksOwnCursor || storedCursor.isEmpty()) {
+      conversations.forEach(client.markers()::expect);
+    }
     if (!tracksOwnCursor && storedCursor.isEmpty()) {
       conversations.stream().filter(row -> row.unread() > 0).forEach(row -> unread(reply, row));
       events.deviceCursor().onWritten(own.cursor()).ifPresent(reply::line);
@@ -458,8 +461,13 @@ final class SignIn {
     ClientRequest newest =
         new ClientRequest.History(
             RequestHeader.PLAIN, row.conversation(), Optional.empty(), Optional.empty(), count);
-    reply.tryRequest(newest, OkPayload.History.class).stream()
-        .flatMap(page -> page.messages().stream())
+    List<OkPayload.HistoryMessage> page =
+        reply
+            .tryRequest(newest, OkPayload.History.class)
+            .map(OkPayload.History::messages)
+            .orElse(List.of());
+    client.markers().onSent(row.conversation(), page);
+    page.stream()
         .filter(message -> !message.deleted())
         .flatMap(message -> EventLines.of(client).message(row.conversation(), message).stream())
         .forEach(reply::line);

@@ -8,7 +8,9 @@ import java.util.Map;
 /// so invalid values are skipped.
 public final class UnreadPreferences {
   private static final String IGNORE = "ignore";
-  private static final String MARK_PREFIX = "unread.";
+
+  /// The prefix of the preferences that mark a conversation as unread.
+  public static final String MARK_PREFIX = "unread.";
 
   private UnreadPreferences() {}
 
