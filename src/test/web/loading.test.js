@@ -20,6 +20,7 @@ function openTab({ name = '', respond = () => 200 } = {}) {
     clearTimeout: clock.clearTimeout,
     Date: { now: () => clock.wall },
     AbortSignal,
+    performance,
     WebSocket: class {},
     PerformanceObserver: class {
       constructor(notify) {
@@ -71,7 +72,7 @@ test('a file that only some servers have is fetched before the reload', async ()
   const tab = openTab({ respond: url => (url === MAIN ? statuses.shift() : 200) });
   tab.loseScript();
   await tab.clock.advance(1_000);
-  assert.deepEqual([tab.requests, tab.reloads], [['/', MAIN, MAIN, MAIN], 1]);
+  assert.deepEqual([tab.requests, tab.reloads], [['/readyz', '/', MAIN, MAIN, MAIN], 1]);
 });
 
 test('a slow connection is left alone, and a stalled one is retried', async () => {

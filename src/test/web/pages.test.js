@@ -183,7 +183,34 @@ test('a reload sends each request once', async () => {
   alice.reload().open(ROOM);
   await clock.advance(2_000);
   const types = cluster.requests.map(request => request.type);
-  assert.deepEqual(types, ['HELLO', 'LOGIN', 'HISTORY', 'ROOMS', 'MEMBERS', 'PINS', 'PREFERENCES', 'CONVERSATIONS', 'MENTIONS']);
+  assert.deepEqual(types, ['HELLO', 'LOGIN', 'PREFERENCES', 'CONVERSATIONS', 'MENTIONS', 'HISTORY', 'ROOMS', 'MEMBERS', 'PINS']);
+});
+
+test('a reload asks for the profiles of its first screen in one request', async () => {
+  const { clock, cluster, alice, bob } = await twoPeople();
+  bob.send('one');
+  await clock.advance(500);
+  cluster.requests.length = 0;
+  const reloaded = alice.reload();
+  reloaded.subscribe(() => reloaded.state.open?.messages.forEach(message => reloaded.wantProfile(message.sender)));
+  reloaded.wantProfile('alice');
+  reloaded.open(ROOM);
+  await clock.advance(2_000);
+  const profiles = cluster.requests.filter(request => request.type === 'PROFILES');
+  assert.deepEqual(profiles.map(request => request.payload.usernames), [['alice', 'bob']]);
+});
+
+test('the reads behind a failed LOGIN are sent again, and do not sign the user out', async () => {
+  const { clock, cluster, alice, bob } = await twoPeople();
+  bob.send('one');
+  await clock.advance(500);
+  cluster.fail = (type, _payload, _requestId, server) =>
+    type === 'LOGIN' && server === '1' ? { code: 'BEHIND', message: 'behind', retry: true } : null;
+  const reloaded = alice.reload();
+  reloaded.open(ROOM);
+  await clock.advance(5_000);
+  assert.notEqual(reloaded.state.connection.server.id, '1');
+  assert.deepEqual([reloaded.state.phase, texts(reloaded)], ['signedIn', ['one']]);
 });
 
 test('a conversation that was left follows its changes, and opens without a server', async () => {

@@ -137,11 +137,23 @@ const pageLoader = (() => {
 
   let retries = 0;
 
+  const isChat = location.pathname === '/';
+
+  async function probe() {
+    const begin = performance.now();
+    const signal = AbortSignal.timeout(STALL_MS);
+    const { status } = await fetch('/readyz', { cache: 'no-store', credentials: 'omit', signal });
+    return { status, roundTrip: performance.now() - begin };
+  }
+
   return {
     watch,
 
     /** The chat's first WebSocket. It is opened here, so that its handshake overlaps the loading of the scripts. */
-    socket: location.pathname === '/' ? new WebSocket(`${location.origin.replace(/^http/, 'ws')}/ws`) : null,
+    socket: isChat ? new WebSocket(`${location.origin.replace(/^http/, 'ws')}/ws`) : null,
+
+    /** The first probe of the page's server, sent here for the same reason. Its status is 0 without a response. */
+    probe: isChat ? probe().catch(() => ({ status: 0, roundTrip: 0 })) : null,
 
     /** Runs the page's main function, unless a file is missing. */
     start(main) {

@@ -13,7 +13,7 @@ import { Room } from './room.js';
 import { Servers } from './servers.js';
 import { Session } from './session.js';
 import { INITIAL } from './model.js';
-import { conversationOf, loadedOf, readUpTo, withPreference } from './state.js';
+import { announced, conversationOf, loadedOf, readUpTo, withPreference } from './state.js';
 import { Storage } from './storage.js';
 import { Store } from './store.js';
 import { Sync } from './sync.js';
@@ -70,8 +70,8 @@ class Client {
   #typedAt = -Infinity;
   #noticeId = 0;
 
-  // Whether the account's state has been requested since it signed in.
-  #isLoaded = false;
+  // Whether a server has accepted the account's login since the account began.
+  #hasLoggedIn = false;
 
   // The request ids of this tab's messages whose MESSAGE event has not arrived yet.
   #sending = new Set();
@@ -119,13 +119,14 @@ class Client {
     this.#mentions = new Mentions(this.#store, this.#timers, read, write);
     this.#alerts = new Alerts(env, this.#store);
     this.#room = new Room(this.#store, read);
-    this.#profiles = new Profiles(this.#store, this.#timers, read);
+    this.#profiles = new Profiles(env, this.#store, this.#sync);
     this.#connector = new Connector(env, this.#servers, this.#session, {
       onRejected: why => this.#showRejection(`The server rejected this page: ${why}. Contact the server operator.`),
       onSearching: () => this.#showConnection('connecting'),
       onDraining: () => this.#requests.pause(),
       onRecovered: () => this.#showConnection('connected'),
       onLost: () => this.#onLost(),
+      onLoggingIn: connection => this.#hasLoggedIn || this.#requests.readAhead(connection),
       onConnected: (connection, login) => this.#onConnected(connection, login),
       onLoginRejected: error => this.#onLoginRejected(error),
       onEvent: (type, event) => this.#onEvent(type, event),
@@ -253,7 +254,8 @@ class Client {
     this.#session.begin(response);
     this.#beginAccount();
     this.#store.change({ isAdministrator: response.administrator === true, isSso: response.sso === true });
-    this.#load(response);
+    this.#hasLoggedIn = true;
+    this.#store.set(announced(this.state, response.announcements ?? []));
   }
 
   // Waits briefly for pending writes, then signs out. The session's token is revoked later, when the client next
@@ -283,6 +285,7 @@ class Client {
   #beginAccount() {
     this.#changeAccount({ phase: 'signedIn', me: this.#session.username, isGuest: this.#session.isGuest });
     this.#outbox.open(this.#session.username);
+    this.#load();
   }
 
   #endAccount(notice = null) {
@@ -300,7 +303,7 @@ class Client {
     this.#alerts.clear();
     this.#readMarks.clear();
     this.#sending.clear();
-    this.#isLoaded = false;
+    this.#hasLoggedIn = false;
     this.#files.clearLinks();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
   }
@@ -363,13 +366,20 @@ class Client {
       isAdministrator: login.administrator === true,
       isSso: login.sso === true,
     });
-    this.#profiles.refresh();
-    if (!this.#session.cursor || login.reset) this.#load(login);
-    else {
-      this.#sync.refreshPresence();
-      this.#refreshBestEffortState();
-      this.#mentions.refresh();
+    const isResumed = this.#session.cursor && !login.reset;
+    if (!isResumed) {
+      this.#session.cursor = login.cursor;
+      this.#store.set(announced(this.state, login.announcements ?? []));
     }
+    // At the first login nothing can be outdated: the account's first reads are still in flight.
+    const isFirst = !this.#hasLoggedIn;
+    this.#hasLoggedIn = true;
+    if (isFirst && !login.reset) return;
+    this.#profiles.refresh();
+    if (!isResumed) return this.#reload(login.reset);
+    this.#sync.refreshPresence();
+    this.#refreshBestEffortState();
+    this.#mentions.refresh();
   }
 
   // Reloads preferences and unread marks. Their change events are best-effort and may have been missed.
@@ -404,20 +414,19 @@ class Client {
     this.#showPrimary(true);
   }
 
-  // Reloads all state. `login.reset` means that the cached state is invalid, for example after a restore.
-  #load(login) {
-    this.#session.cursor = login.cursor;
-    if (login.reset) {
+  #load() {
+    Promise.all([this.#sync.load(), this.#mentions.load()]).catch(() => {});
+  }
+
+  // Reloads all state. `isReset` means that the cached state is invalid, for example after a restore.
+  #reload(isReset) {
+    if (isReset) {
       this.#session.wrote(null);
       this.#readMarks.clear();
       this.#store.change({ conversations: [], isListComplete: false });
     }
-    // Before the first load nothing can be outdated: the requests for an open conversation are still in flight.
-    const reloads = this.#isLoaded
-      ? [this.#mainView.reload(login.reset), this.#thread.reload(login.reset), this.#room.refresh()]
-      : [];
-    this.#isLoaded = true;
-    Promise.all([...reloads, this.#sync.load(login), this.#mentions.load()]).catch(() => {});
+    Promise.all([this.#mainView.reload(isReset), this.#thread.reload(isReset), this.#room.refresh()]).catch(() => {});
+    this.#load();
   }
 
   #onEvent(type, event) {

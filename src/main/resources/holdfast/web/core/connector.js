@@ -57,6 +57,7 @@ export class Connector {
   // - onSearching(): a search for a server has started.
   // - onRecovered(): the search was cancelled, because the current server responds again.
   // - onDraining(): no more requests should be sent on the current connection.
+  // - onLoggingIn(connection): LOGIN was sent on a connection that may still turn out to be unusable.
   // - onConnected(connection, login) and onLost(): a connection is ready, or has closed.
   // - onRejected(why): a server rejects WebSocket connections.
   // - onLoginRejected(error): a server has rejected the session's token.
@@ -148,6 +149,7 @@ export class Connector {
     // LOGIN follows without waiting for the response, unless something must happen in between.
     const mayLogIn = search.reason === LOST && this.#session.token && !this.#session.hasTokensToRevoke;
     const login = mayLogIn ? this.#logIn(connection) : null;
+    if (login) this.#listener.onLoggingIn(connection);
     const hello = await greeting;
     if (!hello?.payload || (search.reason === NO_PRIMARY && hello.payload.primary == null)) return null;
     const { server_id: serverId, servers, solo, primary, guests, sso } = hello.payload;

@@ -12,6 +12,8 @@ export function browserEnvironment() {
     WebSocket,
     // A socket to `origin` that is already connecting, if any.
     firstSocket: pageLoader.socket,
+    // A probe of `origin` that was already sent, if any.
+    firstProbe: pageLoader.probe,
     storage: () => localStorage,
     tabStorage: () => sessionStorage,
     blobs: blobStore(),

@@ -1,5 +1,4 @@
 /** @import { Store } from './store.js' */
-/** @import { Timers } from './timers.js' */
 import { own } from './messages.js';
 
 // Maximum accounts per request, without and with avatars (PROTOCOL.md, Limits).
@@ -13,18 +12,18 @@ const ACCOUNT = /^[a-z0-9][a-z0-9_.-]{0,31}$/;
 // Loads the real names and avatars of the accounts on screen.
 export class Profiles {
   #store;
-  #timers;
-  #read;
+  #env;
+  #sync;
   #wanted = new Set();
   #due = new Set();
   // Serializes loads, so that an old response never overwrites a newer one.
   #loading = Promise.resolve();
 
-  /** @param {Store} store @param {Timers} timers */
-  constructor(store, timers, read) {
+  /** @param {Store} store */
+  constructor(env, store, sync) {
     this.#store = store;
-    this.#timers = timers;
-    this.#read = read;
+    this.#env = env;
+    this.#sync = sync;
   }
 
   // Loads an account's profile and keeps it up to date.
@@ -37,11 +36,9 @@ export class Profiles {
 
   // Reloads the given profiles after a change, or all profiles after a reconnect.
   refresh(usernames = [...this.#wanted]) {
+    const isScheduled = this.#due.size > 0;
     usernames.filter(name => this.#wanted.has(name)).forEach(name => this.#due.add(name));
-    if (this.#due.size === 0) return;
-    this.#timers.once('profiles', BATCH_DELAY_MS, () => {
-      this.#loading = this.#loading.then(() => this.#load()).catch(() => {});
-    });
+    if (!isScheduled && this.#due.size > 0) this.#loading = this.#loading.then(() => this.#load()).catch(() => {});
   }
 
   clear() {
@@ -50,6 +47,9 @@ export class Profiles {
   }
 
   async #load() {
+    // The responses to the reads in flight may put more accounts on the screen.
+    await this.#sync.whenAnswered();
+    await new Promise(resolve => this.#env.setTimeout(resolve, BATCH_DELAY_MS));
     const due = [...this.#due];
     this.#due.clear();
     await this.#request(due, NAMES_MAX, false);
@@ -64,7 +64,7 @@ export class Profiles {
   async #request(names, max, faces) {
     for (let from = 0; from < names.length; from += max) {
       const usernames = names.slice(from, from + max);
-      const response = await this.#read('PROFILES', { usernames, faces });
+      const response = await this.#sync.read('PROFILES', { usernames, faces });
       const profiles = { ...this.#store.state.profiles };
       const found = response.profiles.map(({ username, name, face_id: avatarId, face }) => {
         const known = own(profiles, username);

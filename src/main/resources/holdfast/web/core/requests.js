@@ -31,6 +31,8 @@ export class Requests {
   #listener;
   #queue = [];
   #connection = null;
+  // The connection of `readAhead`, until one is in use.
+  #candidate = null;
   #isPaused = false;
   #areWritesPaused = false;
   #retryTimer;
@@ -55,6 +57,7 @@ export class Requests {
   // - requestId and since, for writes. `since` is an `index` known before the first attempt, or null.
   // - onFirstAttempt(since), called before a write is first sent.
   // - time, which orders writes taken over from another page ahead of newer ones.
+  // - isQuery: the request only reads the account's state, so `readAhead` may send it.
   // - timeoutMs, after which the request fails.
   // - backoffMaxMs: the request fails instead of waiting longer than this for a retry.
   add(request) {
@@ -101,10 +104,20 @@ export class Requests {
   use(connection) {
     this.#index = this.index;
     this.#connection = connection;
+    this.#candidate = null;
     this.#isPaused = false;
     this.#cancelWriteRetry();
     this.#failures = 0;
-    this.#queue.forEach(request => (request.state = 'waiting'));
+    this.#queue.forEach(request => {
+      if (!connection || request.sentOn !== connection) request.state = 'waiting';
+    });
+    this.#send();
+  }
+
+  // Sends queries right behind a connection's LOGIN, which saves a round trip. A server runs them after the LOGIN. If
+  // that fails, they are sent again on the connection that `use` gets.
+  readAhead(connection) {
+    this.#candidate = connection;
     this.#send();
   }
 
@@ -119,14 +132,19 @@ export class Requests {
   }
 
   #send() {
+    const connection = this.#connection ?? this.#candidate;
+    const isDue = request =>
+      this.#connection
+        ? request.state === 'waiting' && !(request.requestId && this.#areWritesPaused)
+        : request.isQuery && request.sentOn !== connection;
     for (const request of [...this.#queue]) {
-      if (!this.#connection || this.#isPaused || this.#connection.inFlight >= IN_FLIGHT_MAX) return;
-      if (request.state === 'waiting' && !(request.requestId && this.#areWritesPaused)) this.#attempt(request);
+      if (!connection || this.#isPaused || connection.inFlight >= IN_FLIGHT_MAX) return;
+      if (isDue(request)) this.#attempt(request, connection);
     }
   }
 
-  #attempt(request) {
-    const connection = this.#connection;
+  #attempt(request, connection) {
+    request.sentOn = connection;
     const attempt = ++request.attempts;
     request.unresolved++; // Attempts that a server may have applied.
     request.state = 'sent';
@@ -138,6 +156,8 @@ export class Requests {
     }
     connection.send(request.type, request.payload, header, response => {
       if (!response || !this.#queue.includes(request)) return;
+      // An error before the connection is in use may only mean that its LOGIN has failed.
+      if (response.error && connection === this.#candidate) return void (request.state = 'waiting');
       if (response.error?.code === 'NO_PRIMARY') request.unresolved--;
       if (response.payload) {
         if (request.requestId) this.#onWritten(response.payload.index);

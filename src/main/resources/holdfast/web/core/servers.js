@@ -45,6 +45,7 @@ export class Servers {
   #storage;
   #failures = new Map();
   #wake = () => {};
+  #firstProbe;
 
   // Round-trip time of the last probe, in ms.
   roundTrip = 0;
@@ -52,6 +53,7 @@ export class Servers {
   constructor(env, storage) {
     this.#env = env;
     this.#storage = storage;
+    this.#firstProbe = env.firstProbe;
     this.list = storage.get('servers') ?? [];
   }
 
@@ -198,8 +200,18 @@ export class Servers {
     return backoff * (0.75 + random() / 2);
   }
 
+  async #takeFirstProbe(timeoutMs) {
+    const timeout = new Promise(resolve => this.#env.setTimeout(() => resolve({ status: 0 }), timeoutMs));
+    const probe = this.#firstProbe;
+    this.#firstProbe = null;
+    const { status, roundTrip } = await Promise.race([probe, timeout]);
+    if (status) this.roundTrip = roundTrip;
+    return status;
+  }
+
   // Probes a server. Resolves with the HTTP status, or with 0 if there is no response.
   async #probe(address, signal, timeoutMs = PROBE_TIMEOUT_MAX_MS) {
+    if (this.#firstProbe && address === this.#env.origin) return this.#takeFirstProbe(timeoutMs);
     const begin = this.#env.monotonic();
     const controller = new AbortController();
     const abort = () => controller.abort();

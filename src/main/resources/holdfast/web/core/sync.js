@@ -1,7 +1,6 @@
 import { own } from './messages.js';
 import { INITIAL } from './model.js';
 import {
-  announced,
   conversationOf,
   conversationsLoaded,
   isNameReused,
@@ -37,9 +36,9 @@ export class Sync {
   // Callbacks that wait for the next page of the conversation list.
   #pageWaiters = [];
 
-  // One list per read in flight, holding the events received since that read was sent. The events are applied again
+  // For the response of each read in flight, the events received since that read was sent. The events are applied again
   // after the response, because the response may have been computed before they happened.
-  #journals = new Set();
+  #journals = new Map();
 
   constructor({ env, store, requests, timers, drafts }) {
     this.#env = env;
@@ -52,15 +51,21 @@ export class Sync {
   // Sends a read request, replaces the state with apply(state, response), and resolves with the response.
   async read(type, payload, apply = (state, _) => state) {
     const journal = [];
-    this.#journals.add(journal);
+    const pending = this.#requests.add({ type, payload, isQuery: true });
+    this.#journals.set(pending, journal);
     try {
-      const response = await this.#requests.add({ type, payload });
+      const response = await pending;
       const next = apply(this.#store.state, response);
       this.#store.set(journal.reduce((state, [event, content]) => onEvent(state, event, content, true), next));
       return response;
     } finally {
-      this.#journals.delete(journal);
+      this.#journals.delete(pending);
     }
+  }
+
+  // Resolves once the reads that are in flight now have ended.
+  whenAnswered() {
+    return Promise.allSettled(this.#journals.keys());
   }
 
   // Abandons the running load of the conversation list.
@@ -68,8 +73,7 @@ export class Sync {
     this.#listing = null;
   }
 
-  async load({ announcements = [] }) {
-    this.#store.set(announced(this.#store.state, announcements));
+  async load() {
     this.clear();
     await this.#loadConversations(this.#readPreferences());
     await this.#loadPresence();
