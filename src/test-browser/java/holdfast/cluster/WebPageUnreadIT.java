@@ -57,6 +57,14 @@ final class WebPageUnreadIT {
       };
       """;
 
+  /// Collects the requests of the web client in `sent`.
+  private static final String RECORDED_SOCKETS =
+      """
+      window.sent = [];
+      const send = WebSocket.prototype.send;
+      WebSocket.prototype.send = function (frame) { sent.push(JSON.parse(frame)); send.call(this, frame); };
+      """;
+
   private static final String SET_VISIBILITY =
       """
       value => {
@@ -283,6 +291,19 @@ final class WebPageUnreadIT {
   }
 
   @Test
+  void aBusyThreadDoesNotDisplaceAnOlderMention() throws Exception {
+    RawClient ned = user("ned", "#quiet", "#loud");
+    RawClient nia = user("nia", "#quiet", "#loud");
+    send(ned, "#quiet", "@nia can you sign?");
+    send(nia, "#loud", "any ideas?");
+    for (int i = 0; i < 210; i++) {
+      reply(ned, "#loud", 1, "idea " + i);
+    }
+    ChatPage page = signIn(browsers.phone(), servers, "nia");
+    assertThat(link(page, "#quiet, 1 unread, 1 mention")).isVisible();
+  }
+
+  @Test
   void aNameTypedInFullIsNeverCompletedToAnother() throws Exception {
     RawClient eve = user("eve", "#devops");
     user("dan", "#dev");
@@ -389,6 +410,61 @@ final class WebPageUnreadIT {
     result.tap();
     link(page, "Back to the search").tap();
     assertThat(result).isInViewport();
+  }
+
+  @Test
+  void backReturnsToTheSamePlaceInARoom() throws Exception {
+    RawClient max = user("max", "#diary");
+    RawClient mia = user("mia", "#diary");
+    sendMany(max, "#diary", "day", 300);
+    ChatPage page = signIn(browsers.phone(), servers, "max");
+    link(page, "#diary").waitFor();
+    page.page().evaluate("() => { location.hash = '#/diary/100'; }");
+    Locator reading = page.log().locator("[data-seq='130']");
+    reading.waitFor();
+    // Waits for the scroll event, as every user's next action does.
+    reading.evaluate(
+        """
+        it => new Promise(done => {
+          it.closest('.log').addEventListener('scroll', () => requestAnimationFrame(done));
+          it.scrollIntoView({ block: 'center' });
+        })
+        """);
+    String top = "document.querySelector('[data-seq=\"130\"]')?.getBoundingClientRect().top";
+    String isBack = "() => Math.abs(%s - %s) < 2".formatted(top, page.page().evaluate(top));
+
+    page.page().evaluate("() => { location.hash = '#/@mia'; }");
+    page.log().getByText("You and mia").waitFor();
+    send(mia, "#diary", "a new message");
+    page.page().goBack();
+    page.page().waitForFunction(isBack);
+
+    // The result replaces the loaded messages of the room.
+    page.page().evaluate("() => { location.hash = '#/search/299'; }");
+    page.page().locator(".result").tap();
+    assertThat(page.log().getByText("day 299")).isInViewport();
+    assertThat(reading).hasCount(0);
+    page.page().goBack();
+    page.page().locator(".result").waitFor();
+    page.page().goBack();
+    page.page().waitForFunction(isBack);
+  }
+
+  @Test
+  void aReloadSendsItsFirstReadsWithoutWaitingForTheLogin() throws Exception {
+    RawClient oda = user("oda", "#fast");
+    send(oda, "#fast", "all read");
+    BrowserContext visitor = browsers.visitor();
+    ChatPage page = signIn(visitor, servers, "oda");
+    page.seesConfirmed("all read");
+    visitor.addInitScript(HOLDABLE_SOCKETS + RECORDED_SOCKETS + "hold();");
+    page.page().reload();
+    // No response has arrived, not even that to HELLO.
+    page.page()
+        .waitForFunction(
+            "() => ['LOGIN', 'CONVERSATIONS', 'HISTORY'].every(type => sent.some(it => it.type === type))");
+    page.page().evaluate("() => release()");
+    page.seesConfirmed("all read");
   }
 
   @Test

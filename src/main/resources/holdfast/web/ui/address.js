@@ -2,10 +2,15 @@
 //   #/  #/town  #/@bob  #/town/123  #/town/about  #/town/pins  #/town/thread/120  #/town/thread/120/123
 //   #/-/mentions  #/-/admin/people/bob  #/join/CODE  #/claim/NAME/CODE  #/ticket/TICKET  #/search/WORDS
 
+import { randomId } from '../core/environment.js';
 import { useEffect, useState } from '/lib/preact.js';
 import { focusMessageBox, hasMouse, REPLY_BOX } from './viewport.js';
 
 const PANELS = ['about', 'pins']; // Panels that can be shown beside a conversation.
+const PLACES_MAX = 100;
+
+/** @type {Map<string, { seq: number, offset: number }>} The reader's place in each recent history entry. */
+const places = new Map();
 
 /** Returns { page: 'list' | 'conversation' | 'join' | 'claim' | 'ticket' | 'search' | 'mentions' | 'admin', … }. */
 export function parseAddress(hash) {
@@ -72,21 +77,30 @@ export function go(address, { replace = false } = {}) {
 
 /**
  * Records in the current history entry which address the user came from, unless the entry already has a state.
- * `previous` is null if that address is unknown.
+ * `previous` is null if that address is unknown. Returns the entry's id.
  */
 function recordOrigin(previous) {
-  if (history.state === null) history.replaceState({ previous }, '');
+  if (history.state === null) history.replaceState({ previous, entry: randomId() }, '');
+  return history.state.entry;
 }
 
+/** Records the reader's place in the history entry of `address`. A null `place` stands for the conversation's end. */
+export function rememberPlace({ entry }, place) {
+  places.delete(entry);
+  if (entry && place) places.set(entry, place);
+  if (places.size > PLACES_MAX) places.delete(places.keys().next().value);
+}
+
+/** Returns the current address, with its history `entry`. After Back or Forward, `place` is where the user left it. */
 export function useAddress() {
-  const [address, setAddress] = useState(() => parseAddress(location.hash));
+  const current = (entry, place = null) => ({ ...parseAddress(location.hash), entry, place });
+  const [address, setAddress] = useState(() => current(recordOrigin(null)));
   useEffect(() => {
     const read = event => {
-      if (event.newURL === location.href) recordOrigin(new URL(event.oldURL).hash);
-      else recordOrigin(null);
-      setAddress(parseAddress(location.hash));
+      const hasMoved = event.newURL === location.href;
+      const entry = recordOrigin(hasMoved ? new URL(event.oldURL).hash : null);
+      setAddress(current(entry, hasMoved ? places.get(entry) : null));
     };
-    recordOrigin(null);
     addEventListener('hashchange', read);
     return () => removeEventListener('hashchange', read);
   }, []);
@@ -108,7 +122,7 @@ export function togglePanel(name, panel, shown) {
   if (isClosing && hidesConversation(panel) && history.state?.previous === address) {
     // Close the panel by going back in the history. Replacing the current entry would leave two identical entries, so
     // the next press of the back button would seem to do nothing.
-    history.replaceState({ previous: null }, ''); // A double tap must not go back twice.
+    history.replaceState({ ...history.state, previous: null }, ''); // A double tap must not go back twice.
     history.back();
   } else go(address, { replace: FITS_PANEL.matches || isClosing });
 }

@@ -36,7 +36,8 @@ function followLink(event) {
 }
 
 /** Opens a conversation. A link that has only the `seq` of a reply is redirected to its thread. */
-async function openConversation({ name, seq }) {
+async function openConversation({ name, seq, place }) {
+  if (place) return client.open(name, place.seq);
   const { hash } = location;
   const root = seq && (await client.threadOf(name, seq).catch(() => null));
   if (location.hash !== hash) return;
@@ -59,12 +60,13 @@ export function Chat({ address }) {
 
   // A layout effect, so that the requests do not wait for the next frame.
   useLayoutEffect(() => {
-    if (['list', 'mentions', 'admin'].includes(page)) client.close();
+    if (['list', 'search', 'mentions', 'admin'].includes(page)) client.close();
     if (page !== 'conversation') return;
     deviceStorage.set(LAST_OPEN, name);
     const { open } = client.state;
+    const wanted = address.place?.seq ?? seq;
     const isShown =
-      open?.name === name && open.status !== 'rejected' && (!seq || open.messages.some(message => message.seq === seq));
+      open?.name === name && open.status !== 'rejected' && (!wanted || open.messages.some(one => one.seq === wanted));
     if (!isShown) openConversation(address);
   }, [page, name, seq]);
 

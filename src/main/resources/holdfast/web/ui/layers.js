@@ -28,7 +28,7 @@ let isLeaving = false;
 function pushHistoryEntry() {
   if (hasMouse() || isAbove) return;
   history.replaceState({ ...history.state, layer: 'below' }, '');
-  history.pushState({ layer: 'above' }, '');
+  history.pushState({ entry: history.state.entry, layer: 'above' }, '');
   isAbove = true;
 }
 

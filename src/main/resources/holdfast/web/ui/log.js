@@ -9,7 +9,7 @@ import { conversationOf } from '../core/state.js';
 import { firstUnreadSeq, positionOf, unreadOf } from '../core/unread.js';
 import { Component, html } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
-import { conversationAddress, go, hidesConversation } from './address.js';
+import { conversationAddress, go, hidesConversation, rememberPlace } from './address.js';
 import { badge, Icon } from './parts.js';
 import { Message, replyCount } from './message.js';
 import { isTouchScreen } from './viewport.js';
@@ -44,6 +44,9 @@ export class Log extends Component {
 
   componentDidMount() {
     this.place();
+    // Ask for the profiles of all rows, not only those of the first frame, so that one request suffices.
+    for (const { sender, thread } of this.props.open.messages)
+      [sender, ...(thread?.repliers ?? [])].forEach(name => client.wantProfile(name));
     requestAnimationFrame(() => setTimeout(this.renderRest));
     this.observer = new ResizeObserver(() => (this.atEnd ? this.follow() : this.onScroll()));
     this.observer.observe(this.box);
@@ -96,11 +99,13 @@ export class Log extends Component {
       (firstUnreadSeq(client.state, open.name) !== null ||
         (last?.replyTo && (address.panel === 'thread' || !isInMainView(open.name, last))));
     const wrote = last?.status === 'sending' && last.key !== before.at(-1)?.key && !keepsPlace;
-    if (previous.address !== address && address.seq) this.place();
+    const isMoved = address.place ? address.seq !== previous.address.seq : address.seq;
+    if (previous.address !== address && isMoved) this.place();
     else if (wrote) this.scrollToEnd();
     else if (this.atEnd && !previous.open.hasNewer) this.follow();
     else if (anchor) this.restore(anchor);
     if (!previous.open.hasNewer) this.announce(before);
+    this.remember();
     this.scheduleCheck();
   }
 
@@ -129,16 +134,32 @@ export class Log extends Component {
     this.passedSeq = Math.max(this.passedSeq, Number(row?.dataset.seq ?? 0));
   }
 
-  /** Scrolls to the message in the address if there is one, otherwise to the first unread message or to the end. */
+  /** Records the message at the top of the screen, so that Back can return to it. */
+  remember() {
+    const { open, address, root } = this.props;
+    if (root || open.status !== 'ready' || this.isPartial || this.box.clientHeight === 0) return;
+    if (this.atEnd && !address.seq) return rememberPlace(address, null);
+    const { scrollTop } = this.box;
+    const row = this.sentRows.find(one => one.offsetTop + one.offsetHeight > scrollTop);
+    rememberPlace(address, row && { seq: Number(row.dataset.seq), offset: row.offsetTop - scrollTop });
+  }
+
+  /**
+   * Scrolls to the first of these that exists: the place to which the user has come back, the message in the address,
+   * the first unread message, and the end.
+   */
   place() {
-    const { open, address } = this.props;
-    const target = address.seq && this.list.querySelector(`[data-seq="${address.seq}"]`);
+    const { open, address, root } = this.props;
+    const rowOf = seq => seq && this.list.querySelector(`[data-seq="${seq}"]`);
+    const left = !root && rowOf(address.place?.seq);
+    const target = rowOf(address.seq);
     this.scrollToEnd();
     if (open.firstUnread) this.passedSeq = open.firstUnread - 1;
-    if (target) {
+    if (left) this.box.scrollTop = left.offsetTop - address.place.offset;
+    else if (target) {
       this.box.scrollTop = target.offsetTop - (this.box.clientHeight - target.offsetHeight) / 2;
       // On a desktop, a thread's reply box has the focus.
-      if (!this.props.root || isTouchScreen()) target.focus({ preventScroll: true });
+      if (!root || isTouchScreen()) target.focus({ preventScroll: true });
     } else if (open.firstUnread) {
       const line = this.list.querySelector('.new-line');
       if (line && line.offsetTop < this.box.scrollTop) this.box.scrollTop = line.offsetTop - AT_END;
@@ -196,6 +217,7 @@ export class Log extends Component {
     } else if (this.isNearEnd || scrollTop < this.top) this.atEnd = this.hasSkipped = false;
     this.top = scrollTop;
     this.box.parentElement.classList.toggle('at-end', this.atEnd);
+    this.remember();
     this.scheduleCheck();
   };
 
@@ -297,9 +319,9 @@ export class Log extends Component {
 const rowsPerScreen = () => Math.ceil(innerHeight / ROW_HEIGHT_MIN);
 
 /** Returns the index of the first message of the screen that `Log.place` scrolls to. */
-function firstOnScreen(messages, target, firstUnread) {
-  const at = messages.findIndex(({ seq }) => seq >= (target ?? firstUnread ?? Infinity));
-  const first = at < 0 ? Infinity : at - (target ? Math.floor(rowsPerScreen() / 2) : 2);
+function firstOnScreen(messages, centered, atTop) {
+  const at = messages.findIndex(({ seq }) => seq >= (centered ?? atTop ?? Infinity));
+  const first = at < 0 ? Infinity : at - (centered ? Math.floor(rowsPerScreen() / 2) : 2);
   return Math.max(0, Math.min(first, messages.length - rowsPerScreen()));
 }
 
@@ -318,7 +340,10 @@ function rows({ open, root, address, peerReadSeq, ignored, editing, actions }, i
   );
   const bySeq = new Map(messages.map(message => [message.seq, message]));
   const lastRead = messages.findLast(message => message.seq && message.sender === me && message.seq <= peerReadSeq);
-  const first = firstOnScreen(messages, address.seq, open.firstUnread);
+  const first =
+    address.place && !root
+      ? firstOnScreen(messages, null, address.place.seq)
+      : firstOnScreen(messages, address.seq, open.firstUnread);
   return messages.flatMap((message, i) => {
     if (isPartial && (i < first || i >= first + rowsPerScreen())) return [];
     const before = messages[i - 1];
