@@ -2,7 +2,6 @@ package holdfast.protocol;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
@@ -36,12 +35,11 @@ final class JoiningServerTest {
       Member second = config.server(new ServerId(2));
       try (Server waiting = Server.start(config, second.id(), TestServers.CHEAP);
           RawClient client = RawClient.connect(ports.get(0))) {
-        String why =
-            await()
-                .until(
-                    () -> client.ok("STATUS", "{}").path("why").asString(""),
-                    received -> received.contains("add"));
-        assertTrue(why.endsWith("`add 2 " + MemberReader.text(second) + "`"), why);
+        // An earlier response may only quote the rejection by server 1.
+        await()
+            .until(
+                () -> client.ok("STATUS", "{}").path("why").asString(""),
+                why -> why.endsWith("`add 2 " + MemberReader.text(second) + "`"));
         assertEquals(
             new ChangeResult.Done(),
             one.server(1)
