@@ -7,6 +7,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -25,7 +26,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -209,6 +213,43 @@ class TidyTest {
             .callConstructor(ObjectMapper.class)
             .orShould()
             .callMethod(JsonFactoryBuilder.class, "build"));
+  }
+
+  /// Review these classes whenever Jetty or Jackson is updated (docs/DECISIONS.md).
+  @Test
+  void onlyTheseClassesSubclassJettyOrJackson() {
+    assertEquals(
+        "ClientEndPoint ErrorMessages Exchange FieldLimitParser Form Http1Factory"
+            + " IsolatedJsonFactory JettyServer RequestChecks TlsFactories WebSocketChannel WireModule",
+        classesWith(
+            type -> type.getRawSuperclass().stream(),
+            "org\\.eclipse\\.jetty\\..*|.*\\.jackson\\..*"));
+  }
+
+  /// Internals are Jetty's `internal` packages, selector, socket end point and HTTP/2 session, and
+  /// Jackson's symbol tables, I/O context and parser construction.
+  @Test
+  void onlyTheseClassesUseInternalsOfJettyOrJackson() {
+    assertEquals(
+        "ClientEndPoint Http1Factory Http2Backlog IsolatedJsonFactory JettyServer JsonValues",
+        classesWith(
+            type -> type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass),
+            "org\\.eclipse\\.jetty\\..*(\\.internal\\.|Selector|ChannelEndPoint|HTTP2(Session|Stream)).*"
+                + "|tools\\.jackson\\..*(\\.(sym|io|impl)\\.|Bootstrapper).*"));
+  }
+
+  /// Returns the sorted names of the top-level classes that have, or whose nested classes have, a
+  /// `related` class whose name matches `pattern`.
+  private static String classesWith(
+      Function<JavaClass, Stream<JavaClass>> related, String pattern) {
+    Pattern names = Pattern.compile(pattern);
+    return classes.stream()
+        .filter(
+            type -> related.apply(type).map(JavaClass::getName).anyMatch(names.asMatchPredicate()))
+        .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+        .distinct()
+        .sorted()
+        .collect(Collectors.joining(" "));
   }
 
   /// Classes loaded from the start-up cache of a release package have no code source; see
