@@ -178,8 +178,8 @@ final class SchemaSteps {
       """;
 
   /// Schema version 3, from release 1.2. See `Message`, `Account`, `AccountLimit` and
-  /// `ChatState.addUnseen` for the columns. Unreleased builds of 1.2 wrote schema versions up to 5,
-  /// which are rejected as unknown.
+  /// `ChatState.addUnseen` for the columns. Unreleased builds of 1.2 are not supported: their
+  /// schema versions 4 and 5 are rejected as unknown, and a different version 3 is quarantined.
   private static final Migration MAIN_3 =
       new Migration(
           Command.VERSION_1_2,
