@@ -529,7 +529,7 @@ public final class SqliteChatState implements ChatState {
     main.query("INSERT OR IGNORE INTO message_flag(account, flag, message) VALUES (?, ?, ?)")
         .with(account, MessageRows.codeOf(flag), message)
         .update();
-    removeOldestFlagIfFull(account, flag, message);
+    oldestFlagIfFull(account, flag, message).ifPresent(old -> removeFlag(account, flag, old));
   }
 
   @Override
@@ -544,36 +544,34 @@ public final class SqliteChatState implements ChatState {
             "INSERT INTO message_flag(account, flag, message, thread, named) VALUES (?, ?, ?, ?, ?)")
         .with(account, code, message, thread, isNamed ? 1 : 0)
         .update();
-    if (count("SELECT count(*) FROM message_flag WHERE account = ? AND flag = ?", account, code)
-        <= flag.messagesMax()) {
-      return;
-    }
-    main.query(
+    oldestFlagIfFull(account, flag, message)
+        .map(oldest -> flagOfBusiestThread(account, code).orElse(oldest))
+        .ifPresent(evicted -> removeFlag(account, flag, evicted));
+  }
+
+  private Optional<Long> flagOfBusiestThread(long account, int code) {
+    return main.query(
             """
             SELECT iif(size = 2, oldest, (SELECT min(message) FROM message_flag
                 WHERE account = ?1 AND flag = ?2 AND message > oldest
                   AND thread = busiest.thread AND named = busiest.named))
               FROM (SELECT thread, named, count(*) AS size, min(message) AS oldest FROM message_flag
-                WHERE account = ?1 AND flag = ?2 AND thread <> 0 GROUP BY thread, named
+                WHERE account = ?1 AND flag = ?2 AND thread <> 0 GROUP BY named, thread
                 HAVING size > 1 ORDER BY named, size DESC, thread LIMIT 1) AS busiest
             """)
         .with(account, code)
-        .first(row -> row.getLong(1))
-        .ifPresentOrElse(
-            reply -> removeFlag(account, flag, reply),
-            () -> removeOldestFlagIfFull(account, flag, message));
+        .first(row -> row.getLong(1));
   }
 
-  /// Enforces `MessageFlag.messagesMax` after `message` has got the flag.
-  private void removeOldestFlagIfFull(long account, MessageFlag flag, long message) {
-    main.query(
+  /// Returns the oldest other message with the flag, if `message` has exceeded `messagesMax`.
+  private Optional<Long> oldestFlagIfFull(long account, MessageFlag flag, long message) {
+    return main.query(
             """
-            DELETE FROM message_flag WHERE account = ?1 AND flag = ?2 AND message = (
-              SELECT message FROM message_flag WHERE account = ?1 AND flag = ?2 AND message <> ?3
-                ORDER BY message DESC LIMIT 1 OFFSET ?4)
+            SELECT message FROM message_flag WHERE account = ? AND flag = ? AND message <> ?
+              ORDER BY message DESC LIMIT 1 OFFSET ?
             """)
         .with(account, MessageRows.codeOf(flag), message, flag.messagesMax() - 1)
-        .update();
+        .first(row -> row.getLong(1));
   }
 
   @Override

@@ -208,6 +208,7 @@ final class SchemaSteps {
           CREATE INDEX invitation_event ON room_event(room, account, id, by)
             WHERE change = 'INVITED';
           CREATE INDEX kick_event ON room_event(account, room, id) WHERE change = 'KICKED';
+          CREATE INDEX flag_by_thread ON message_flag(account, flag, named, thread) WHERE thread <> 0;
           """);
 
   private static final String SEARCH_1 =
