@@ -84,7 +84,7 @@ function Servers({ model, now, view, terms, actions }) {
       <div class="rows">
         <table role="table">
           <thead role="rowgroup">
-            <tr role="row"><th scope="col" role="columnheader">Server</th><th scope="col" role="columnheader">Role</th><th scope="col" role="columnheader">Term</th><th scope="col" role="columnheader">Since</th><th scope="col" role="columnheader">Copy</th>
+            <tr role="row"><th scope="col" role="columnheader">Server</th><th scope="col" role="columnheader">Role</th><th scope="col" role="columnheader">Term</th><th scope="col" role="columnheader">Since</th><th scope="col" role="columnheader">Lag</th>
               <th scope="col" role="columnheader">Clients</th><th scope="col" role="columnheader">Disk</th><th scope="col" role="columnheader">Version</th>${actions && html`<th scope="col" role="columnheader">Try it</th>`}</tr>
           </thead>
           <tbody role="rowgroup">
@@ -111,7 +111,7 @@ function Server({ row, hasPrimary, model, now, terms, actions }) {
       <td role="cell" data-label="Role"><span class="role">${ROLE_WORDS[role]}</span>${!row.voter && ' (learner)'}${isUp && row.why && html`<small>${row.why}</small>`}</td>
       <td role="cell" data-label="Term">${isUp ? termText(own.term) : '–'}</td>
       <td role="cell" data-label="Since">${isUp && since ? formatDuration(now - since) : '–'}</td>
-      <td role="cell" data-label="Copy">${isUp && hasPrimary ? lag({ ...own, up: true }) : '–'}</td>
+      <td role="cell" data-label="Lag">${isUp && hasPrimary ? lag({ ...own, up: true }) : '–'}</td>
       <td role="cell" data-label="Clients">${isUp ? own.clients : '–'}</td>
       <td role="cell" data-label="Disk">${own.disk_used === undefined ? '–' : html`${bytes(own.disk_used)} <small>${bytes(own.disk_free)} free</small>`}</td>
       <td role="cell" data-label="Version">${own.version || '–'}</td>
