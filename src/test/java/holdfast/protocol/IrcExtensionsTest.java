@@ -175,7 +175,12 @@ class IrcExtensionsTest {
     try (RawClient sender = servers.as(bob, 1);
         RawClient web = servers.as(alice, 1)) {
       for (int i = 0; i < unread; i++) {
-        sender.ok("SEND", "{'to':'@%s','text':'news'}".formatted(alice.name()));
+        var sent = sender.ok("SEND", "{'to':'@%s','text':'news'}".formatted(alice.name()));
+        if (command.startsWith("CHATHISTORY")) {
+          // A page never ends between two messages with the same timestamp.
+          Instant later = Instant.ofEpochMilli(sent.required("time").asLong()).plusMillis(5);
+          await().until(() -> Instant.now().isAfter(later));
+        }
       }
       try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), capabilities + " echo-message")) {
         client.send(command.replace("NAME", bob.name()), "PRIVMSG " + bob.name() + " :agreed");
