@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     description = "Check whether server N can serve clients.",
     footer = {
       "",
-      "A server is healthy if it responds, knows the primary and is at most 10 s behind, and the cluster commits writes. Restart it only "
+      "A server is healthy if it responds, knows the primary, is at most 10 s behind and does not send its clients elsewhere, and the cluster commits writes. Restart it only "
           + "if --live fails: a restart does not help a server that is starting or waiting for a majority.",
       "Exit status: 0 healthy, 1 unhealthy.",
       "Examples: health 2        health 2 --live",

@@ -73,13 +73,13 @@ final class OpenCommand extends ConfiguredCommand {
         return status;
       }
     }
-    boolean responses =
+    boolean responds =
         Poll.until(
                 READY_TIMEOUT,
                 () ->
                     Optional.of(true).filter(_ -> probeWebPort(config, here.getFirst()).isEmpty()))
             .isPresent();
-    if (!responses) {
+    if (!responds) {
       printLine(
           "%s does not answer: %s"
               .formatted(address, probeWebPort(config, here.getFirst()).orElse("slow")));
