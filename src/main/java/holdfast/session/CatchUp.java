@@ -9,6 +9,7 @@ import holdfast.quota.Quota;
 import holdfast.storage.Reads;
 import holdfast.storage.RejectedReadException;
 import holdfast.storage.chat.MissedEvents;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,7 @@ final class CatchUp {
   /// for the client.
   private static final long QUEUED_BYTES_MAX = 64 << 10;
 
-  /// Delay before the next attempt when the read pool is busy.
+  /// Delay before the next attempt when the read pool is busy, or the database lags.
   private static final long BUSY_RETRY_MS = 50;
 
   private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
@@ -107,6 +108,10 @@ final class CatchUp {
         }
       }
       if (!more) {
+        if (position.equals(from)) {
+          // The database has nothing newer, so the replica thread may send the client back here.
+          TimeUnit.MILLISECONDS.sleep(BUSY_RETRY_MS);
+        }
         listener.caughtUp(connection, epoch, position);
       }
     } catch (InterruptedException e) {
@@ -142,8 +147,11 @@ final class CatchUp {
           // The position `after` may refer to a command that is applied but not yet committed to
           // SQLite. Wait for the SQL commit, so that the read sees that command.
           reads.awaitAnnounced();
-          return reads.missed(
-              login.account(), after.id(), after.part(), reads.appliedId(), PAGE_EVENTS);
+          long appliedId = reads.appliedId();
+          // A full disk may have rolled the database back. The later events are then in memory.
+          return after.id() > appliedId
+              ? new MissedEvents.Page(List.of(), after.id(), after.part(), /* more= */ false)
+              : reads.missed(login.account(), after.id(), after.part(), appliedId, PAGE_EVENTS);
         });
   }
 

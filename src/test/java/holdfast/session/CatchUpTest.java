@@ -307,6 +307,15 @@ final class CatchUpTest {
     assertClosedWith("SLOW_CONSUMER");
   }
 
+  /// The client got events from memory, which a full disk has rolled back in the database.
+  @Test
+  void connectionThatIsAheadOfTheDatabaseContinuesFromMemory() throws Exception {
+    cursor = new EventCursor.Position(endOfLog().id() + 1, 0);
+    resume(channel);
+    assertEquals(cursor, outcome());
+    assertEquals(List.of(), channel.texts);
+  }
+
   @Test
   void failedReadClosesTheConnection() throws Exception {
     fixture.store.main.query("ALTER TABLE message RENAME TO unreadable").update();
