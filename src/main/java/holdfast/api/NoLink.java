@@ -46,6 +46,11 @@ public record NoLink(
         : text.startsWith("runs") ? Cause.MISCONFIGURED.name() : "";
   }
 
+  /// Returns whether the server shows no sign of running.
+  public boolean meansDown() {
+    return is(Cause.DOWN) || is(Cause.UNREACHABLE) || is(Cause.REJECTED);
+  }
+
   /// Returns whether the link is missing because of `cause`.
   public boolean is(Cause cause) {
     return code.equals(cause.name());

@@ -200,7 +200,7 @@ final class StatusTable {
     boolean runs =
         status.of(server.member()).isPresent()
             || cause(server, causes).filter(UnreachableServers.Cause::runs).isPresent()
-            || server.why().filter(why -> !why.is(NoLink.Cause.DOWN)).isPresent();
+            || server.why().filter(why -> !why.meansDown()).isPresent();
     return downRow(
         server.serverId(),
         server.host(),

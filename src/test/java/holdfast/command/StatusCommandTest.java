@@ -30,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
 /// Tests the `status` command against fake servers.
@@ -452,6 +454,27 @@ final class StatusCommandTest {
     assertEquals(NoLink.DOWN, new NoLink("is down: start it", ""));
     String text = statusWithProcess(new NoLink("runs at 10.0.0.9, but does not answer", ""));
     assertTrue(text.endsWith("\nserver 2 runs at 10.0.0.9, but does not answer\n"), text);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOWN", "UNREACHABLE", "REJECTED"})
+  void serverThatShowsNoSignOfRunningIsDown(NoLink.Cause cause) throws IOException {
+    listeners.get(1).close();
+    NoLink why = new NoLink(cause, "has a reason");
+    serve(
+        1,
+        TestPayloads.status(
+            List.of(row(1, "PRIMARY", true), row(2, "BACKUP", false, Optional.of(why))),
+            Optional.of("1"),
+            7,
+            2,
+            0,
+            false,
+            Optional.empty(),
+            Optional.empty()));
+    assertEquals(0, status());
+    String text = out.toString().replaceAll(" +", " ");
+    assertTrue(text.contains(" DOWN - - - - -\n"), text);
   }
 
   @Test
