@@ -440,7 +440,7 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
-        "Create and print an invite code with which new users can sign up.",
+        "Create and print an invite code with which new users can sign up, unless registration is closed.",
         "The code is shown only once: --list shows only the IDs of codes."
       })
   int invite(

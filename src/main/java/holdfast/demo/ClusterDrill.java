@@ -160,7 +160,7 @@ public final class ClusterDrill implements AutoCloseable {
         "some servers did not start or catch up within "
             + START_TIMEOUT.toSeconds()
             + " s"
-            + (missing.isEmpty() ? "" : "; no answer from " + missing));
+            + (missing.isEmpty() ? "" : "; no response from " + missing));
   }
 
   private boolean areUp(ClusterStatus.Response primary, long index) {

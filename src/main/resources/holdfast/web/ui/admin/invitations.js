@@ -14,7 +14,7 @@ const REGISTRATIONS = {
   guests: ['Everybody, and guests', 'Guests enter without a password, and their accounts are deleted when they leave.'],
   open: ['Everybody', 'Anybody who can reach this page.'],
   invite: ['Invited people', 'They need a link from an administrator or from the owner of a room.'],
-  closed: ['Nobody', 'Administrators create accounts under People.'],
+  closed: ['Nobody', 'Administrators create accounts under People. Invitation links do not allow signing up.'],
 };
 
 export const Invitations = () => html`<${Links} /><${Registration} />`;
