@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.EventCursor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -192,6 +193,24 @@ class IrcExtensionsTest {
               .path("preferences")
               .path("unread.@" + bob.name())
               .asString(""));
+    }
+  }
+
+  @Test
+  void deviceWithACursorFromBeforeARestoreGetsItsUnreadMessages() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    try (RawClient sender = servers.as(servers.newUser("bob"), 1);
+        RawClient web = servers.as(alice, 1)) {
+      String foreign = EventCursor.text("0badc0de", 1, 0);
+      web.ok("SET_PREFERENCE", "{'name':'irc.irc','value':'%s'}".formatted(foreign));
+      for (int i = 1; i <= 51; i++) {
+        sender.ok("SEND", "{'to':'@%s','text':'news %d.'}".formatted(alice.name(), i));
+      }
+      try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "batch")) {
+        client.until("50 of 51 unread");
+        client.until("news 2.");
+        client.until("news 51.");
+      }
     }
   }
 

@@ -409,13 +409,9 @@ final class SignIn {
     client.setNick(own.username());
     client.markRegistered();
     ServerQueries.greet(reply);
+    boolean tracksOwnCursor = client.has(Capability.CHATHISTORY);
     Optional<String> storedCursor =
-        DeviceCursor.of(
-            reply
-                .request(
-                    new ClientRequest.Preferences(RequestHeader.PLAIN), OkPayload.Preferences.class)
-                .preferences(),
-            own.device());
+        tracksOwnCursor ? Optional.empty() : storedCursor(reply, own.device());
     List<OkPayload.Conversation> conversations = new ArrayList<>();
     History.conversations(reply, conversations::add);
     conversations.forEach(row -> client.markers().learn(row.conversation(), row.readSeq()));
@@ -430,8 +426,7 @@ final class SignIn {
       reply.line(EventLines.of(client).join(client.nick(), own.guest(), room));
       new RoomCommands(reply).topicAndNames(room);
     }
-    boolean tracksOwnCursor = client.has(Capability.CHATHISTORY);
-    if (tracksOwnCursor || storedCursor.isEmpty()) {
+    if (storedCursor.isEmpty()) {
       conversations.forEach(client.markers()::expect);
     }
     if (!tracksOwnCursor && storedCursor.isEmpty()) {
@@ -440,7 +435,7 @@ final class SignIn {
     }
     // Log in a second time, because only a LOGIN can restart the event stream at a chosen cursor.
     // The client gets no duplicates, because `EventStream` has delivered no events to it yet.
-    String cursor = tracksOwnCursor ? own.cursor() : storedCursor.orElse(own.cursor());
+    String cursor = storedCursor.orElse(own.cursor());
     reply.request(
         new ClientRequest.Login(
             RequestHeader.PLAIN,
@@ -454,8 +449,23 @@ final class SignIn {
         });
   }
 
-  /// Sends the newest unread messages of a conversation to a device that has never connected
-  /// before.
+  /// Returns the cursor at which a device resumes. It has none if it has never connected, or if its
+  /// cursor is from a lost timeline, or from before a restore.
+  private static Optional<String> storedCursor(Reply reply, String device)
+      throws RejectedException {
+    ClientRequest preferences = new ClientRequest.Preferences(RequestHeader.PLAIN);
+    Optional<String> cursor =
+        DeviceCursor.of(
+            reply.request(preferences, OkPayload.Preferences.class).preferences(), device);
+    if (cursor.isEmpty()) {
+      return cursor;
+    }
+    // `EventStream` is not open yet, so it drops the event that SYNC pushes.
+    ClientRequest sync = new ClientRequest.Sync(RequestHeader.PLAIN, cursor.get(), 1);
+    return reply.request(sync, OkPayload.Synced.class).reset() ? Optional.empty() : cursor;
+  }
+
+  /// Sends the newest unread messages of a conversation to a device that has no cursor.
   private void unread(Reply reply, OkPayload.Conversation row) {
     int count = (int) Math.min(row.unread(), UNREAD_MAX);
     ClientRequest newest =
@@ -467,6 +477,12 @@ final class SignIn {
             .map(OkPayload.History::messages)
             .orElse(List.of());
     client.markers().onSent(row.conversation(), page);
+    if (row.unread() > count) {
+      String notice =
+          "Only the newest %d of %d unread messages in %s follow. The web client shows the others."
+              .formatted(count, row.unread(), row.conversation());
+      reply.line(new ServerLine(client.server(), "NOTICE", client.nick(), notice));
+    }
     page.stream()
         .filter(message -> !message.deleted())
         .flatMap(message -> EventLines.of(client).message(row.conversation(), message).stream())
