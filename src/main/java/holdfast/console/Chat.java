@@ -763,15 +763,19 @@ final class Chat {
     if (shown.isEmpty()) {
       out.info("No %smessages in %s.".formatted(older ? "earlier " : "", name));
     } else if (page.more()) {
-      long hidden = opened && readBefore > 0 ? from.messages.firstKey() - readBefore - 1 : 0;
-      out.info(
-          "/more shows earlier messages" + (hidden > 0 ? ", " + hidden + " of them unread." : "."));
+      out.info("/more shows earlier messages.");
     }
     for (HistoryMessage message : shown) {
       if (opened && message.seq() == readBefore + 1 && readBefore > 0 && from.unread() > 0) {
         out.info("-- new since you left --");
       }
       print(name, message, name, true);
+    }
+    // This comes last, because the start of a full page has scrolled off the screen.
+    long hidden =
+        opened && page.more() && !shown.isEmpty() ? from.messages.firstKey() - readBefore - 1 : 0;
+    if (hidden > 0) {
+      out.info("Not shown: " + TextTable.count(hidden, "earlier unread message") + ". Type /more.");
     }
     refresh();
   }
@@ -935,6 +939,17 @@ final class Chat {
     outbox.restore(saved.unsent());
     if (isTerminal() && !opened.isEmpty()) {
       enter(opened);
+    }
+    if (isTerminal()) {
+      // A mention stays unread until it is seen, even if its conversation has been read.
+      askQuietly(
+          new ClientRequest.Mentions(PLAIN, true, Optional.empty(), 1),
+          OkPayload.Mentions.class,
+          page -> {
+            if (page.unread() > 0) {
+              out.info(TextTable.count(page.unread(), "unread message") + " for you: /mentions");
+            }
+          });
     }
   }
 

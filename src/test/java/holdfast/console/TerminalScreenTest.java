@@ -215,6 +215,18 @@ class TerminalScreenTest {
   }
 
   @Test
+  void openingAConversationSaysHowManyUnreadMessagesAreNotShown() throws Exception {
+    type("/query bob\r");
+    shown.await("-- @bob --");
+    for (int i = 1; i <= 131; i++) {
+      world.add("#plans", "carol", "plan " + i, Optional.empty());
+    }
+    shown.await("#plans 131");
+    type("/room #plans\r");
+    shown.await("31 earlier unread messages");
+  }
+
+  @Test
   void directMessagesAndMentionsElsewhereAreShownWithTheirSender() throws Exception {
     type("/query bob\r");
     shown.await("-- @bob --");
