@@ -185,7 +185,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
             name="send" size=${18} /></button>
         </div>
       </div>
-      ${canBroadcast && html`<label class="switch broadcast"><input type="checkbox" checked=${isBroadcast}
+      ${root && isRoom(name) && html`<label class="switch broadcast"><input type="checkbox" checked=${isBroadcast} disabled=${!canBroadcast}
         onChange=${event => setBroadcast(event.target.checked)} />Also send to the room</label>`}
       ${length > 0 && html`<p class="length ${length > LENGTH_MAX ? 'bad' : ''}" aria-live="polite">
         ${length > LENGTH_MAX ? `${length - LENGTH_MAX} characters too many` : `${LENGTH_MAX - length} characters left`}

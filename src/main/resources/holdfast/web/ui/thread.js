@@ -71,7 +71,7 @@ export function ThreadPanel({ open, address, ignored }) {
         <${Log} key=${isReady} open=${shown} root=${root} address=${target} peerReadSeq=${0} ignored=${ignored} editing=${editing}
           actions=${actions} />`}
       <div class="phone-only"><${ConnectionStatus} /></div>
-      <${Composer} id=${REPLY_BOX} name=${name} root=${root} canBroadcast=${isRoom(name) && thread?.canBroadcast}
+      <${Composer} id=${REPLY_BOX} name=${name} root=${root} canBroadcast=${thread?.canBroadcast}
         typing=${[]} replyTo=${replyTo} endReply=${endReply} editLast=${editLast} />
     </aside>`;
 }
