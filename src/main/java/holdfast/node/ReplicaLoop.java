@@ -348,6 +348,8 @@ public final class ReplicaLoop {
     if (entry.index() > announcedIndex) {
       driver.onApplied(entry);
       announcedIndex = entry.index();
+    } else if (entry.index() == announcedIndex) {
+      clients.onReapplied();
     }
     clients.setVisible(entry.id());
   }

@@ -164,6 +164,14 @@ final class EventPublisher {
     return true;
   }
 
+  /// Replaces the room subscriptions with the memberships in the current state.
+  void resubscribe() {
+    for (OnlineAccount account : byAccount.values()) {
+      subscribers.unsubscribe(account);
+      subscribers.subscribe(account, state.roomsOf(account.id()));
+    }
+  }
+
   private void onLiveChanged(OnlineAccount account) {
     if (account.live().size() > OWN_CONNECTIONS) {
       crowded.add(account);

@@ -15,6 +15,10 @@ public interface LocalClients {
   /// Called once for each applied command, in log order.
   void onApplied(AppliedEntry entry);
 
+  /// Called when all commands that a full disk rolled back have been applied again. Clients that
+  /// have signed in meanwhile were checked against the state without those commands.
+  void onReapplied();
+
   /// Records that frames queued from now on may reveal the effects of all commands up to `id`.
   void setVisible(long id);
 

@@ -8,7 +8,6 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
-import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.SsoPolicy;
 import holdfast.chat.model.Webhook;
@@ -56,6 +55,8 @@ public final class SessionRegistry implements LocalClients {
 
   /// The `Quota.usage` above which an account's connections may be waiting for it.
   private static final double THROTTLED_USAGE_MIN = 0.9;
+
+  private static final String SESSION_ENDED = "this session was ended; sign in with your password";
 
   private final ServerId self;
   private final ChatState state;
@@ -162,19 +163,12 @@ public final class SessionRegistry implements LocalClients {
   /// its account is suspended.
   public boolean logIn(
       LocalClient client, Login login, EventCursor.Position position, Runnable ok) {
-    Optional<Account> account = state.account(login.account());
-    if (account.isEmpty()
-        || account.get().generation() != login.generation()
-        || state.ssoPolicy().suspends(account.get())) {
-      return false;
-    }
-    Optional<LoginSession> session = state.loginSession(login.account(), login.session());
-    if (session.map(LoginSession::ended).orElse(false)) {
+    if (!isValid(login)) {
       return false;
     }
     endLogin(client);
     client.logIn(login, position);
-    if (session.isEmpty()) {
+    if (state.loginSession(login.account(), login.session()).isEmpty()) {
       sessionSeen(client, login);
     }
     if (publisher.attach(client, login)) {
@@ -185,6 +179,15 @@ public final class SessionRegistry implements LocalClients {
     ok.run();
     advance(client);
     return true;
+  }
+
+  private boolean isValid(Login login) {
+    return state
+            .account(login.account())
+            .filter(account -> account.generation() == login.generation())
+            .filter(account -> !state.ssoPolicy().suspends(account))
+            .isPresent()
+        && !state.isLoginSessionEnded(login.account(), login.session());
   }
 
   /// Logs a connection out, if it is logged in. It stays open as an unauthenticated connection.
@@ -295,6 +298,12 @@ public final class SessionRegistry implements LocalClients {
     quotas.onApplied(payer, entry.nanos() + now - startNanos, now);
   }
 
+  @Override
+  public void onReapplied() {
+    endLogins(publisher.loggedIn(), SESSION_ENDED);
+    publisher.resubscribe();
+  }
+
   private void announce(AppliedEntry entry, long payer) {
     publisher.deliver(entry.applied().events());
     for (ChatEvent event : entry.applied().events()) {
@@ -315,7 +324,7 @@ public final class SessionRegistry implements LocalClients {
         case Command.EndSession end -> onSessionEnded(end.request().account());
         case Command.EndAccountSession end -> onSessionEnded(end.account());
         case Command.UseTicket use -> onSessionEnded(use.request().account());
-        case Command.SsoPolicyWrite _ -> endSuspendedLogins();
+        case Command.SsoPolicyWrite _ -> endLogins(publisher.loggedIn(), SsoPolicy.SUSPENDED);
         case Command.SetProfile set -> notifier.changedProfile(set.request().account());
         case Command.MarkSeen mark ->
             publisher.pushSeen(mark.request().account(), mark.conversation());
@@ -376,24 +385,15 @@ public final class SessionRegistry implements LocalClients {
   }
 
   private void onSessionEnded(long account) {
-    for (LocalClient client : publisher.connectionsOf(account)) {
-      long session = client.login().orElseThrow().session();
-      if (state.isLoginSessionEnded(account, session)) {
-        logOut(client);
-        client
-            .connection()
-            .pushError(
-                ErrorCode.NOT_LOGGED_IN, "this session was ended; sign in with your password");
-      }
-    }
+    endLogins(publisher.connectionsOf(account), SESSION_ENDED);
   }
 
-  private void endSuspendedLogins() {
-    SsoPolicy policy = state.ssoPolicy();
-    for (LocalClient client : publisher.loggedIn()) {
-      if (policy.suspends(state.account(client.login().orElseThrow().account()).orElseThrow())) {
+  /// Logs out those of `clients` whose login is no longer valid.
+  private void endLogins(Collection<LocalClient> clients, String reason) {
+    for (LocalClient client : clients) {
+      if (!isValid(client.login().orElseThrow())) {
         logOut(client);
-        client.connection().pushError(ErrorCode.NOT_LOGGED_IN, SsoPolicy.SUSPENDED);
+        client.connection().pushError(ErrorCode.NOT_LOGGED_IN, reason);
       }
     }
   }

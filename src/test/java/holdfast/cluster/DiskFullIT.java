@@ -101,6 +101,11 @@ final class DiskFullIT {
   }
 
   @Test
+  void signInsDuringARollbackObeyTheWritesThatWereRolledBack() throws Exception {
+    onDisks(1, LARGER, DiskFullIT::assertSignInsAreCheckedAgain);
+  }
+
+  @Test
   void dailyBackupIsSkippedWithAWarningUntilThereIsSpaceAndTheOldBackupIsKept() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1)) {
       Path backups = Files.createDirectories(servers.workDirectory().resolve("backups"));
@@ -258,6 +263,72 @@ final class DiskFullIT {
           number.get() - 1, page.path("messages").path(0).path("seq").asInt(), page::toString);
       other.ok("CREATE_ROOM", "{'room':'#later'}");
     }
+  }
+
+  /// A ban, a join and a sign-out fit into the preallocated log, but usually not into the database.
+  private static void assertSignInsAreCheckedAgain(ServerProcesses servers) throws Exception {
+    servers.startAll();
+    int port = servers.clientPort(servers.awaitPrimary());
+    Path ballast = servers.directory(1).resolve("ballast");
+    String room = "{'room':'%s'}".formatted(ROOM);
+    String ban = "{'room':'%s','username':'eve'}".formatted(ROOM);
+    String stolen;
+    try (RawClient alice = register(port, "alice");
+        RawClient bob = register(port, "bob");
+        RawClient carol = register(port, "carol");
+        RawClient eve = register(port, "eve")) {
+      alice.ok("CREATE_ROOM", room);
+      eve.ok("JOIN_ROOM", room);
+      stolen = "{'token':%s}".formatted(bob.ok("LOGIN", credentials("bob")).path("token"));
+      // A read commits the database's transaction.
+      alice.ok("PREFERENCES", "{}");
+      fill(ballast);
+      alice.send("BAN", ban);
+      carol.send("JOIN_ROOM", room);
+      bob.send("LOGOUT", "{'all':true}");
+      AtomicInteger number = new AtomicInteger(1);
+      try (RawClient writer = signIn(port, "alice")) {
+        ServerProcesses.await("DISK_FULL", () -> next(writer, number).equals("DISK_FULL"));
+      }
+    }
+    try (RawClient alice = signIn(port, "alice");
+        RawClient carol = signIn(port, "carol");
+        RawClient eve = signIn(port, "eve");
+        RawClient thief = RawClient.connect(port);
+        RawClient lateThief = RawClient.connect(port)) {
+      thief.ask("LOGIN", stolen);
+      Files.delete(ballast);
+      String message = "{'to':'%s','text':'later'}".formatted(ROOM);
+      ServerProcesses.await("writes succeed again", () -> isOk(alice.ask("SEND", message)));
+      assertEquals(isOk(lateThief.ask("LOGIN", stolen)), isOk(thief.ask("PREFERENCES", "{}")));
+      for (RawClient user : List.of(carol, eve)) {
+        boolean isMember = isOk(user.ask("HISTORY", "{'conversation':'%s'}".formatted(ROOM)));
+        alice.ok("SEND", "{'to':'%s','text':'last'}".formatted(user == eve ? "@eve" : "@carol"));
+        JsonNode event = user.push();
+        while (!event.path("type").asString().equals("MESSAGE")) {
+          event = user.push();
+        }
+        assertEquals(isMember ? "later" : "last", event.at("/payload/text").asString());
+      }
+    }
+  }
+
+  private static RawClient register(int port, String name) throws Exception {
+    try (RawClient client = RawClient.connect(port)) {
+      client.ok("REGISTER", credentials(name));
+    }
+    return signIn(port, name);
+  }
+
+  /// Signs in. A LOGIN that overlaps a rollback gets BEHIND, and is retried.
+  private static RawClient signIn(int port, String name) throws Exception {
+    RawClient client = RawClient.connect(port);
+    ServerProcesses.await("the sign-in", () -> isOk(client.ask("LOGIN", credentials(name))));
+    return client;
+  }
+
+  private static boolean isOk(JsonNode reply) {
+    return reply.path("type").asString().equals("OK");
   }
 
   /// Sends the next message and returns OK, DISK_FULL or TIMEOUT. The write that fills the disk

@@ -348,6 +348,9 @@ final class ServerProcess implements Peers, LocalClients, Host {
   }
 
   @Override
+  public void onReapplied() {}
+
+  @Override
   public void setVisible(long id) {}
 
   @Override
