@@ -176,6 +176,10 @@ final class Elections {
       timer.advance(listened);
       timer.restart(); // keep a full timeout until elections are allowed again
       campaignBlocked = !tick.mayCampaign();
+      if (campaignBlocked && state instanceof Backup backup && timer.now() >= backup.aliveUntil()) {
+        // The timer never expires here, so nothing else would end the belief in a silent primary.
+        becomeBackup(hardState.term(), Backup.WITHOUT_PRIMARY);
+      }
       return;
     }
     if (campaignBlocked) {

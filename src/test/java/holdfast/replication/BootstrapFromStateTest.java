@@ -127,6 +127,21 @@ final class BootstrapFromStateTest {
   }
 
   @Test
+  void anEmptyServerThatMayNotCampaignForgetsASilentPrimary() {
+    Replica empty = replica(2, LogPosition.NONE);
+    step(
+        empty,
+        new Event.Received(id(1), new PeerMessage.Replicate(FIRST_TERM + 1, STATE, List.of(), 0)));
+    step(empty, new Event.Tick(1, 1, false));
+    assertEquals(Optional.of(id(1)), empty.primary());
+    for (int i = 0; i < TestServer.SETTINGS.electionTicksMax(); i++) {
+      step(empty, new Event.Tick(1, 1, false));
+    }
+    assertEquals(Optional.empty(), empty.primary());
+    assertEquals(Role.BACKUP, empty.role());
+  }
+
+  @Test
   void aServerWithTheStateRejectsEmptyCandidates() {
     Replica replica = replica(1, STATE);
     for (int i = 0; i < TestServer.SETTINGS.electionTicksMin(); i++) {
