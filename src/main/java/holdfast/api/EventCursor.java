@@ -49,11 +49,16 @@ public final class EventCursor {
         .orElse(new Position(0, 0));
   }
 
+  /// Returns whether `text` has the syntax of a cursor.
+  public static boolean isValid(String text) {
+    return read(text).isPresent();
+  }
+
   /// Checks the syntax of a cursor.
   ///
   /// @throws InvalidRequestException if it is malformed
   public static void check(String text) {
-    if (read(text).isEmpty()) {
+    if (!isValid(text)) {
       throw new InvalidRequestException("`cursor` is invalid: use a cursor that a server returned");
     }
   }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.EventCursor;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /// Tests the IRCv3 extensions, such as labels, history, read markers and reactions.
@@ -196,13 +198,18 @@ class IrcExtensionsTest {
     }
   }
 
-  @Test
-  void deviceWithACursorFromBeforeARestoreGetsItsUnreadMessages() throws Exception {
+  /// A cursor from before a restore, and a token that version 1.1 took for a cursor.
+  static List<String> unusableCursors() {
+    return List.of(EventCursor.text("0badc0de", 1, 0), "alive");
+  }
+
+  @ParameterizedTest
+  @MethodSource("unusableCursors")
+  void deviceWithAnUnusableCursorGetsUnreadAndNewMessages(String cursor) throws Exception {
     TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient sender = servers.as(servers.newUser("bob"), 1);
         RawClient web = servers.as(alice, 1)) {
-      String foreign = EventCursor.text("0badc0de", 1, 0);
-      web.ok("SET_PREFERENCE", "{'name':'irc.irc','value':'%s'}".formatted(foreign));
+      web.ok("SET_PREFERENCE", "{'name':'irc.irc','value':'%s'}".formatted(cursor));
       for (int i = 1; i <= 51; i++) {
         sender.ok("SEND", "{'to':'@%s','text':'news %d.'}".formatted(alice.name(), i));
       }
@@ -210,7 +217,29 @@ class IrcExtensionsTest {
         client.until("50 of 51 unread");
         client.until("news 2.");
         client.until("news 51.");
+        sender.ok("SEND", "{'to':'@%s','text':'news 52.'}".formatted(alice.name()));
+        client.until("news 52.");
       }
+    }
+  }
+
+  @Test
+  void pongWithAnotherTokenIsNotStoredAsTheCursor() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    try (RawClient web = servers.as(alice, 1);
+        IrcSocket client = IrcSocket.signIn(irc, alice.name(), "batch")) {
+      String ping = client.cursorPing();
+      client.send("PONG alive");
+      client.all();
+      // A preference is stored at once, unless one was stored in the last two seconds.
+      await()
+          .during(Duration.ofMillis(300))
+          .until(() -> web.ok("PREFERENCES", "{}").path("preferences").isEmpty());
+      client.send("PONG " + ping);
+      await()
+          .until(
+              () -> web.ok("PREFERENCES", "{}").path("preferences").path("irc.irc").asString(""),
+              ping::equals);
     }
   }
 

@@ -108,11 +108,16 @@ public final class IrcSocket implements AutoCloseable {
 
   /// Waits for the PING that follows a message, and answers it to confirm receipt.
   void confirm() throws IOException {
+    send("PONG " + cursorPing());
+  }
+
+  /// Waits for a PING that carries a cursor, and returns the cursor.
+  String cursorPing() throws IOException {
     String line;
     do {
       line = in.readLine();
     } while (line != null && !line.startsWith("PING :c"));
-    send("PONG " + String.valueOf(line).substring("PING ".length()));
+    return String.valueOf(line).substring("PING :".length());
   }
 
   /// Reads until the server closes the connection. Returns the number of lines.

@@ -43,9 +43,10 @@ final class DeviceCursor {
     this.client = client;
   }
 
-  /// Returns the stored cursor of a device.
+  /// Returns the stored cursor of a device. Any client of the account can write the preference, so
+  /// a value that is not a cursor counts as none.
   static Optional<String> of(Map<String, String> preferences, String device) {
-    return Optional.ofNullable(preferences.get(PREFERENCE + device));
+    return Optional.ofNullable(preferences.get(PREFERENCE + device)).filter(EventCursor::isValid);
   }
 
   /// Records that all events up to `cursor` have been written to the connection. Returns the PING
@@ -81,11 +82,13 @@ final class DeviceCursor {
     return written.equals(pinged) ? Optional.empty() : Optional.of(ping());
   }
 
-  /// Records the cursor that the client has confirmed with PONG.
+  /// Records the cursor that the client has confirmed with PONG. Ignores other tokens, such as that
+  /// of a keepalive PING.
   synchronized void onPong(String cursor) {
     boolean isNewer =
         !pinged.isEmpty()
-            && (cursor.equals(pinged) || !EventCursor.isAfter(cursor, pinged))
+            && EventCursor.isValid(cursor)
+            && !EventCursor.isAfter(cursor, pinged)
             && (confirmed.isEmpty() || EventCursor.isAfter(cursor, confirmed));
     if (!isNewer) {
       return;
