@@ -456,11 +456,9 @@ final class StatusCommandTest {
     assertTrue(text.endsWith("\nserver 2 runs at 10.0.0.9, but does not answer\n"), text);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"DOWN", "UNREACHABLE", "REJECTED"})
-  void serverThatShowsNoSignOfRunningIsDown(NoLink.Cause cause) throws IOException {
+  /// Returns the status, with single spaces, while the primary has no link to server 2.
+  private String statusWithoutLink(NoLink why) throws IOException {
     listeners.get(1).close();
-    NoLink why = new NoLink(cause, "has a reason");
     serve(
         1,
         TestPayloads.status(
@@ -473,28 +471,21 @@ final class StatusCommandTest {
             Optional.empty(),
             Optional.empty()));
     assertEquals(0, status());
-    String text = out.toString().replaceAll(" +", " ");
+    return out.toString().replaceAll(" +", " ");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOWN", "UNREACHABLE", "REJECTED"})
+  void serverThatShowsNoSignOfRunningIsDown(NoLink.Cause cause) throws IOException {
+    String text = statusWithoutLink(new NoLink(cause, "has a reason"));
     assertTrue(text.contains(" DOWN - - - - -\n"), text);
   }
 
   @Test
   void reasonForMissingLinkIsShown() throws IOException {
-    listeners.get(1).close();
     NoLink why =
         new NoLink(NoLink.Cause.MISCONFIGURED, "runs, but is not linked: its secret differs");
-    serve(
-        1,
-        TestPayloads.status(
-            List.of(row(1, "PRIMARY", true), row(2, "BACKUP", false, Optional.of(why))),
-            Optional.of("1"),
-            7,
-            2,
-            0,
-            false,
-            Optional.empty(),
-            Optional.empty()));
-    assertEquals(0, status());
-    String text = out.toString().replaceAll(" +", " ");
+    String text = statusWithoutLink(why);
     assertTrue(text.contains(" NO LINK - - - - -\n"), text);
     assertTrue(text.endsWith("\nserver 2 " + why.text() + "\n"), text);
     assertTrue(text.lines().limit(3).allMatch(line -> line.length() <= 80), out::toString);

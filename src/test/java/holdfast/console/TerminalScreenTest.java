@@ -227,6 +227,23 @@ class TerminalScreenTest {
   }
 
   @Test
+  void unreadMentionsAreAnnouncedAtSignIn() throws Exception {
+    server.next(ClientRequest.Mentions.class); // that of the first sign-in
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.Mentions) {
+        peer.ok(request, new OkPayload.Mentions(List.of(), Optional.empty(), true, 3));
+      }
+      return request instanceof ClientRequest.Mentions;
+    });
+    type("\f/logout\r");
+    shown.await("name: ");
+    type("alice\r");
+    shown.await("password: ");
+    type("correct horse\r");
+    shown.await("3 unread messages for you: /mentions");
+  }
+
+  @Test
   void directMessagesAndMentionsElsewhereAreShownWithTheirSender() throws Exception {
     type("/query bob\r");
     shown.await("-- @bob --");
