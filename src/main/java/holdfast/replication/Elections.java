@@ -36,6 +36,12 @@ final class Elections {
   /// elected. The value is a multiple of the maximum election timeout.
   private static final int TIMEOUTS_WITHOUT_CANDIDATE = 20;
 
+  /// How long a server that may not start elections keeps following a silent primary. Its election
+  /// timer never expires, so nothing else would make it forget that primary. On a slow link, the
+  /// parts of its first snapshot delay heartbeats by more than one timeout. The value is a multiple
+  /// of the maximum election timeout.
+  private static final int TIMEOUTS_TO_FORGET = 5;
+
   private final ServerId self;
   private final ReplicaSettings settings;
   private final byte[] noop;
@@ -176,8 +182,9 @@ final class Elections {
       timer.advance(listened);
       timer.restart(); // keep a full timeout until elections are allowed again
       campaignBlocked = !tick.mayCampaign();
-      if (campaignBlocked && state instanceof Backup backup && timer.now() >= backup.aliveUntil()) {
-        // The timer never expires here, so nothing else would end the belief in a silent primary.
+      if (campaignBlocked
+          && state instanceof Backup backup
+          && timer.now() - backup.aliveUntil() >= (long) TIMEOUTS_TO_FORGET * timeout.max()) {
         becomeBackup(hardState.term(), Backup.WITHOUT_PRIMARY);
       }
       return;

@@ -132,11 +132,10 @@ final class BootstrapFromStateTest {
     step(
         empty,
         new Event.Received(id(1), new PeerMessage.Replicate(FIRST_TERM + 1, STATE, List.of(), 0)));
-    step(empty, new Event.Tick(1, 1, false));
-    assertEquals(Optional.of(id(1)), empty.primary());
-    for (int i = 0; i < TestServer.SETTINGS.electionTicksMax(); i++) {
-      step(empty, new Event.Tick(1, 1, false));
-    }
+    int ticks = 4 * TestServer.SETTINGS.electionTicksMax();
+    step(empty, new Event.Tick(ticks, ticks, false));
+    assertEquals(Optional.of(id(1)), empty.primary(), "a snapshot may delay the heartbeats");
+    step(empty, new Event.Tick(ticks, ticks, false));
     assertEquals(Optional.empty(), empty.primary());
     assertEquals(Role.BACKUP, empty.role());
   }
