@@ -340,6 +340,9 @@ final class SignIn {
         welcome(reply, client.account().get());
       } catch (RejectedException e) {
         reply.end(e.getMessage());
+      } catch (InvalidRequestException e) {
+        // An error reply would leave the client registered, but without events.
+        reply.end(ErrorMessages.of(e));
       }
     }
   }
