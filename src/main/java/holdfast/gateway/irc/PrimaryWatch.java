@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// receives no messages. The client stays connected, because there may be no better server.
 /// Thread-safe.
 final class PrimaryWatch {
-  /// How long a change must last before the user is told.
-  private static final long DELAY_MS = 5_000;
+  /// How long a change must last before the user is told. This outlasts an election that needs a
+  /// second round, and is about when the web client leaves such a server.
+  private static final long DELAY_MS = 3_000;
 
   private final IrcClient client;
 
