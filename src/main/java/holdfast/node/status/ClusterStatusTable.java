@@ -27,6 +27,11 @@ import java.util.stream.Collectors;
 /// The table of servers that STATUS shows. The primary builds it from the backups' heartbeat acks,
 /// and a backup builds it from the primary's last report. Owned by the replica thread.
 public final class ClusterStatusTable {
+  /// A voter that lags by less than this follows the primary's log, even if a backup has already
+  /// deleted entries that it lacks. The backup must then pause its compaction, or it would stay
+  /// ahead of that voter for as long as the load lasts.
+  private static final long FOLLOWING_LAG_MS_MAX = 5_000;
+
   /// How long a peer has to connect back after this server has opened a link to it. After this
   /// time, the peer is assumed to be unable to reach this server.
   private static final long INBOUND_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -209,8 +214,10 @@ public final class ClusterStatusTable {
     }
     return reported.values().stream()
         .filter(row -> !row.equals(primary.get()) && !row.serverId().equals(self.toString()))
+        .filter(row -> row.voter() && row.up())
         .filter(row ->
-            row.voter() && row.up() && row.lastIndex() >= replica.compactedPosition().index())
+            row.lastIndex() >= replica.compactedPosition().index()
+                || row.lagMs() < FOLLOWING_LAG_MS_MAX)
         // Use the applied index rather than the last index, because a voter's later entries may
         // differ from the primary's.
         .mapToLong(ServerStatus::appliedIndex)

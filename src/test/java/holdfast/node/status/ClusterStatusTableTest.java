@@ -70,12 +70,26 @@ final class ClusterStatusTableTest {
     assertEquals(0, table.heldByVoters(core.replica), "the report is of an earlier term");
   }
 
+  @Test
+  void aBackupPausesCompactionForAFollowingVoterThatItHasAlreadyPassed() {
+    core.receive(TWO, new PeerMessage.Heartbeat(1, 1, 1, ElectionTiming.UNKNOWN));
+    core.replica.onCompacted(core.replica.last());
+    report(row(TWO, true, 9), row(THREE, true, 0, 200));
+    assertEquals(0, table.heldByVoters(core.replica));
+    report(row(TWO, true, 9), row(THREE, true, 0, 60_000));
+    assertEquals(Long.MAX_VALUE, table.heldByVoters(core.replica), "server 3 needs a snapshot");
+  }
+
   private void report(ServerStatus... rows) {
     table.onPrimaryReport(new PeerFrame.ClusterReport(List.of(rows), 1, 0));
   }
 
   /// Returns the row of a voter in term 1 that has applied its whole log.
   private static ServerStatus row(ServerId id, boolean up, long index) {
+    return row(id, up, index, 0);
+  }
+
+  private static ServerStatus row(ServerId id, boolean up, long index, long lagMs) {
     return new ServerStatus(
         id.toString(),
         "localhost",
@@ -88,7 +102,7 @@ final class ClusterStatusTableTest {
         index,
         index,
         true,
-        0,
+        lagMs,
         0,
         "1",
         Optional.empty(),
