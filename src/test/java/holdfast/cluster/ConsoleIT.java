@@ -41,7 +41,7 @@ final class ConsoleIT {
   /// may miss the console's PING timeout at any time.
   private static final Pattern HARMLESS_FAILOVER =
       Pattern.compile(
-          "(?m)^server \\d+ is (back|gone; on server \\d+) after [0-9.]+ s; nothing lost\n"
+          "(?m)^server \\d+ is (back|unavailable; on server \\d+) after [0-9.]+ s; nothing lost\n"
               .replace(" ", "\\s"));
 
   private static ServerProcesses servers;
