@@ -237,7 +237,7 @@ public final class ServerMetrics {
     gauge(
         to,
         "holdfast_backup_timestamp_seconds",
-        "Start time of this server's newest complete daily backup, or 0 if there is none",
+        "Start time of this server's newest complete daily backup, or 0 if there is none yet. Absent unless backup.dir is set",
         value ->
             from.stats()
                 .flatMap(ServerStats::lastBackup)

@@ -27,9 +27,9 @@ import java.util.stream.Collectors;
 /// The table of servers that STATUS shows. The primary builds it from the backups' heartbeat acks,
 /// and a backup builds it from the primary's last report. Owned by the replica thread.
 public final class ClusterStatusTable {
-  /// A voter that lags by less than this follows the primary's log, even if a backup has already
-  /// deleted entries that it lacks. The backup must then pause its compaction, or it would stay
-  /// ahead of that voter for as long as the load lasts.
+  /// A voter that was up to date within this time follows the primary's log, even if a backup has
+  /// already deleted entries that it lacks. The backup must then pause its compaction, or it would
+  /// stay ahead of that voter for as long as the load lasts.
   private static final long FOLLOWING_LAG_MS_MAX = 5_000;
 
   /// How long a peer has to connect back after this server has opened a link to it. After this
