@@ -70,6 +70,21 @@ final class SessionsTest {
     }
   }
 
+  /// The OK of `ack` primary has no `index`, and a failover could undo the revocation.
+  @Test
+  void endingASessionWaitsForAMajorityEvenWithAckPrimary() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    try (RawClient laptop = servers.client(1);
+        RawClient phone = servers.client(2)) {
+      signIn(laptop, alice, "laptop/8");
+      signIn(phone, alice, "phone/8");
+      long lost = session(laptop, "SESSIONS", "{}", "phone/8").path("session").asLong();
+      String primary = "'ack':'primary'";
+      assertTrue(laptop.ok("END_SESSION", "{'session':%d}".formatted(lost), primary).has("index"));
+      assertTrue(laptop.ok("LOGOUT", "{'end':true}", primary).has("index"));
+    }
+  }
+
   @Test
   void readsThatAClientDelaysDoNotOutliveItsSession() throws Exception {
     TestServers.TestUser alice = servers.newUser("alice");

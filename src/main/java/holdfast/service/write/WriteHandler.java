@@ -194,7 +194,8 @@ public final class WriteHandler {
     boolean needsOutcome =
         reply.needsOutcome()
             || LocalClient.endsAllLogins(command)
-            || command instanceof Command.SetPassword;
+            || command instanceof Command.SetPassword
+            || command instanceof Command.EndSession;
     AckLevel ack =
         needsOutcome && header.ack() == AckLevel.PRIMARY ? AckLevel.MAJORITY : header.ack();
     replicaExecutor.submit(
