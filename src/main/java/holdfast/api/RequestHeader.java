@@ -57,7 +57,7 @@ public record RequestHeader(
     /// write.
     ALL,
     /// Only the primary must have stored the write. The write is acknowledged before it is
-    /// committed, and is lost if the primary's disk fails.
+    /// committed, and may be lost in a failover. Applies only to SEND.
     PRIMARY;
 
     private final String text = name().toLowerCase(Locale.ROOT);

@@ -146,7 +146,9 @@ public final class ReplicaExecutor {
             }
             client.get().onSubmit(command);
             WriteReply tracked =
-                client.get().track(key, reply, isUnapplied -> release(key, slot, isUnapplied));
+                client
+                    .get()
+                    .track(key, reply, isUnapplied -> release(key, slot, reply, isUnapplied));
             driver
                 .pendingWrites()
                 .submit(
@@ -170,12 +172,18 @@ public final class ReplicaExecutor {
         "this attempt to write was rejected: the cluster has committed nothing for several seconds; retry with the same request_id");
   }
 
-  /// Frees the slot of a write that has ended, unless the write may still be applied.
-  private void release(RequestKey key, Quota.Scope slot, boolean isUnapplied) {
+  /// Frees the slot of a write that has ended, and tells `reply`. Both are deferred while the write
+  /// may still be applied.
+  private void release(RequestKey key, Quota.Scope slot, WriteReply reply, boolean isUnapplied) {
+    Quota.Scope release =
+        () -> {
+          slot.close();
+          reply.released();
+        };
     if (isUnapplied && driver.pendingWrites().duplicates().findEarlier(key).isEmpty()) {
-      sessions.unappliedWrites().hold(key, slot);
+      sessions.unappliedWrites().hold(key, release);
     } else {
-      slot.close();
+      release.close();
     }
   }
 

@@ -78,7 +78,6 @@ public final class ClientConnection {
   private final AtomicLong visibleId = new AtomicLong();
   private volatile EventCursor.Position eventsFrom = new EventCursor.Position(0, 0);
 
-  /// A future that completes when the response to this connection's newest write has been sent.
   /// Only the connection's serial executor assigns this field.
   private volatile CompletableFuture<Void> lastWrite = CompletableFuture.completedFuture(null);
 
@@ -300,14 +299,15 @@ public final class ClientConnection {
     window.awaitReads(LAST_READS_TIMEOUT);
   }
 
-  /// Registers a new write. The caller completes the returned future when it sends the response.
+  /// Registers a new write. The caller completes the returned future when the write is finished.
   public CompletableFuture<Void> beginWrite() {
-    CompletableFuture<Void> responded = new CompletableFuture<>();
-    lastWrite = responded;
-    return responded;
+    CompletableFuture<Void> finished = new CompletableFuture<>();
+    lastWrite = finished;
+    return finished;
   }
 
-  /// Returns a future that completes when the newest write has its response.
+  /// Returns a future that completes when the newest write is finished: it has its response, and
+  /// with ack=primary it is also applied on this server, or presumed lost.
   public CompletableFuture<Void> lastWrite() {
     return lastWrite;
   }

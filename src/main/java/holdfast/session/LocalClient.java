@@ -114,7 +114,7 @@ public final class LocalClient {
   }
 
   /// Returns whether `command` signs its account out everywhere.
-  public static boolean endsAllLogins(Command.Write command) {
+  private static boolean endsAllLogins(Command.Write command) {
     return command instanceof Command.LogoutAll || command instanceof Command.DeleteAccount;
   }
 

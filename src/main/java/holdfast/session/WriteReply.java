@@ -18,14 +18,12 @@ public interface WriteReply {
   /// events must be held back until the OK is sent. May be called more than once.
   default void appliedButNotAcked() {}
 
-  /// Called for ack=primary when the write is on the primary's disk. No further call follows.
+  /// Called for ack=primary when the write is on the primary's disk.
   void accepted();
 
-  /// Returns true if the response must contain the write's outcome. The write then has to be
-  /// applied first, even if the client asked for ack=primary.
-  default boolean needsOutcome() {
-    return false;
-  }
+  /// Called when this server stops waiting for the write to be applied. Always follows `accepted`,
+  /// once the write is applied or presumed lost (see `UnappliedWrites`). May follow other results.
+  default void released() {}
 
   /// Returns true if the connection must be logged out once the write has succeeded.
   default boolean endsLogin() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.protocol.TestServers.ServerRole;
 import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -177,6 +178,40 @@ final class SearchAndTypingTest {
   }
 
   // ---- ack primary
+
+  /// A read waits only 250 ms for a write, so a slower read proves nothing.
+  @ParameterizedTest
+  @EnumSource(ServerRole.class)
+  void readWaitsForAnAcceptedMessageOfItsConnection(ServerRole role) throws IOException {
+    TestUser self = servers.newUser("self");
+    try (RawClient client = servers.as(self, role)) {
+      for (int sent = 1; sent <= 30; sent++) {
+        client.ok("SEND", "{'to':'@%s','text':'x'}".formatted(self.name()), "'ack':'primary'");
+        long startNanos = System.nanoTime();
+        JsonNode history = client.ok("HISTORY", "{'conversation':'@%s'}".formatted(self.name()));
+        if (Duration.ofNanos(System.nanoTime() - startNanos).toMillis() < 250) {
+          assertEquals(sent, history.path("messages").size());
+        }
+      }
+    }
+  }
+
+  /// Only the OK of a committed write has an `index`.
+  @ParameterizedTest
+  @EnumSource(ServerRole.class)
+  void writesOtherThanSendWaitForAMajority(ServerRole role) throws IOException {
+    String room = "#" + TestServers.freshName("room");
+    String banned = servers.newUser("banned").name();
+    String primary = "'ack':'primary'";
+    try (RawClient owner = servers.as(servers.newUser("owner"), role)) {
+      assertTrue(owner.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room), primary).has("index"));
+      JsonNode sent = owner.ok("SEND", "{'to':'%s','text':'oops'}".formatted(room));
+      String message = "{'conversation':'%s','seq':%s}".formatted(room, sent.path("seq"));
+      assertTrue(owner.ok("DELETE", message, primary).has("index"));
+      String ban = "{'room':'%s','username':'%s'}".formatted(room, banned);
+      assertTrue(owner.ok("BAN", ban, primary).has("index"));
+    }
+  }
 
   @ParameterizedTest
   @EnumSource(ServerRole.class)

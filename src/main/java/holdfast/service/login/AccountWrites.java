@@ -69,7 +69,7 @@ public final class AccountWrites {
           deleteGuest(responder, logout, login);
       case ClientRequest.Logout logout when logout.all() -> {
         writeHandler.submit(responder, logout, login, key -> new Command.LogoutAll(UNSTAMPED, key));
-        WriteHandler.awaitResponse(responder.connection().lastWrite());
+        WriteHandler.awaitFinished(responder.connection().lastWrite());
       }
       case ClientRequest.Logout logout when logout.end() -> endOwnSession(responder, logout, login);
       case ClientRequest.Logout _ -> logout(responder);
@@ -141,7 +141,7 @@ public final class AccountWrites {
             return new Command.SetPassword(UNSTAMPED, key, hash, account.passwordDigest());
           });
     }
-    WriteHandler.awaitResponse(responder.connection().lastWrite());
+    WriteHandler.awaitFinished(responder.connection().lastWrite());
   }
 
   /// Throws unless either the old or the new password matches the account. An unauthenticated
@@ -191,7 +191,7 @@ public final class AccountWrites {
         delete,
         login,
         key -> new Command.DeleteAccount(UNSTAMPED, key, owner.check(login).passwordDigest()));
-    WriteHandler.awaitResponse(responder.connection().lastWrite());
+    WriteHandler.awaitFinished(responder.connection().lastWrite());
   }
 
   private boolean isGuest(Login login) {
@@ -206,7 +206,7 @@ public final class AccountWrites {
         logout,
         login,
         key -> new Command.DeleteAccount(UNSTAMPED, key, Digest.of(Digest.bytesOf(""))));
-    WriteHandler.awaitResponse(responder.connection().lastWrite());
+    WriteHandler.awaitFinished(responder.connection().lastWrite());
   }
 
   /// Waits until the login session has been recorded in the replicated state. The session may not
@@ -236,7 +236,7 @@ public final class AccountWrites {
         logout,
         login,
         key -> new Command.EndSession(UNSTAMPED, key, login.session(), login.session()));
-    WriteHandler.awaitResponse(responder.connection().lastWrite());
+    WriteHandler.awaitFinished(responder.connection().lastWrite());
   }
 
   /// Logs out one connection, which changes no replicated state.

@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/// Lets a thread wait for a write's outcome.
+/// Lets a thread wait for a write's outcome. The write must not be a SEND with ack=primary.
 public final class WriteFuture implements WriteReply {
   private final CompletableFuture<Result> result = new CompletableFuture<>();
 
@@ -21,11 +21,6 @@ public final class WriteFuture implements WriteReply {
   @Override
   public void accepted() {
     throw new IllegalStateException("accepted() was called for a write that needs its outcome");
-  }
-
-  @Override
-  public boolean needsOutcome() {
-    return true;
   }
 
   @Override

@@ -16,7 +16,6 @@ import holdfast.node.ReplicaExecutor;
 import holdfast.service.request.AuditLog;
 import holdfast.session.ClientConnection;
 import holdfast.session.Clients;
-import holdfast.session.LocalClient;
 import holdfast.session.Login;
 import holdfast.session.RequestGate;
 import holdfast.session.Responder;
@@ -82,13 +81,13 @@ public final class WriteHandler {
     long startNanos = System.nanoTime();
     RequestKey key = key(write, login.account(), Optional.empty()).sentBy(login.id());
     CompletableFuture<Void> earlier = responder.connection().lastWrite();
-    CompletableFuture<Void> responded = responder.connection().beginWrite();
-    WriteReply reply = replyTo(responder, write, key, responded);
+    CompletableFuture<Void> finished = responder.connection().beginWrite();
+    WriteReply reply = replyTo(responder, write, key, finished);
     try {
       submit(responder.connection(), write, key, builder, earlier, reply, startNanos);
     } catch (RequestRejectedException | InterruptedException | RuntimeException | Error e) {
       // The caller sends the response, so later requests must not wait for `reply`.
-      responded.complete(null);
+      finished.complete(null);
       throw e;
     }
   }
@@ -159,14 +158,14 @@ public final class WriteHandler {
         replyTo(responder, write, key, new CompletableFuture<>()));
   }
 
-  /// Waits until the response to a write has been sent, but no longer than `RESPONSE_TIMEOUT`.
+  /// Waits until a write is finished, but no longer than `RESPONSE_TIMEOUT`.
   ///
   /// @param write a future from `ClientConnection.lastWrite`
-  public static void awaitResponse(CompletableFuture<Void> write) throws InterruptedException {
+  public static void awaitFinished(CompletableFuture<Void> write) throws InterruptedException {
     try {
       write.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      log.debug("stopped waiting for the response to a write", e);
+      log.debug("stopped waiting for an earlier write", e);
     }
   }
 
@@ -181,7 +180,9 @@ public final class WriteHandler {
     return pending.await();
   }
 
-  /// Submits a command, in order with the connection's other writes.
+  /// Submits a command, in order with the connection's other writes. Only a new message may use
+  /// ack=primary. Other commands wait for a majority instead, because a failover must not undo an
+  /// acknowledged ban, revocation or deletion.
   ///
   /// @param startNanos when the request started (`System.nanoTime`); `requestTimeout` counts from
   ///   then
@@ -191,13 +192,10 @@ public final class WriteHandler {
       Command.Write command,
       WriteReply reply,
       long startNanos) {
-    boolean needsOutcome =
-        reply.needsOutcome()
-            || LocalClient.endsAllLogins(command)
-            || command instanceof Command.SetPassword
-            || command instanceof Command.EndSession;
     AckLevel ack =
-        needsOutcome && header.ack() == AckLevel.PRIMARY ? AckLevel.MAJORITY : header.ack();
+        header.ack() == AckLevel.PRIMARY && !(command instanceof Command.Send)
+            ? AckLevel.MAJORITY
+            : header.ack();
     replicaExecutor.submit(
         connection, command, ack, header.requestId().isPresent(), reply, startNanos);
   }
@@ -235,7 +233,7 @@ public final class WriteHandler {
         if (!e.mayBeCausedByLag()) {
           throw e;
         }
-        awaitResponse(earlier);
+        awaitFinished(earlier);
       }
     }
     return consistency.confirmed(() -> builder.build(key));
@@ -260,12 +258,12 @@ public final class WriteHandler {
 
   /// Creates the callback that sends the response to a write.
   ///
-  /// @param responded completed when the response is sent
+  /// @param finished completed when the write is finished; see `ClientConnection.lastWrite`
   private WriteReply replyTo(
       Responder responder,
       ClientRequest.Write write,
       RequestKey key,
-      CompletableFuture<Void> responded) {
+      CompletableFuture<Void> finished) {
     ClientConnection connection = responder.connection();
     String username = connection.login().map(Login::username).orElse("");
     return new WriteReply() {
@@ -275,7 +273,7 @@ public final class WriteHandler {
         if (!duplicate) {
           AuditLog.onApplied(connection, username, write, outcome);
         }
-        responded.complete(null);
+        finished.complete(null);
       }
 
       @Override
@@ -287,13 +285,17 @@ public final class WriteHandler {
       @Override
       public void accepted() {
         responder.ok(new OkPayload.Accepted());
-        responded.complete(null);
+      }
+
+      @Override
+      public void released() {
+        finished.complete(null);
       }
 
       @Override
       public void failed(RequestRejectedException rejection) {
         responder.reject(rejection);
-        responded.complete(null);
+        finished.complete(null);
       }
     };
   }
