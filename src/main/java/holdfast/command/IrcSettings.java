@@ -128,8 +128,8 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
     out.println("  /connect holdfast");
   }
 
-  /// Returns the cluster's CA certificates in PEM format: two during a secret rotation, and none if
-  /// the cluster does not encrypt.
+  /// Returns the cluster's CA certificate in PEM format, or an empty string if the cluster does not
+  /// encrypt. During a secret rotation it omits the old CA, which clients would trust forever.
   ///
   /// @throws IOException if no server answers
   private String pem() throws ConfigException, IOException {
@@ -137,12 +137,8 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
       return "";
     }
     KeySalt salt = new KeySalt(salt(), true);
-    StringBuilder all = new StringBuilder();
-    for (ClusterSecret secret : config.secret().get().valid()) {
-      byte[] key = secret.key(ClusterSecret.Use.AUTHORITY, salt.text());
-      all.append(ClusterAuthority.of(config.clusterName(), salt, key).pem());
-    }
-    return all.toString();
+    byte[] key = config.secret().get().key(ClusterSecret.Use.AUTHORITY, salt.text());
+    return ClusterAuthority.of(config.clusterName(), salt, key).pem();
   }
 
   /// Returns the cluster's salt from the first server that responds.

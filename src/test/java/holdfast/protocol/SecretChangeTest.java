@@ -2,6 +2,7 @@ package holdfast.protocol;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -11,12 +12,17 @@ import holdfast.api.RequestHeader;
 import holdfast.client.ChatClient;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
+import holdfast.command.HoldfastCommand;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.ServerTrust;
+import holdfast.util.Processes;
+import holdfast.util.Programs;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +33,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /// Tests a rolling change of the secret of a running cluster.
 @Order(1)
@@ -65,6 +72,15 @@ final class SecretChangeTest {
     return ClusterStatus.queryCluster(servers.config(), TIMEOUT);
   }
 
+  private void restart(int server, String secrets) throws Exception {
+    servers.server(server).close();
+    Files.writeString(tempDir.resolve("secret"), secrets);
+    servers.reload();
+    servers.restart(server);
+    // A primary proves that the servers are linked, because the quorum needs all of them.
+    servers.awaitPrimary();
+  }
+
   /// Restarts the servers one by one with `secrets`. After each restart, verifies that users and
   /// operators can log in on every server. Returns the latest token.
   ///
@@ -73,12 +89,7 @@ final class SecretChangeTest {
       throws Exception {
     String last = token;
     for (int changed = 1; changed <= SERVERS; changed++) {
-      servers.server(changed).close();
-      Files.writeString(tempDir.resolve("secret"), secrets);
-      servers.reload();
-      servers.restart(changed);
-      // A primary proves that the servers are linked, because the quorum needs both.
-      servers.awaitPrimary();
+      restart(changed, secrets);
       for (int server = 1; server <= SERVERS; server++) {
         last = login(server, last);
         OperatorClient.connect(servers.config(), servers.config().server(new ServerId(server)))
@@ -87,6 +98,78 @@ final class SecretChangeTest {
       assertEquals(outdated.get(changed - 1), status().outdated());
     }
     return last;
+  }
+
+  /// Runs `user irc`, and returns the CA file that it writes.
+  private Path caFile(String name, int ircPort) throws Exception {
+    Path config = tempDir.resolve("operator.properties");
+    Files.writeString(
+        config,
+        Files.readString(servers.config().file())
+            + "irc.port=%s\ncluster.secret.file=%s\n"
+                .formatted(ircPort, tempDir.resolve("secret")));
+    Path file = tempDir.resolve(name);
+    CommandLine line = HoldfastCommand.commandLine().setOut(new PrintWriter(Writer.nullWriter()));
+    assertEquals(
+        0, line.execute("user", "irc", "alice", "--certificate=" + file, "--config=" + config));
+    return file;
+  }
+
+  private static boolean isVerifiedByOpenSsl(Path caFile, int port) throws Exception {
+    Process openssl =
+        Processes.start(
+            new ProcessBuilder(
+                    Programs.require("openssl").toString(),
+                    "s_client",
+                    "-verify_return_error",
+                    "-CAfile",
+                    caFile.toString(),
+                    "127.0.0.1:" + port)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD));
+    openssl.getOutputStream().close();
+    return openssl.waitFor() == 0;
+  }
+
+  /// Checks the CA files at each port. A port may open a little after the server has a primary.
+  private static void assertTrust(List<Integer> ports, List<Path> valid, List<Path> invalid)
+      throws Exception {
+    for (int port : ports) {
+      for (Path file : valid) {
+        await(file + " at port " + port).until(() -> isVerifiedByOpenSsl(file, port));
+      }
+      for (Path file : invalid) {
+        assertFalse(isVerifiedByOpenSsl(file, port), file + " at port " + port);
+      }
+    }
+  }
+
+  /// Unlike Java, OpenSSL tries only one issuer per certificate.
+  @Test
+  @Tag("slow")
+  void caFileWorksInOpenSslExactlyWhileItsSecretIsValid() throws Exception {
+    Programs.require("openssl");
+    Files.writeString(tempDir.resolve("secret"), OLD);
+    List<Integer> ports = FreePorts.take(2);
+    int irc = ports.getFirst();
+    try (TestServers started =
+        TestServers.start(
+            tempDir,
+            1,
+            "cluster.secret.file=" + tempDir.resolve("secret"),
+            "irc.port=" + irc,
+            "web.address=127.0.0.1:" + ports.getLast())) {
+      servers = started;
+      Path old = caFile("old.pem", irc);
+      assertTrust(ports, List.of(old), List.of());
+      restart(1, NEW + "old: " + OLD);
+      Path next = caFile("next.pem", irc);
+      assertTrust(ports, List.of(old, next), List.of());
+      restart(1, NEW);
+      assertTrust(ports, List.of(next), List.of(old));
+      restart(1, OLD);
+      assertTrust(ports, List.of(old), List.of(next));
+    }
   }
 
   @Test

@@ -13,7 +13,6 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -25,6 +24,7 @@ import java.security.spec.ECPublicKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
@@ -42,6 +42,7 @@ import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -50,6 +51,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x509.Time;
 import org.bouncycastle.asn1.x509.V3TBSCertificateGenerator;
@@ -67,6 +69,11 @@ import org.bouncycastle.util.IPAddress;
 /// The certificate authority of a cluster. Its P-256 key is derived from `cluster.secret` and the
 /// cluster's salt, so all servers have the same authority without exchanging keys. Anyone who knows
 /// the secret can issue certificates in the cluster's name.
+///
+/// The authorities before and after a secret rotation have the same name, so clients such as
+/// OpenSSL can tell them apart only by key identifiers (RFC 5280 §4.2.1.1). The chain that browsers
+/// get outside a rotation has none: it must be identical in all releases, because a browser's
+/// security exception applies to exactly those bytes.
 public final class ClusterAuthority {
   /// How long an issued certificate is valid.
   static final Duration LIFETIME = Duration.ofDays(90);
@@ -93,6 +100,7 @@ public final class ClusterAuthority {
       new ASN1ObjectIdentifier("1.3.6.1.5.5.7.1.31");
 
   private static final int SERIAL_BITS = 127;
+  private static final int KEY_ID_BYTES = 20;
   private static final int PEM_COLUMNS = 64;
 
   /// Maximum length of a server's certificate chain, which holds the certificates of the server,
@@ -190,6 +198,38 @@ public final class ClusterAuthority {
     return extensions;
   }
 
+  /// Returns the identifier of the authority's key: a truncated hash (RFC 7093 §2).
+  private byte[] keyId() throws GeneralSecurityException {
+    byte[] hash = MessageDigest.getInstance("SHA-256").digest(publicKey.getEncoded());
+    return Arrays.copyOf(hash, KEY_ID_BYTES);
+  }
+
+  private void addIssuerKeyId(ExtensionsGenerator extensions)
+      throws GeneralSecurityException, IOException {
+    extensions.addExtension(
+        Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(keyId()));
+  }
+
+  /// Issues a certificate with key identifiers for the authority `subject`.
+  private X509Certificate certify(ClusterAuthority subject, BigInteger serialNumber)
+      throws GeneralSecurityException, IOException {
+    ExtensionsGenerator extensions = authorityExtensions();
+    extensions.addExtension(
+        Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(subject.keyId()));
+    addIssuerKeyId(extensions);
+    return sign(
+        subject.name,
+        subject.publicKey,
+        serialNumber,
+        AUTHORITY_SINCE,
+        AUTHORITY_UNTIL,
+        extensions);
+  }
+
+  private static BigInteger serialNumber(byte[] hash) {
+    return new BigInteger(1, hash).shiftRight(Byte.SIZE * hash.length - SERIAL_BITS);
+  }
+
   /// Derives the authority of the named cluster.
   ///
   /// @param salt a public value that every client receives
@@ -208,19 +248,20 @@ public final class ClusterAuthority {
     return salt;
   }
 
-  /// Returns the root certificate, which other programs can use to trust the servers.
+  /// Returns the root certificate that servers send.
   X509Certificate certificate() {
     return root;
   }
 
-  /// Returns the root certificate in PEM format.
+  /// Returns the root certificate with which other programs verify the servers, in PEM format. It
+  /// has the name and key of [#certificate], but key identifiers, and so its own serial number.
   public String pem() {
     try {
       return "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
           .formatted(
               Base64.getMimeEncoder(PEM_COLUMNS, new byte[] {'\n'})
-                  .encodeToString(root.getEncoded()));
-    } catch (CertificateEncodingException e) {
+                  .encodeToString(certify(this, serialNumber(keyId())).getEncoded()));
+    } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("cannot encode the root certificate", e);
     }
   }
@@ -251,6 +292,7 @@ public final class ClusterAuthority {
       add(extensions, Extension.basicConstraints, new BasicConstraints(false));
       add(extensions, Extension.keyUsage, new KeyUsage(KeyUsage.digitalSignature));
       extensions.addExtension(Extension.subjectAlternativeName, false, names(hosts));
+      addIssuerKeyId(extensions);
       X509Certificate issued =
           sign(
               name("server " + server),
@@ -276,7 +318,7 @@ public final class ClusterAuthority {
     try {
       long period = browserPeriod(now);
       byte[] names = (period + " " + String.join(" ", hosts)).getBytes(StandardCharsets.UTF_8);
-      byte[] serialNumber = MessageDigest.getInstance("SHA-256").digest(names);
+      MessageDigest content = MessageDigest.getInstance("SHA-256");
       Mac derivation = Mac.getInstance("HmacSHA512");
       derivation.init(new SecretKeySpec(scalar.toByteArray(), "HmacSHA512"));
       KeyPair pair =
@@ -287,12 +329,17 @@ public final class ClusterAuthority {
       extensions.addExtension(
           Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
       extensions.addExtension(Extension.subjectAlternativeName, false, names(hosts));
+      boolean isRotating = chain.size() > 1;
+      if (isRotating) {
+        addIssuerKeyId(extensions);
+        content.update(keyId());
+      }
       Instant begin = Instant.EPOCH.plus(BROWSER_PERIOD.multipliedBy(period));
       X509Certificate issued =
           sign(
               name("Holdfast servers"),
               pair.getPublic(),
-              new BigInteger(1, serialNumber).shiftRight(8 * serialNumber.length - SERIAL_BITS),
+              serialNumber(content.digest(names)),
               begin.minus(BROWSER_CLOCK_SKEW),
               begin.plus(BROWSER_PERIOD).plus(BROWSER_CLOCK_SKEW),
               extensions);
@@ -413,16 +460,9 @@ public final class ClusterAuthority {
   /// that trusts the predecessor then trusts the new authority too, and can pin it.
   public ClusterAuthority replacing(ClusterAuthority before) {
     try {
-      X509Certificate crossSigned =
-          before.sign(
-              name,
-              publicKey,
-              salt.serialNumber(),
-              AUTHORITY_SINCE,
-              AUTHORITY_UNTIL,
-              authorityExtensions());
+      X509Certificate crossSigned = before.certify(this, salt.serialNumber());
       return new ClusterAuthority(this, List.of(crossSigned, before.chain.getFirst()));
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("cannot issue a certificate", e);
     }
   }

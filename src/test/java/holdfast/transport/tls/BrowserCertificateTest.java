@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.transport.tls.ClusterAuthority.Identity;
+import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +37,21 @@ final class BrowserCertificateTest {
     assertEquals(one.key(), other.key());
     assertNotEquals(
         one.certificate(), authority("other secret").issueForBrowsers(HOSTS, NOW).certificate());
+  }
+
+  /// Otherwise an upgrade would invalidate the browsers' security exceptions.
+  @Test
+  void chainIsIdenticalToThatOfEarlierReleases() throws Exception {
+    List<String> hashes = new ArrayList<>();
+    for (X509Certificate each : authority("secret").issueForBrowsers(HOSTS, NOW).chain()) {
+      hashes.add(
+          HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(each.getEncoded())));
+    }
+    assertEquals(
+        List.of(
+            "e6353b7d506420f8f8603da309e68ba70495422bc1a5b24587e7c77bd77250a4",
+            "7269d378a36f0eac2f8e7c1707ac4c6fa68985dfe7b9e1b08666390906e774a3"),
+        hashes);
   }
 
   /// Firefox rejects two certificates with the same issuer and serial number.
