@@ -581,7 +581,7 @@ final class ClientLoop {
   }
 
   private void endOutage(long now) {
-    Optional<Notice> over = outage.flatMap(o -> o.over(now));
+    Optional<Notice> over = outage.flatMap(o -> o.over(session, now));
     if (over.isPresent()) {
       dispatcher.deliver(over.get());
       outage = Optional.empty();
@@ -741,12 +741,13 @@ final class ClientLoop {
     }
 
     /// Returns the notice for the user once the outage is over.
-    Optional<Notice> over(long now) {
+    Optional<Notice> over(Session session, long now) {
       if (pending > 0) {
         return Optional.empty();
       }
       return to.map(server ->
-          new Notice.FailedOver(from, server, Duration.ofNanos(now - since), retried, unknown));
+          new Notice.FailedOver(
+              from, server, Duration.ofNanos(now - since), retried, unknown, session.takeReset()));
     }
   }
 

@@ -27,7 +27,14 @@ public sealed interface Notice {
   /// @param took the time from the loss of the server until the last of those requests completed
   /// @param retried the number of retried requests
   /// @param unknown the number of retried requests that expired with an unknown outcome
-  record FailedOver(ServerAddress from, ServerAddress to, Duration took, int retried, int unknown)
+  /// @param wasReset whether the failover included a [Reset], for example because of a restore
+  record FailedOver(
+      ServerAddress from,
+      ServerAddress to,
+      Duration took,
+      int retried,
+      int unknown,
+      boolean wasReset)
       implements Notice {}
 
   /// The client has missed events that no server can send any longer. Reload with CONVERSATIONS and

@@ -20,6 +20,7 @@ final class Session {
   private Optional<String> lastIndex = Optional.empty();
   private Optional<ServerConnection> lastIndexLink = Optional.empty();
   private long lastWrite;
+  private boolean wasReset;
 
   /// The credentials for signing in to another server. The password stays in memory while the user
   /// is signed in, in case the token is rejected.
@@ -73,7 +74,15 @@ final class Session {
     login = Optional.of(new Login(known.username(), password, reply.token(), known.next()));
     if (reply.reset()) {
       deduplicator.restart(reply.cursor());
+      wasReset = true;
     }
+  }
+
+  /// Returns whether a server has failed to resume the event stream since the last call.
+  boolean takeReset() {
+    boolean result = wasReset;
+    wasReset = false;
+    return result;
   }
 
   void loggedOut() {

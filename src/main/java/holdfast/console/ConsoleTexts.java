@@ -66,12 +66,11 @@ public final class ConsoleTexts {
         from.equals(to)
             ? "server " + from + " is back after " + took
             : "server " + from + " is unavailable; on server " + to + " after " + took;
-    return where
-        + (over.unknown() == 0
-            ? "; nothing lost"
-            : "; "
-                + TextTable.count(over.unknown(), "request")
-                + " may or may not have taken effect");
+    if (over.unknown() > 0) {
+      String requests = TextTable.count(over.unknown(), "request");
+      return where + "; " + requests + " may or may not have taken effect";
+    }
+    return over.wasReset() ? where : where + "; nothing lost";
   }
 
   /// Formats a duration like `0.2 s`. A duration below 0.1 s is shown as `0.1 s`.

@@ -200,7 +200,7 @@ class SessionTest extends ClientFixture {
       cluster.add("#team", "bob", "missed", Optional.empty());
     });
     recorded.next(Notice.Reset.class);
-    recorded.next(Notice.FailedOver.class);
+    assertTrue(recorded.next(Notice.FailedOver.class).wasReset());
     cluster.add("#team", "bob", "after", Optional.empty());
     assertEquals(List.of("after"), recorded.texts(1));
   }

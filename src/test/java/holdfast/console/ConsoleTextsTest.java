@@ -23,7 +23,8 @@ class ConsoleTextsTest {
   private static final ServerAddress FOUR = new ServerAddress("4", "127.0.0.1", 8094);
 
   private static String failedOver(ServerAddress to, long ms, int unknown) {
-    return ConsoleTexts.notice(new Notice.FailedOver(TWO, to, Duration.ofMillis(ms), 3, unknown))
+    return ConsoleTexts.notice(
+            new Notice.FailedOver(TWO, to, Duration.ofMillis(ms), 3, unknown, false))
         .orElseThrow();
   }
 
@@ -33,6 +34,12 @@ class ConsoleTextsTest {
         "server 2 is unavailable; on server 4 after 0.2 s; nothing lost", failedOver(FOUR, 212, 0));
     assertEquals("server 2 is back after 0.1 s; nothing lost", failedOver(TWO, 3, 0));
     assertMentions(failedOver(FOUR, 61_000, 1), "server 2", "server 4", "61.0 s", "1 request may");
+  }
+
+  @Test
+  void failoverWithAResetDoesNotClaimThatNothingWasLost() {
+    Notice restored = new Notice.FailedOver(TWO, TWO, Duration.ofSeconds(9), 0, 0, true);
+    assertEquals("server 2 is back after 9.0 s", ConsoleTexts.notice(restored).orElseThrow());
   }
 
   @ParameterizedTest
