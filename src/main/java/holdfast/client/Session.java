@@ -49,6 +49,7 @@ final class Session {
   void loggedIn(String password, OkPayload.LoggedIn reply) {
     login = Optional.of(new Login(reply.username(), password, reply.token(), Optional.empty()));
     deduplicator.restart(reply.cursor());
+    wasReset = false;
   }
 
   /// Records that SET_PASSWORD was sent.
@@ -78,7 +79,7 @@ final class Session {
     }
   }
 
-  /// Returns whether a server has failed to resume the event stream since the last call.
+  /// Returns whether the login's event stream has ended or restarted since the last call.
   boolean takeReset() {
     boolean result = wasReset;
     wasReset = false;
@@ -88,6 +89,7 @@ final class Session {
   void loggedOut() {
     login = Optional.empty();
     deduplicator.clear();
+    wasReset = true;
   }
 
   Function<RequestHeader, ClientRequest> byToken(Login known) {

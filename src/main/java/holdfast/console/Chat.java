@@ -486,7 +486,9 @@ final class Chat {
   }
 
   /// Records a page of conversations, and requests the next, which may have unread ones too.
-  private synchronized void learn(OkPayload.Conversations all) {
+  ///
+  /// @param then runs after the last page, or after a page has failed
+  private synchronized void learn(OkPayload.Conversations all, Runnable then) {
     for (OkPayload.Conversation one : all.conversations()) {
       Conversation known = conversation(one.conversation());
       known.lastSeq = Math.max(known.lastSeq, one.lastSeq());
@@ -496,7 +498,9 @@ final class Chat {
       learnTitle(one.conversation(), one.options().title().orElse(""));
     }
     if (all.more() && !all.conversations().isEmpty()) {
-      loadConversations(Optional.of(all.conversations().getLast().conversation()));
+      loadConversations(Optional.of(all.conversations().getLast().conversation()), then);
+    } else {
+      then.run();
     }
     refresh();
   }
@@ -885,7 +889,7 @@ final class Chat {
   synchronized void onJoined(String room) {
     entered.complete(room);
     if (isTerminal()) {
-      loadConversations();
+      loadConversations(Optional.empty(), () -> {});
     }
   }
 
@@ -901,13 +905,24 @@ final class Chat {
     lostAt = lostAt > 0 ? lostAt : clock.millis() - searchingMs;
   }
 
-  /// Reloads the open conversation and the unread counts after events were missed.
-  void reload() {
+  /// Reloads the open conversation and the unread counts after events were missed. The stored
+  /// messages are discarded first, because a restore may have removed them.
+  synchronized void reload() {
+    conversations.values().forEach(Conversation::discardHistory);
+    newestOwn = Optional.empty();
     if (isTerminal()) {
-      loadConversations();
-      if (!current.isEmpty()) {
-        enter(current);
-      }
+      String name = current;
+      conversation(name).loading = true;
+      loadConversations(Optional.empty(), () -> reenter(name));
+    }
+  }
+
+  /// Prints the conversation `name` again, unless the user has left it during the reload.
+  private synchronized void reenter(String name) {
+    if (!name.isEmpty() && name.equals(current)) {
+      enter(name);
+    } else {
+      conversation(name).loading = false;
     }
   }
 
@@ -918,7 +933,7 @@ final class Chat {
   void start(String welcome, Optional<OkPayload.Conversations> all, Saved saved, String opened) {
     out.info(welcome);
     if (!isScript()) {
-      all.ifPresent(this::learn);
+      all.ifPresent(page -> learn(page, () -> {}));
     }
     if (isTerminal()) {
       saved.drafts().forEach((name, text) -> conversation(name).draft = text);
@@ -964,15 +979,12 @@ final class Chat {
     }
   }
 
-  private void loadConversations() {
-    loadConversations(Optional.empty());
-  }
-
-  private void loadConversations(Optional<String> after) {
-    askQuietly(
-        new ClientRequest.Conversations(PLAIN, after, Commands.ROWS),
-        OkPayload.Conversations.class,
-        this::learn);
+  private void loadConversations(Optional<String> after, Runnable then) {
+    ClientRequest request = new ClientRequest.Conversations(PLAIN, after, Commands.ROWS);
+    ask(
+        client.ask(request, OkPayload.Conversations.class),
+        page -> learn(page, then),
+        _ -> then.run());
   }
 
   synchronized void end(End how) {

@@ -76,6 +76,17 @@ final class Conversation {
     }
   }
 
+  /// Discards the messages and read positions, because their seqs may now belong to other messages.
+  void discardHistory() {
+    messages.clear();
+    parents.clear();
+    printedMentions.clear();
+    lastSeq = 0;
+    readSeq = 0;
+    loadedSeq = 0;
+    mentions = 0;
+  }
+
   /// Adds a new message. Returns false if it was already present.
   boolean add(HistoryMessage message) {
     if (!messages.isEmpty()) {
@@ -84,11 +95,7 @@ final class Conversation {
         // The message is newer than the last stored one, but its seq is not higher. It must belong
         // to a new conversation with the same name, so discard the old one. This can happen because
         // the name of a closed room or a departed guest can be reused.
-        messages.clear();
-        parents.clear();
-        lastSeq = 0;
-        readSeq = 0;
-        loadedSeq = 0;
+        discardHistory();
       }
     }
     if (lastSeq == 0) {

@@ -133,6 +133,7 @@ class SessionTest extends ClientFixture {
     cluster.account("alice", "another password");
     first.kill();
     recorded.next(Notice.LoggedOut.class);
+    assertTrue(recorded.next(Notice.FailedOver.class).wasReset());
     get(client.login("alice", "another password"));
     get(client.send("#team", "back"));
     assertEquals(List.of("back"), cluster.texts());

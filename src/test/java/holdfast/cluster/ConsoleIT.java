@@ -354,6 +354,36 @@ final class ConsoleIT {
   }
 
   @Test
+  @Order(4)
+  void consoleShowsOnlyWhatARestoreHasKept() throws Exception {
+    try (ServerProcesses own = ServerProcesses.create(1)) {
+      own.startAll();
+      own.awaitPrimary();
+      try (TerminalSession console = TerminalSession.chat(own, 100, 50, Map.of())) {
+        signUp(console, "max");
+        console.line("/query max");
+        console.line("in the backup");
+        console.await("max: in the backup");
+        Commands.ok(own, "backup", "monday.backup");
+        console.line("too late");
+        console.await("max: too late");
+        own.stopAll();
+        Commands.ok(own, "restore", "monday.backup", "--yes");
+        own.startAll();
+        console.await("the restored history", s -> shows(sinceReset(s), "max: in the backup"));
+        console.line("afterwards");
+        List<String> shown = sinceReset(console.await("max: afterwards"));
+        assertFalse(shows(shown, "too late") || shows(shown, "nothing lost"), shown::toString);
+      }
+      own.passed();
+    }
+  }
+
+  private static List<String> sinceReset(List<String> screen) {
+    return screen.stream().dropWhile(line -> !line.contains("events were missed")).toList();
+  }
+
+  @Test
   @Order(5)
   void scriptReportsFailuresAndExitStatus() throws Exception {
     Path password = servers.workDirectory().resolve("password");
