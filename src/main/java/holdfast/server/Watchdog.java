@@ -3,12 +3,15 @@ package holdfast.server;
 import holdfast.api.ErrorCode;
 import holdfast.node.status.ClusterViews;
 import holdfast.node.status.ReplicaHeartbeat;
+import holdfast.session.ClientConnection;
 import holdfast.session.ClientConnections;
 import holdfast.session.Clients;
 import holdfast.session.RequestGate;
 import holdfast.util.Durations;
 import holdfast.util.ProcessEnd;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -26,6 +29,10 @@ final class Watchdog implements AutoCloseable {
   /// iteration of its loop. The watchdog counts checks instead of measuring time, because elapsed
   /// time would raise a false alarm after the whole process was paused.
   private static final int BLOCKED_CHECKS = 10;
+
+  /// A connection counts as waiting for the blocked replica thread if this many consecutive checks
+  /// find a request pending. One check could catch a PING or STATUS, which needs no replica thread.
+  private static final int WAITING_CHECKS = 5;
 
   private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
 
@@ -66,6 +73,7 @@ final class Watchdog implements AutoCloseable {
     long blockedNanos = pass;
     int checks = 0;
     boolean sentAway = false;
+    Map<ClientConnection, Integer> pending = Map.of();
     while (!isClosedAfter(INTERVAL)) {
       checkScheduler();
       long now = heartbeat.lastPass();
@@ -95,8 +103,9 @@ final class Watchdog implements AutoCloseable {
       }
       sentAway = avoided;
       gateways.setAvoided(avoided);
+      pending = checks == 0 ? Map.of() : countPending(pending);
       if (checks >= timeoutChecks) {
-        closeWaiting();
+        closeWaiting(pending);
       }
     }
   }
@@ -117,11 +126,21 @@ final class Watchdog implements AutoCloseable {
     }
   }
 
-  /// Closes every connection that has pending requests. Those requests cannot complete while the
-  /// replica thread is blocked.
-  private void closeWaiting() {
+  /// Returns the connections with pending requests, and how many consecutive checks found some.
+  private Map<ClientConnection, Integer> countPending(Map<ClientConnection, Integer> before) {
+    Map<ClientConnection, Integer> pending = new HashMap<>();
     connections.forEach(connection -> {
       if (!connection.hasNoOpenRequests()) {
+        pending.put(connection, before.getOrDefault(connection, 0) + 1);
+      }
+    });
+    return pending;
+  }
+
+  /// Closes the connections whose requests wait for the blocked replica thread.
+  private static void closeWaiting(Map<ClientConnection, Integer> pending) {
+    pending.forEach((connection, checks) -> {
+      if (checks >= WAITING_CHECKS) {
         connection.closeWith(
             ErrorCode.TIMEOUT,
             "timed out: the disk of this server does not respond. Pending requests may still take effect; retry them with the"

@@ -97,6 +97,10 @@ final class DiskFaultsIT {
           last = frame.get().toString();
         }
         assertTrue(last.contains("TIMEOUT"), last);
+        // Some of these coincide with a check of the watchdog, which must not disconnect them.
+        for (int i = 0; i < 2_000; i++) {
+          servers.status(blocked);
+        }
         JsonNode hello = servers.hello(blocked).orElseThrow();
         assertNotEquals("PRIMARY", hello.path("role").asString());
         assertTrue(hello.path("primary").isNull(), hello::toString);
