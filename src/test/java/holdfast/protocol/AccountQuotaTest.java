@@ -193,7 +193,7 @@ final class AccountQuotaTest {
             directory,
             1,
             "quota.time=10ms",
-            "idle.timeout=1s",
+            "idle.timeout=3s",
             "http.address=127.0.0.1:0",
             "web.address=127.0.0.1:0")) {
       for (boolean isWeb : List.of(false, true)) {
@@ -203,11 +203,15 @@ final class AccountQuotaTest {
                 ? RawClient.connectByWeb(alone.server(1).web().orElseThrow(), 0)
                 : alone.client(1)) {
           client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
-          // Work is charged afterwards, so each large QR code causes one long wait.
-          while (throttled(alone, 1, label(user)) < 2) {
-            client.ok("QR_CODE", "{'text':'%s'}".formatted("x".repeat(500)));
+          // Work is charged afterwards, so concurrent large QR codes cause waits of many seconds.
+          for (int i = 0; i < 8; i++) {
+            client.send("QR_CODE", "{'text':'%s'}".formatted("x".repeat(500)));
           }
-          client.ok("PING", "{}");
+          // The server keeps reading while a query runs, so a silent client would really be idle.
+          await()
+              .during(Duration.ofSeconds(6))
+              .until(() -> RawClient.isOk(client.ask("PING", "{}")));
+          assertTrue(throttled(alone, 1, label(user)) > 0);
         }
       }
     }
