@@ -10,11 +10,13 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import tools.jackson.databind.JsonNode;
 
 /// Tests every kind of membership change under load: five servers grow to seven and shrink to five
 /// again.
 @Tag("nightly")
+@Isolated("its seven loaded servers would starve another cluster of CPU")
 final class MembershipChangesIT {
   private static final String ROOM = "#ledger";
   private static final int FILL_MIB = Integer.getInteger("holdfast.fill.mib", 8);
