@@ -1,6 +1,7 @@
 package holdfast.command;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
@@ -474,6 +475,13 @@ final class UserCommand extends ConfiguredCommand {
     if (uses < 1) {
       throw new ParameterException(spec.commandLine(), "--uses must be at least 1");
     }
+    if (end.isEmpty() && isRegistrationClosed()) {
+      printError(
+          PrintedCommand.in(
+              spec,
+              "registration is closed: nobody can sign up with this code until you run"
+                  + " `registration invite`"));
+    }
     String code = end.orElseGet(SpokenSecret::random);
     return change(
         new UserAdmin.IssueInviteCode(
@@ -490,6 +498,15 @@ final class UserCommand extends ConfiguredCommand {
                     code,
                     uses == 1 ? "one account" : uses + " accounts",
                     days == 1 ? "a day" : days + " days"));
+  }
+
+  private boolean isRegistrationClosed() throws Exception {
+    ClientRequest hello =
+        new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
+    return ask(hello, OkPayload.Hello.class)
+        .registration()
+        .flatMap(Registration::of)
+        .equals(Optional.of(Registration.CLOSED));
   }
 
   private int listCodes() throws Exception {

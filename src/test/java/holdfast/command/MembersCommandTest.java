@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// Membership commands with servers in this process.
+/// Commands that change servers and users, with servers in this process.
 final class MembersCommandTest {
   @TempDir private Path directory;
 
@@ -112,6 +112,20 @@ final class MembersCommandTest {
       assertMentions(printed.toString(), "https://chat.example.org", "note: everybody can sign up");
       assertEquals(0, run("registration", "invite"), printed::toString);
       await().until(() -> run("status") == 0 && !printed.toString().contains("note:"));
+    }
+  }
+
+  @Test
+  void inviteWarnsOnlyWhileRegistrationIsClosed() throws Exception {
+    try (TestServers servers = TestServers.start(directory, 1)) {
+      assertEquals(1, servers.primary());
+      assertEquals(0, run("registration", "closed"), printed::toString);
+      // HELLO reports the mode from the server's view, which is published after the response.
+      await().until(() -> run("user", "invite") == 0 && printed.toString().contains("closed"));
+      assertMentions(printed.toString(), "holdfast registration invite");
+
+      assertEquals(0, run("registration", "invite"), printed::toString);
+      await().until(() -> run("user", "invite") == 0 && !printed.toString().contains("closed"));
     }
   }
 
