@@ -201,7 +201,8 @@ final class OpenCommand extends ConfiguredCommand {
           """
           Each browser shows a warning once, because the certificate is self-signed: choose
           to continue. With this certificate, phones get no notifications, and reloading fails
-          while the current server is down, so bookmark the other addresses under Settings.
+          while the machine in the address bar has no running server. If you have several
+          machines, bookmark the other addresses under Settings.
           To avoid both problems, use a public name (web.url) or a certificate that phones
           already trust, such as your company's or Tailscale's (tls.certificate).
           """);
