@@ -7,8 +7,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.1.0. Change it with the first commit after a release.
-LAST_RELEASE=5deb8c6a29bcc6c6bc7be1232961b97b9ff39842
+# Version 1.2.0. Change it with the first commit after a release.
+LAST_RELEASE=a854f0acf9b506f848b90e368d9fb1396378fd3f
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 

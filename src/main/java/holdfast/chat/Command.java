@@ -38,6 +38,9 @@ public sealed interface Command {
   /// and changes how some commands are applied: see `CredentialRules` and `AdministratorRules`.
   int VERSION_1_2 = 3;
 
+  /// The command version introduced by release 1.3. Raising the cluster to it migrates the schema.
+  int VERSION_1_3 = 4;
+
   /// The first entry of a term. It changes nothing.
   record Noop() implements Command {}
 

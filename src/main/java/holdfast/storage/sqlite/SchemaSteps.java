@@ -211,6 +211,11 @@ final class SchemaSteps {
           CREATE INDEX flag_by_thread ON message_flag(account, flag, named, thread) WHERE thread <> 0;
           """);
 
+  /// Schema version 4, from release 1.3.
+  private static final Migration MAIN_4 =
+      new Migration(
+          Command.VERSION_1_3, List.of(new Column("room_option", "is_group", "INTEGER", "0")), "");
+
   private static final String SEARCH_1 =
       """
       -- id: the last id indexed in message_words. member_key: the owning data directory.
@@ -240,7 +245,7 @@ final class SchemaSteps {
       """;
 
   static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
-  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3);
+  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4);
   static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2);
   static final List<String> RESCUED = List.of(RESCUED_1);
 

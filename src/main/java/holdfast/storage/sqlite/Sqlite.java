@@ -1,5 +1,7 @@
 package holdfast.storage.sqlite;
 
+import static java.util.function.Predicate.not;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,7 +224,7 @@ public final class Sqlite implements AutoCloseable {
 
   /// Runs a script. Its statements are separated by a semicolon at the end of a line.
   void runAll(String script) {
-    Stream.of(script.split(";\n")).forEach(this::run);
+    Stream.of(script.split(";\n")).filter(not(String::isBlank)).forEach(this::run);
   }
 
   /// Begins a write transaction. If another program holds the write lock, waits indefinitely
