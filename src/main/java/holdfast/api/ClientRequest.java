@@ -767,7 +767,12 @@ public sealed interface ClientRequest {
     }
   }
 
-  record Preferences(RequestHeader header) implements AccountRead {}
+  /// Lists the preferences whose names follow `after`, or only the one called `name`.
+  record Preferences(
+      RequestHeader header,
+      @Since(Command.VERSION_1_3) Optional<String> after,
+      @Since(Command.VERSION_1_3) Optional<String> name)
+      implements AccountRead {}
 
   record Sessions(RequestHeader header) implements AccountRead {}
 

@@ -122,7 +122,8 @@ public sealed interface ImportAdmin extends ClientRequest.Operator {
       @JsonSetter(nulls = AS_EMPTY) String title,
       @JsonSetter(nulls = AS_EMPTY) String topic,
       @JsonProperty("private") boolean isPrivate,
-      @JsonInclude(NON_DEFAULT) boolean archived)
+      @JsonInclude(NON_DEFAULT) boolean archived,
+      @Since(Command.VERSION_1_3) @JsonInclude(NON_DEFAULT) boolean group)
       implements ImportAdmin {
     public ImportRoom {
       Rules.count("source", source);

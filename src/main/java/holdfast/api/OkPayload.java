@@ -215,8 +215,10 @@ public sealed interface OkPayload {
 
   record AppPassword(String password) implements OkPayload {}
 
-  /// The account's preferences, keyed by name.
-  record Preferences(Map<String, String> preferences) implements OkPayload {}
+  /// A page of the account's preferences, keyed by name.
+  ///
+  /// @param next the value of `after` for the next page; absent on the last page
+  record Preferences(Map<String, String> preferences, Optional<String> next) implements OkPayload {}
 
   /// The response to PUSH.
   ///
@@ -608,6 +610,7 @@ public sealed interface OkPayload {
   /// @param registration the registration mode; unlike the value in HELLO, it is never stale
   /// @param upgraded whether the cluster can import avatars (`face`) and broadcast replies
   ///   (`broadcast`)
+  /// @param groups whether the cluster can import groups (`group`)
   record ImportItems(
       List<ImportItem> items,
       boolean more,
@@ -615,7 +618,8 @@ public sealed interface OkPayload {
       long diskBytes,
       Optional<List<Long>> sources,
       Optional<String> registration,
-      @JsonInclude(NON_DEFAULT) boolean upgraded)
+      @JsonInclude(NON_DEFAULT) boolean upgraded,
+      @JsonInclude(NON_DEFAULT) boolean groups)
       implements OkPayload {}
 
   /// An imported account or conversation.
@@ -693,7 +697,8 @@ public sealed interface OkPayload {
   }
 
   /// A room's title, and who may post in it. `posting` is absent if all members may post.
-  record RoomOptionsInfo(Optional<String> title, Optional<String> posting) {
+  record RoomOptionsInfo(
+      Optional<String> title, Optional<String> posting, @JsonInclude(NON_DEFAULT) boolean group) {
     public static final RoomOptionsInfo NONE = of(RoomOptions.DEFAULT);
 
     /// Converts the options to the form that clients see.
@@ -702,7 +707,8 @@ public sealed interface OkPayload {
           Optional.of(options.title()).filter(title -> !title.isEmpty()),
           Optional.of(options.posting())
               .filter(posting -> posting != RoomOptions.Posting.MEMBERS)
-              .map(RoomOptions.Posting::text));
+              .map(RoomOptions.Posting::text),
+          options.isGroup());
     }
   }
 
@@ -764,12 +770,18 @@ public sealed interface OkPayload {
   ///
   /// @param account present only on the first page
   /// @param next the value of `after` for the next page; absent on the last page
+  /// @param nextPreferences present if the account has more preferences: the value of
+  ///   `after_preference` with which the first page returns them
   record Exported(
-      Optional<ExportedAccount> account, List<FoundMessage> messages, Optional<String> next)
+      Optional<ExportedAccount> account,
+      List<FoundMessage> messages,
+      Optional<String> next,
+      Optional<String> nextPreferences)
       implements OkPayload {}
 
   /// The data of an exported account, apart from its messages. Times are in ms since the epoch.
   ///
+  /// @param preferences a page of them
   /// @param blocked the usernames that the account has blocked
   record ExportedAccount(
       String username,

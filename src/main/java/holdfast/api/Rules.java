@@ -199,13 +199,16 @@ final class Rules {
       throw invalid(
           "`name` must be 1 to "
               + PREFERENCE_NAME_CHARACTERS_MAX
-              + " characters long, and may contain only the letters a to z, digits, `_`, `.`, `-`, `@` and `#`");
+              + " characters long, and may contain only the letters a to z, digits, `_`, `.`, `-`, `@`, `#` and `~`");
     }
   }
 
   private static boolean isPreferenceNameCharacter(int c) {
     boolean isUpperCase = c >= 'A' && c <= 'Z';
-    return (NameSyntax.isNameCharacter((char) c) && !isUpperCase) || c == '@' || c == '#';
+    return (NameSyntax.isNameCharacter((char) c) && !isUpperCase)
+        || c == '@'
+        || c == '#'
+        || c == '~';
   }
 
   static void codeId(String field, Optional<String> id) {

@@ -155,7 +155,11 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
   }
 
   /// Exports the messages that an account sent or received, starting after the position `after`.
-  record ExportAccount(RequestHeader header, String username, Optional<String> after)
+  record ExportAccount(
+      RequestHeader header,
+      String username,
+      Optional<String> after,
+      @Since(Command.VERSION_1_3) Optional<String> afterPreference)
       implements UserAdmin {
     public ExportAccount {
       username = Rules.account("username", username);

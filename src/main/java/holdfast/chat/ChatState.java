@@ -227,11 +227,13 @@ public interface ChatState {
 
   Optional<String> preference(long account, String name);
 
-  int preferenceCount(long account);
+  /// Counts the account's preferences whose names start with `prefix`.
+  int preferenceCount(long account, String prefix);
 
   /// Adds or changes a preference.
   void setPreference(long account, String name, String value);
 
+  /// Removes a preference, if it exists.
   void removePreference(long account, String name);
 
   Optional<Profile> profile(long account);

@@ -6,6 +6,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
+import holdfast.chat.model.Preferences;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomBan;
@@ -82,20 +83,21 @@ final class RoomRules {
             new Command.CreateRoom(group.time(), group.request(), group.room(), "", true));
     if (created instanceof Outcome.Done) {
       others.forEach(account -> add(change, account, room, true));
-      setOptions(change, creator, room, new RoomOptions(group.title(), Posting.MEMBERS));
-      notifyOfAllMessages(creator, group.room());
-      others.forEach(account -> notifyOfAllMessages(account, group.room()));
+      boolean isGroup = state.commandVersion() >= Command.VERSION_1_3;
+      setOptions(change, creator, room, new RoomOptions(group.title(), Posting.MEMBERS, isGroup));
+      if (!isGroup) {
+        notifyOfAllMessages(creator, group.room());
+        others.forEach(account -> notifyOfAllMessages(account, group.room()));
+      }
     }
     return created;
   }
 
-  /// Sets the preference `notify.#room`, so that the account is notified of every message in a
-  /// group, as in a direct conversation. Does nothing if the account already has half of the
-  /// maximum number of preferences. Otherwise other users could exhaust that limit by adding the
-  /// account to groups.
+  /// Applies the rule of command versions before 4, in which a group is an ordinary room: sets the
+  /// notification level of each member who has used less than half of the limit on preferences.
   private void notifyOfAllMessages(long account, String room) {
-    if (state.preferenceCount(account) < limits.preferencesMax() / 2) {
-      state.setPreference(account, "notify." + room, "all");
+    if (state.preferenceCount(account, "") < limits.preferencesMax() / 2) {
+      state.setPreference(account, Preferences.NOTIFY + room, "all");
     }
   }
 
@@ -298,6 +300,11 @@ final class RoomRules {
 
   private void removeMember(RoomMember member) {
     state.removeMember(member.room(), member.account());
+    if (state.commandVersion() >= Command.VERSION_1_3) {
+      String room = state.room(member.room()).orElseThrow().name();
+      Preferences.SETTINGS.forEach(
+          setting -> state.removePreference(member.account(), setting + room));
+    }
     if (member.role() != RoomRole.MEMBER) {
       credentials.onRoleLost(member.room(), member.account());
     }
@@ -553,7 +560,8 @@ final class RoomRules {
     }
     RoomOptions old = state.roomOptions(room);
     RoomOptions wanted =
-        new RoomOptions(set.title().orElse(old.title()), set.posting().orElse(old.posting()));
+        new RoomOptions(
+            set.title().orElse(old.title()), set.posting().orElse(old.posting()), old.isGroup());
     // Guests cannot archive a room. An archived room is never closed, so its name would stay taken
     // long after the guest has left.
     if (wanted.isArchived() && isGuest(actor)) {

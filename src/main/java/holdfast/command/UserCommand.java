@@ -277,7 +277,7 @@ final class UserCommand extends ConfiguredCommand {
   @Command(
       description = {
         "Export the messages that an account sent and received.",
-        "Writes one JSON object per line: first the account with its preferences and rooms, then every "
+        "Writes one JSON object per line: first the account with its preferences and rooms (repeated with further preferences if there are thousands), then every "
             + "message it sent, its direct conversations, and the messages in its rooms since it joined."
       })
   int export(
@@ -306,16 +306,19 @@ final class UserCommand extends ConfiguredCommand {
   private long export(String account, PrintWriter out) throws Exception {
     long messages = 0;
     Optional<String> next = Optional.empty();
+    Optional<String> nextPreferences = Optional.empty();
     try (OperatorClient client = client()) {
       do {
         OkPayload.Exported page =
             client.ask(
-                new UserAdmin.ExportAccount(header(), account, next), OkPayload.Exported.class);
+                new UserAdmin.ExportAccount(header(), account, next, nextPreferences),
+                OkPayload.Exported.class);
         page.account().ifPresent(found -> out.println(line("account", found)));
         page.messages().forEach(message -> out.println(line("message", message)));
         messages += page.messages().size();
-        next = page.next();
-      } while (next.isPresent());
+        nextPreferences = page.nextPreferences();
+        next = nextPreferences.isPresent() ? Optional.empty() : page.next();
+      } while (next.isPresent() || nextPreferences.isPresent());
     }
     return messages;
   }

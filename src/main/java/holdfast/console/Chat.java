@@ -632,10 +632,13 @@ final class Chat {
       }
       onUnreadMark(name, value);
     }
-    askQuietly(
-        new ClientRequest.SetPreference(PLAIN, UNREAD + name, value),
-        OkPayload.Written.class,
-        _ -> {});
+    ask(
+        client.ask(
+            new ClientRequest.SetPreference(PLAIN, UNREAD + name, value), OkPayload.Written.class),
+        _ -> {},
+        why ->
+            seq.ifPresent(
+                _ -> out.error(name + " could not be kept unread. " + ConsoleTexts.failure(why))));
   }
 
   /// Records the value of a conversation's unread mark, or that it has none.
@@ -699,6 +702,7 @@ final class Chat {
   /// typing a line that is meant for the removed conversation.
   synchronized void remove(String name) {
     conversations.remove(name);
+    preferences.remove(UNREAD + name);
     if (current.equals(name)) {
       current = isTerminal() || !conversations.containsKey(previous) ? "" : previous;
       previous = "";
@@ -937,11 +941,7 @@ final class Chat {
     }
     if (isTerminal()) {
       saved.drafts().forEach((name, text) -> conversation(name).draft = text);
-      askQuietly(
-          new ClientRequest.Preferences(PLAIN),
-          OkPayload.Preferences.class,
-          response ->
-              response.preferences().forEach((name, value) -> applyPreference(name, value)));
+      loadPreferences(Optional.empty());
       askQuietly(
           new ClientRequest.Users(PLAIN, "*", Optional.empty(), Commands.ROWS),
           OkPayload.Users.class,
@@ -968,12 +968,22 @@ final class Chat {
     }
   }
 
+  private void loadPreferences(Optional<String> after) {
+    askQuietly(
+        new ClientRequest.Preferences(PLAIN, after, Optional.empty()),
+        OkPayload.Preferences.class,
+        page -> {
+          page.preferences().forEach(this::applyPreference);
+          page.next().ifPresent(_ -> loadPreferences(page.next()));
+          refresh();
+        });
+  }
+
   private synchronized void applyPreference(String name, String value) {
     if (name.startsWith(Commands.MUTE)) {
       conversation(name.substring(Commands.MUTE.length())).muted = true;
     } else if (name.startsWith(UNREAD)) {
       onUnreadMark(name.substring(UNREAD.length()), Optional.of(value));
-      refresh();
     } else {
       words(name, List.of(value.split(" ")));
     }

@@ -534,13 +534,19 @@ final class Commands {
                 String name =
                     rest.isEmpty() ? openConversation(chat) : conversation(prefixed(rest, '@'));
                 boolean muted = !chat.conversation(name).muted;
-                chat.conversation(name).muted = muted;
-                chat.change(
-                    new ClientRequest.SetPreference(
-                        PLAIN, MUTE + name, muted ? Optional.of("on") : Optional.empty()),
-                    "");
-                chat.out.info(
-                    name + (muted ? " is muted. /mute again unmutes it." : " is no longer muted."));
+                Optional<String> value = Optional.of("on").filter(_ -> muted);
+                chat.ask(
+                    chat.client.ask(
+                        new ClientRequest.SetPreference(PLAIN, MUTE + name, value),
+                        OkPayload.Written.class),
+                    _ -> {
+                      chat.conversation(name).muted = muted;
+                      chat.out.info(
+                          name
+                              + (muted
+                                  ? " is muted. /mute again unmutes it."
+                                  : " is no longer muted."));
+                    });
               },
               "turns the bell for a conversation off or on",
               "Unread messages are still counted. The setting is stored in your account."),

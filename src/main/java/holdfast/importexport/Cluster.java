@@ -30,13 +30,15 @@ public final class Cluster {
   /// @param sources the IDs of all imported exports; empty if the server runs release 1.1.0
   /// @param registration the registration mode; empty if the server runs release 1.1.0
   /// @param isUpgraded whether all servers can store avatars and broadcast replies
+  /// @param hasGroups whether all servers can store that a room is a group
   record Status(
       Map<Long, ImportItem> items,
       long fileBytes,
       long diskBytes,
       Optional<List<Long>> sources,
       Optional<String> registration,
-      boolean isUpgraded) {}
+      boolean isUpgraded,
+      boolean hasGroups) {}
 
   public Cluster(OperatorClient client) {
     this.client = client;
@@ -76,7 +78,8 @@ public final class Cluster {
             first.diskBytes(),
             first.sources(),
             first.registration(),
-            first.upgraded());
+            first.upgraded(),
+            first.groups());
       }
     }
   }

@@ -49,7 +49,6 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Check;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -253,11 +252,7 @@ public final class Reads {
 
   /// Returns whether single sign-on is required, and which accounts are exempt.
   public SsoPolicy ssoPolicy() {
-    return SsoPolicy.ofPreference(
-        read(main ->
-            main.query("SELECT value FROM preference WHERE account = 0 AND name = ?")
-                .set(1, SsoPolicy.PREFERENCE)
-                .first(row -> row.getString(1))));
+    return SsoPolicy.ofPreference(preference(0, SsoPolicy.PREFERENCE));
   }
 
   /// Returns the room with this id, whether it is open or closed.
@@ -347,15 +342,20 @@ public final class Reads {
     return onReader(reader -> new PushReads(reader.main).lastBefore(time, upToId));
   }
 
-  /// Returns the account's preferences, ordered by name.
-  public Map<String, String> preferences(long account) {
-    Map<String, String> found = new LinkedHashMap<>();
-    read(main ->
-            main.query("SELECT name, value FROM preference WHERE account = ? ORDER BY name")
-                .with(account)
-                .list(row -> Map.entry(row.getString(1), row.getString(2))))
-        .forEach(entry -> found.put(entry.getKey(), entry.getValue()));
-    return found;
+  /// Returns the value of one of the account's preferences.
+  public Optional<String> preference(long account, String name) {
+    return read(main -> new ChatRows(main).preference(account, name));
+  }
+
+  /// Returns up to `limit` of the account's preferences whose names follow `after`, in order.
+  public List<Map.Entry<String, String>> preferences(long account, String after, int limit) {
+    return read(main ->
+        main.query(
+                "SELECT name, value FROM preference WHERE account = ? AND name > ? ORDER BY name LIMIT ?")
+            .set(1, account)
+            .set(2, after)
+            .set(3, limit)
+            .list(row -> Map.entry(row.getString(1), row.getString(2))));
   }
 
   /// Returns up to `limit` other accounts with which `account` has a direct conversation.

@@ -9,6 +9,7 @@ import holdfast.chat.Command;
 import holdfast.chat.Command.WriteCodec;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.MessageContent;
+import holdfast.chat.model.RoomOptions;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
@@ -75,7 +76,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
 
   /// Returns the lowest command version that a server must support to read `command`. That is the
   /// highest `Since` value among the command's type and its non-default fields, including those of
-  /// a message's content and audience.
+  /// a message's content and audience, and of a room's options.
   static int versionNeeded(Object command) {
     int version = Math.max(1, since(command.getClass()));
     for (RecordShape.Component component : RecordShape.of(command.getClass()).components()) {
@@ -83,7 +84,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
         continue;
       }
       Object value = component.of(command);
-      if (value instanceof MessageContent) {
+      if (value instanceof MessageContent || value instanceof RoomOptions) {
         version = Math.max(version, versionNeeded(value));
       } else if (!component.isDefault(value)) {
         version = Math.max(version, component.since());

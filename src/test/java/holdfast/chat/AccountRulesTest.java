@@ -183,7 +183,7 @@ final class AccountRulesTest {
     chat.block(bob, alice);
     chat.delete(alice);
     assertFalse(chat.state.isInvited(3, alice));
-    assertEquals(0, chat.state.preferenceCount(alice));
+    assertEquals(0, chat.state.preferenceCount(alice, ""));
     assertEquals(0, chat.state.blockCount(alice));
     assertFalse(chat.unblock(bob, alice).outcome() instanceof Outcome.Rejected);
     assertEquals(0, chat.state.blockCount(bob));
@@ -255,7 +255,7 @@ final class AccountRulesTest {
     small.prefer(one, "a", Optional.empty());
     small.prefer(one, "c", Optional.of("3"));
     assertEquals(Optional.of("3"), small.state.preference(one, "c"));
-    assertEquals(0, small.state.preferenceCount(two));
+    assertEquals(0, small.state.preferenceCount(two, ""));
   }
 
   @Test

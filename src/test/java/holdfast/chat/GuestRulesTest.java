@@ -164,7 +164,7 @@ final class GuestRulesTest {
       assertEquals(0, chat.state.lastSeq(direct));
       assertEquals(0, chat.state.readSeq(next, direct));
       assertEquals(List.of(), chat.state.roomsOf(next));
-      assertEquals(0, chat.state.preferenceCount(next));
+      assertEquals(0, chat.state.preferenceCount(next, ""));
       assertFalse(chat.state.isInvited(den, next));
       assertFalse(chat.send(next, direct, "hi").outcome() instanceof Outcome.Rejected);
       chat.join(next, room);

@@ -1164,8 +1164,9 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
-  public int preferenceCount(long account) {
-    return preferences(account).size();
+  public int preferenceCount(long account, String prefix) {
+    return (int)
+        preferences(account).keySet().stream().filter(name -> name.startsWith(prefix)).count();
   }
 
   @Override
@@ -1175,7 +1176,9 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public void removePreference(long account, String name) {
-    remove(preferences, new PreferenceName(account, name));
+    if (preference(account, name).isPresent()) {
+      remove(preferences, new PreferenceName(account, name));
+    }
   }
 
   @Override

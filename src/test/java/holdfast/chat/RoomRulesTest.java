@@ -14,6 +14,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -349,6 +350,23 @@ final class RoomRulesTest {
     assertDone(groupByOther(small, "two", victim));
     assertEquals(RejectionCode.LIMIT, ChatBench.rejection(groupByOther(small, "three", victim)));
     assertDone(small.create(victim, "#own"));
+  }
+
+  @Test
+  void groupsAndSettingsKeepTheirOldRulesUntilCommandVersion4() {
+    ChatBench bench = new ChatBench(ChatLimits.defaults());
+    bench.apply(new Command.Members(bench.now(), false, Command.VERSION_1_2));
+    long bob = bench.account("bob");
+    assertDone(groupByOther(bench, "old", bob));
+    long old = bench.lastId();
+    assertDone(groupByOther(bench, "left", bob));
+    assertDone(bench.leave(bob, bench.lastId()));
+    bench.apply(new Command.Members(bench.now(), false, Command.VERSION_1_3));
+    assertDone(groupByOther(bench, "new", bob));
+
+    assertTrue(bench.state.roomOptions(bench.lastId()).isGroup());
+    assertFalse(bench.state.roomOptions(old).isGroup());
+    assertEquals(Map.of("notify.#old", "all", "notify.#left", "all"), bench.state.preferences(bob));
   }
 
   private static ApplyResult groupByOther(ChatBench bench, String name, long with) {

@@ -172,7 +172,7 @@ final class RestoreCommandTest {
     try (Sqlite rows = Sqlite.openReadOnly(database, 1_024)) {
       ChatRows chat = new ChatRows(rows);
       assertEquals(
-          new RoomOptions("Town", RoomOptions.Posting.NOBODY),
+          new RoomOptions("Town", RoomOptions.Posting.NOBODY, false),
           chat.roomOptions(chat.roomNamed("#town").orElseThrow().id()));
       assertEquals(List.of(), new AdminReads(rows).actions(Long.MAX_VALUE, 1).items());
       assertEquals(List.of(ConversationId.room(7)), new ImportRows(rows).locked());

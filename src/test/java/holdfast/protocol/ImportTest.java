@@ -126,6 +126,13 @@ final class ImportTest {
         ruta.ok("CONVERSATIONS", "{}")
             .path("conversations")
             .forEach(one -> assertEquals(0, one.path("unread").asInt(), one::toString));
+        // The fixtures' group conversations are the rooms named after their members.
+        for (JsonNode one : ruta.ok("CONVERSATIONS", "{}").path("conversations")) {
+          assertEquals(
+              one.path("conversation").asString().matches("#.*-ruta(-.*)?"),
+              one.has("group"),
+              one::toString);
+        }
         assertRooms(wanted, lines(first));
         assertMessages(ruta, wanted);
       }

@@ -224,6 +224,20 @@ class IrcExtensionsTest {
   }
 
   @Test
+  void deviceIsToldIfItsCursorCannotBeStored() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    try (RawClient web = servers.as(alice, 1)) {
+      for (int i = 0; i < 100; i++) {
+        web.ok("SET_PREFERENCE", "{'name':'p%d','value':''}".formatted(i));
+      }
+    }
+    try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "batch")) {
+      client.send("PONG " + client.cursorPing());
+      client.until("100 preferences");
+    }
+  }
+
+  @Test
   void pongWithAnotherTokenIsNotStoredAsTheCursor() throws Exception {
     TestServers.TestUser alice = servers.newUser("alice");
     try (RawClient web = servers.as(alice, 1);

@@ -145,6 +145,38 @@ final class PushTest {
   }
 
   @Test
+  void groupNotifiesEveryMemberWhoHasNotOptedOut() throws Exception {
+    TestUser ann = servers.newUser("ann");
+    TestUser busy = servers.newUser("busy");
+    TestUser late = servers.newUser("late");
+    try (RawClient client = servers.as(busy, 1)) {
+      for (int i = 0; i < 100; i++) {
+        client.ok("SET_PREFERENCE", "{'name':'p%d','value':''}".formatted(i));
+      }
+    }
+    Device busyPhone = subscribe(busy);
+    Device latePhone = subscribe(late);
+    String group = "#" + TestServers.freshName("group");
+    ask(
+        ann,
+        "CREATE_GROUP",
+        "{'room':'%s','title':'Us','usernames':['%s']}".formatted(group, busy.name()));
+    ask(ann, "INVITE", "{'room':'%s','username':'%s'}".formatted(group, late.name()));
+    ask(late, "JOIN_ROOM", "{'room':'%s'}".formatted(group));
+    send(ann, group, "lunch?");
+    assertGets(busyPhone, "lunch?");
+    assertGets(latePhone, "lunch?");
+
+    ask(busy, "SET_PREFERENCE", "{'name':'notify.%s','value':'mentions'}".formatted(group));
+    ask(ann, "SEND", "{'to':'%s','text':'at one','reply_to':1}".formatted(group));
+    assertGets(latePhone, "at one");
+    send(ann, group, "anybody?");
+    assertGets(latePhone, "anybody?");
+    send(ann, busy, "direct");
+    assertGets(busyPhone, "direct");
+  }
+
+  @Test
   void connectedUserIsNotNotifiedIfMessageIsReadOrDeletedOrRoomIsLeft() throws Exception {
     TestUser ann = servers.newUser("ann");
     TestUser bob = servers.newUser("bob");

@@ -68,11 +68,10 @@ final class RoomOptionsTest {
       assertEquals("Ann, Bob, Cat", member.event("ROOM").path("title").asString());
       assertEquals("lunch?", member.event("MESSAGE").path("text").asString());
       assertTrue(member.ok("CONVERSATIONS", "{}").at("/conversations/0/private").asBoolean());
-      for (RawClient each : new RawClient[] {ann, member}) {
-        assertEquals(
-            "all",
-            each.ok("PREFERENCES", "{}").path("preferences").path("notify." + room).asString());
-      }
+      ann.ok("SET_ROOM", in(",'title':'Lunch'"));
+      assertTrue(
+          member.ok("CONVERSATIONS", "{}", LINEARIZABLE).at("/conversations/0/group").asBoolean());
+      assertTrue(member.ok("PREFERENCES", "{}").path("preferences").isEmpty());
     }
   }
 }

@@ -14,7 +14,6 @@ import holdfast.storage.chat.ConversationReads.MainViewPage;
 import holdfast.storage.chat.MainViewReads;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -72,7 +71,10 @@ final class MainViewReadsTest {
       assertEquals(List.of(1L), seqs(second));
       assertFalse(second.messages().more());
 
-      var marked = Optional.of(new MainViewReads.Filter(Set.of(), Map.of(ROOM, 1L)));
+      fixture.write(
+          new Command.SetPreference(
+              1, key(ALICE, Optional.empty()), "unread.#r", Optional.of("1")));
+      var marked = Optional.of(new MainViewReads.Filter(Set.of()));
       ConversationRow row =
           fixture.reads().conversations(ALICE, Optional.empty(), 1, marked).items().getFirst();
       assertEquals(Optional.of(List.of()), row.unreadSeqs());

@@ -27,11 +27,11 @@ import holdfast.util.Cases;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -148,7 +148,10 @@ final class ReadsModelTest {
       assertEquals(model.contactsOf(account), reads.directPartners(account, 1_000), where);
       assertEquals(
           model.state().blocked(account), reads.blocked(account).stream().sorted().toList(), where);
-      assertEquals(model.state().preferences(account), reads.preferences(account), where);
+      assertEquals(
+          List.copyOf(new TreeMap<>(model.state().preferences(account)).entrySet()),
+          reads.preferences(account, "", 1_000),
+          where);
       for (long room : model.state().roomsOf(account)) {
         assertEquals(
             model.state().bans(room).stream().map(RoomBan::time).sorted().toList(),
@@ -190,7 +193,7 @@ final class ReadsModelTest {
   private void checkMainViews(long account, int limit) {
     Reads reads = fixture.reads();
     long ignored = model.readers().getFirst();
-    var filter = Optional.of(new MainViewReads.Filter(Set.of(ignored), Map.of()));
+    var filter = Optional.of(new MainViewReads.Filter(Set.of(ignored)));
     OptionalLong none = OptionalLong.empty();
     for (ConversationRow row :
         reads.conversations(account, Optional.empty(), 200, filter).items()) {

@@ -287,7 +287,7 @@ final class SqliteStoreTest {
     assertFalse(chat.isBlocked(2, 1));
     assertEquals(1, chat.blockCount(1));
     assertEquals(Optional.of("30"), chat.preference(1, "page"));
-    assertEquals(1, chat.preferenceCount(1));
+    assertEquals(1, chat.preferenceCount(1, ""));
     assertEquals("news", chat.room(3).orElseThrow().topic());
     assertEquals("other", chat.account(1).orElseThrow().passwordHash());
     assertFalse(chat.account(1).orElseThrow().isDeleted());
@@ -296,7 +296,7 @@ final class SqliteStoreTest {
     assertEquals(
         Optional.of(new Account(2, "bob", "", 0, 10, 10, 99)), store.chat().accountNamed("bob"));
     assertEquals(0, store.chat().invitationCount(3));
-    assertEquals(0, store.chat().preferenceCount(2));
+    assertEquals(0, store.chat().preferenceCount(2, ""));
     assertTrue(store.chat().isBlocked(1, 2), "blocks by other accounts remain");
   }
 

@@ -215,8 +215,8 @@ class ClientCodecTest {
         new OkPayload.Existence(true),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.empty()),
-        new OkPayload.Preferences(Map.of("mute.@bob", "yes")),
-        new OkPayload.Preferences(Map.of()));
+        new OkPayload.Preferences(Map.of("mute.@bob", "yes"), Optional.empty()),
+        new OkPayload.Preferences(Map.of(), Optional.empty()));
   }
 
   private static Stream<OkPayload> conversationPayloads() {
@@ -296,7 +296,8 @@ class ClientCodecTest {
                         List.of("eve"),
                         List.of(new OkPayload.ExportedRoom("#r", "owner")))),
                 List.of(),
-                Optional.of("i2.3fa9c012.0")),
+                Optional.of("i2.3fa9c012.0"),
+                Optional.empty()),
             new OkPayload.BackupPart(new SnapshotPart("", "a 1", 3, false, 65_537, new byte[] {7})),
             new OkPayload.BackupPiece("Bw=="),
             new OkPayload.Uploaded(9, 131_072, 1, 2),
@@ -307,6 +308,7 @@ class ClientCodecTest {
                 7,
                 Optional.empty(),
                 Optional.empty(),
+                false,
                 false),
             new OkPayload.ImportName(true, false),
             new OkPayload.Tally(6, 5, 4, 3, 2, 1),
@@ -364,7 +366,8 @@ class ClientCodecTest {
                     2,
                     true,
                     false,
-                    new OkPayload.RoomOptionsInfo(Optional.of("Büro"), Optional.of("nobody")))),
+                    new OkPayload.RoomOptionsInfo(
+                        Optional.of("Büro"), Optional.of("nobody"), false))),
             false));
   }
 

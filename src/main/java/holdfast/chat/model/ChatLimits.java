@@ -12,7 +12,8 @@ import holdfast.util.Check;
 /// @param invitationsMax the maximum number of pending invitations to one room
 /// @param bansMax the maximum number of accounts that are banned from one room
 /// @param blocksMax the maximum number of accounts that one account blocks
-/// @param preferencesMax the maximum number of preferences of one account
+/// @param preferencesMax the maximum number of preferences of one account. Since command version 4,
+///   conversation settings do not count: see [Preferences]
 public record ChatLimits(
     long requestAgeMs,
     int requestsKept,
@@ -36,9 +37,6 @@ public record ChatLimits(
   private static final int INVITATIONS_MAX = 1_000;
   private static final int BANS_MAX = 10_000;
   private static final int BLOCKS_MAX = 1_000;
-
-  /// The maximum number of preferences per account. It is small enough that all of them fit into
-  /// one frame, even with the longest values.
   private static final int PREFERENCES_MAX = 100;
 
   public ChatLimits {

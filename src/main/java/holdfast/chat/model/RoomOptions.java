@@ -1,15 +1,25 @@
 package holdfast.chat.model;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import holdfast.util.Since;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/// A room's title, and who may post in it.
+/// A room's title, who may post in it, and whether it is a group.
 ///
 /// @param title free text that need not be unique, or an empty string if there is no title
-public record RoomOptions(String title, Posting posting) {
+/// @param isGroup whether every message notifies the members by default, as in a direct
+///   conversation. It is set when the room is created, and never changes
+public record RoomOptions(
+    String title,
+    Posting posting,
+    @Since(4) @JsonProperty("group") @JsonInclude(NON_DEFAULT) boolean isGroup) {
   /// The options of a room for which none were set.
-  public static final RoomOptions DEFAULT = new RoomOptions("", Posting.MEMBERS);
+  public static final RoomOptions DEFAULT = new RoomOptions("", Posting.MEMBERS, false);
 
   /// Who may send and edit messages. The names are stored in the database, and must not change.
   public enum Posting {

@@ -1,12 +1,14 @@
 package holdfast.gateway.irc;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import java.util.Map;
+import holdfast.gateway.irc.Reply.RejectedException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Tracks a device's position in the event stream. Data written to a connection may never arrive,
 /// so the position advances only when the client confirms it. For this purpose, new messages are
@@ -28,6 +30,7 @@ final class DeviceCursor {
   private static final String PREFERENCE = "irc.";
 
   private final IrcClient client;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   // Guarded by this object's lock.
   private String written = "";
@@ -45,8 +48,8 @@ final class DeviceCursor {
 
   /// Returns the stored cursor of a device. Any client of the account can write the preference, so
   /// a value that is not a cursor counts as none.
-  static Optional<String> of(Map<String, String> preferences, String device) {
-    return Optional.ofNullable(preferences.get(PREFERENCE + device)).filter(EventCursor::isValid);
+  static Optional<String> of(Reply reply, String device) throws RejectedException {
+    return reply.preference(PREFERENCE + device).filter(EventCursor::isValid);
   }
 
   /// Records that all events up to `cursor` have been written to the connection. Returns the PING
@@ -116,9 +119,19 @@ final class DeviceCursor {
     }
     String key = PREFERENCE + client.account().orElseThrow().device();
     new Reply(client, 0)
-        .run(reply ->
-            reply.tryRequest(
+        .run(reply -> {
+          try {
+            reply.request(
                 new ClientRequest.SetPreference(RequestHeader.PLAIN, key, Optional.of(cursor)),
-                OkPayload.class));
+                OkPayload.class);
+          } catch (RejectedException e) {
+            // After any other error, the next confirmed cursor is stored instead.
+            if (e.code() == ErrorCode.LIMIT && !hasWarned.getAndSet(true)) {
+              reply.notice(
+                  "This device will not resume where it stops, because its position cannot be stored. Use a device name that you have used before. "
+                      + e.getMessage());
+            }
+          }
+        });
   }
 }

@@ -4,8 +4,8 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RequestHeader;
+import holdfast.chat.model.Preferences;
 import holdfast.gateway.irc.Reply.RejectedException;
-import holdfast.service.request.UnreadPreferences;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,19 +67,18 @@ final class ReadMarkers {
     if (range == null) {
       return;
     }
-    Map<String, String> preferences =
-        reply
-            .request(
-                new ClientRequest.Preferences(RequestHeader.PLAIN), OkPayload.Preferences.class)
-            .preferences();
-    if (range.first
-        < UnreadPreferences.marks(preferences).getOrDefault(conversation, Long.MAX_VALUE)) {
-      reply.tryRequest(
-          new ClientRequest.SetPreference(
-              RequestHeader.PLAIN,
-              UnreadPreferences.MARK_PREFIX + conversation,
-              Optional.of(Long.toString(range.first))),
-          OkPayload.class);
+    String mark = Preferences.UNREAD + conversation;
+    if (range.first < Preferences.unreadMark(reply.preference(mark))) {
+      try {
+        reply.request(
+            new ClientRequest.SetPreference(
+                RequestHeader.PLAIN, mark, Optional.of(Long.toString(range.first))),
+            OkPayload.class);
+      } catch (RejectedException e) {
+        reply.notice(
+            "Sending marks the earlier messages in %s as read. %s"
+                .formatted(conversation, e.getMessage()));
+      }
     }
     unsent.remove(conversation);
   }

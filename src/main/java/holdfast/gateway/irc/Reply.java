@@ -5,6 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.service.Response;
 import holdfast.wire.ErrorMessages;
 import java.time.Duration;
@@ -144,6 +145,11 @@ final class Reply {
     line(new ServerLine(client.server(), command, params));
   }
 
+  /// Adds a NOTICE from the server to the client.
+  void notice(String text) {
+    line("NOTICE", client.nick(), text);
+  }
+
   /// Adds a numeric addressed to the client's nick, followed by its standard text if it has one.
   void numeric(Numeric numeric, String... params) {
     List<String> all = new ArrayList<>();
@@ -244,6 +250,14 @@ final class Reply {
     } catch (RejectedException _) {
       return Optional.empty();
     }
+  }
+
+  /// Returns the value of one of the account's preferences.
+  Optional<String> preference(String name) throws RejectedException {
+    ClientRequest request =
+        new ClientRequest.Preferences(RequestHeader.PLAIN, Optional.empty(), Optional.of(name));
+    return Optional.ofNullable(
+        request(request, OkPayload.Preferences.class).preferences().get(name));
   }
 
   /// Sends a request, and waits for its OK.

@@ -456,10 +456,7 @@ final class SignIn {
   /// cursor is from a lost timeline, or from before a restore.
   private static Optional<String> storedCursor(Reply reply, String device)
       throws RejectedException {
-    ClientRequest preferences = new ClientRequest.Preferences(RequestHeader.PLAIN);
-    Optional<String> cursor =
-        DeviceCursor.of(
-            reply.request(preferences, OkPayload.Preferences.class).preferences(), device);
+    Optional<String> cursor = DeviceCursor.of(reply, device);
     if (cursor.isEmpty()) {
       return cursor;
     }
@@ -484,7 +481,7 @@ final class SignIn {
       String notice =
           "Only the newest %d of %d unread messages in %s follow. The web client shows the others."
               .formatted(count, row.unread(), row.conversation());
-      reply.line(new ServerLine(client.server(), "NOTICE", client.nick(), notice));
+      reply.notice(notice);
     }
     page.stream()
         .filter(message -> !message.deleted())

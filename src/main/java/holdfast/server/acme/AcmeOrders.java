@@ -145,7 +145,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   }
 
   private AcmeState state() {
-    return AcmeState.of(Optional.ofNullable(reads.preferences(0).get(AcmeState.PREFERENCE)));
+    return AcmeState.of(reads.preference(0, AcmeState.PREFERENCE));
   }
 
   private List<byte[]> secrets() {
@@ -409,7 +409,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
             Optional.of(text));
     for (int i = 0; i < PROPOSALS_MAX; i++) {
       replica.propose(command);
-      if (await(() -> text.equals(reads.preferences(0).get(AcmeState.PREFERENCE)))) {
+      if (await(() -> reads.preference(0, AcmeState.PREFERENCE).equals(Optional.of(text)))) {
         return;
       }
     }

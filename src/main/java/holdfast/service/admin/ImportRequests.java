@@ -119,7 +119,8 @@ final class ImportRequests {
           diskBytes,
           request.after() == 0 ? Optional.of(rows.sources(SOURCES_MAX)) : Optional.empty(),
           Optional.of(rows.registration().text()),
-          rows.commandVersion() >= Command.VERSION_1_2);
+          rows.commandVersion() >= Command.VERSION_1_2,
+          rows.commandVersion() >= Command.VERSION_1_3);
     });
   }
 
@@ -236,7 +237,10 @@ final class ImportRequests {
         request.room(),
         request.topic(),
         request.isPrivate(),
-        new RoomOptions(request.title(), request.archived() ? Posting.NOBODY : Posting.MEMBERS));
+        new RoomOptions(
+            request.title(),
+            request.archived() ? Posting.NOBODY : Posting.MEMBERS,
+            request.group()));
   }
 
   private Command.Write command(ImportAdmin.ImportDirect request)

@@ -38,6 +38,7 @@ import holdfast.storage.chat.ExportReads.ExportPage;
 import holdfast.storage.chat.Page;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -280,6 +281,16 @@ final class UserRequests {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     Account account = account(request.username());
     Login login = new Login(account.id(), account.username(), account.generation());
+    // The first page contains only the profile, whose rooms and blocks can fill half of a frame.
+    if (request.after().isEmpty()) {
+      OkPayload.Preferences preferences =
+          messages.preferences(account.id(), request.afterPreference(), budget.pageBytes() / 2);
+      return new OkPayload.Exported(
+          Optional.of(profile(account, preferences.preferences())),
+          List.of(),
+          Optional.of(consistency.indexOf(0)),
+          preferences.next());
+    }
     ExportPage page = reads.exported(account.id(), position(request), PAGE_MESSAGES);
     List<OkPayload.FoundMessage> shown = new ArrayList<>();
     long last = page.lastId();
@@ -295,36 +306,29 @@ final class UserRequests {
       shown.add(next);
       before = message.message().id();
     }
-    // The first page contains only the profile, because the profile may be large. The messages
-    // follow on later pages.
-    return request.after().isEmpty()
-        ? new OkPayload.Exported(
-            Optional.of(profile(account)), List.of(), Optional.of(consistency.indexOf(0)))
-        : new OkPayload.Exported(
-            Optional.empty(),
-            shown,
-            page.more() ? Optional.of(consistency.indexOf(last)) : Optional.empty());
+    return new OkPayload.Exported(
+        Optional.empty(),
+        shown,
+        page.more() ? Optional.of(consistency.indexOf(last)) : Optional.empty(),
+        Optional.empty());
   }
 
   private long position(UserAdmin.ExportAccount request) throws RequestRejectedException {
-    if (request.after().isEmpty()) {
-      return 0;
-    }
     return consistency
-        .idOf(request.after().get())
+        .idOf(request.after().orElseThrow())
         .orElseThrow(() ->
             new RequestRejectedException(
                 ErrorCode.BAD_REQUEST,
                 "`after` is no longer valid because the cluster was restored; restart the export without `after`"));
   }
 
-  private OkPayload.ExportedAccount profile(Account account) {
+  private OkPayload.ExportedAccount profile(Account account, Map<String, String> preferences) {
     return new OkPayload.ExportedAccount(
         account.username(),
         account.created(),
         account.lastSeen(),
         account.isDisabled(),
-        reads.preferences(account.id()),
+        preferences,
         reads.blocked(account.id()).stream().map(nameCache::accountName).toList(),
         reads.roomsOf(account.id()).stream()
             .flatMap(room -> reads.member(room, account.id()).stream())

@@ -51,8 +51,7 @@ public final class RegistrationGate {
   }
 
   private Registration registration() {
-    return Registration.ofPreference(
-        Optional.ofNullable(reads.preferences(CLUSTER).get(Registration.PREFERENCE)));
+    return Registration.ofPreference(reads.preference(CLUSTER, Registration.PREFERENCE));
   }
 
   /// Throws FORBIDDEN if guests are not allowed.

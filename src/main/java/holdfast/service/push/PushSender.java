@@ -7,6 +7,7 @@ import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.LoginSession.Subscription;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.Preferences;
 import holdfast.chat.model.RequestKey;
 import holdfast.node.Node;
 import holdfast.node.host.Workers;
@@ -14,7 +15,6 @@ import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.service.push.PushQueue.Delivery;
 import holdfast.service.push.PushQueue.Notification;
-import holdfast.service.request.UnreadPreferences;
 import holdfast.session.Clients;
 import holdfast.session.NameCache;
 import holdfast.session.Presence;
@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -219,17 +218,16 @@ public final class PushSender implements Workers.Work {
         conversation.isRoom()
             ? names.roomName(conversation.roomId())
             : "@" + names.accountName(conversation.other(account));
-    Map<String, String> preferences = reads.preferences(account);
-    if (preferences.containsKey("mute." + name)) {
+    if (reads.preference(account, Preferences.MUTE + name).isPresent()) {
       return Optional.empty();
     }
-    boolean hasText = !"off".equals(preferences.get("notify.text"));
+    boolean hasText = !reads.preference(account, "notify.text").equals(Optional.of("off"));
+    List<String> ignored = Preferences.ignored(reads.preference(account, Preferences.IGNORE));
     return reads
         .messageAt(conversation, receiver.seq())
         .filter(message -> !message.deleted() && !reads.blocked(account).contains(message.sender()))
         .filter(message -> reads.isUnread(account, message, views.mayLog(Command.VERSION_1_1)))
-        .filter(message ->
-            !UnreadPreferences.ignored(preferences).contains(names.accountName(message.sender())))
+        .filter(message -> !ignored.contains(names.accountName(message.sender())))
         .map(message -> payload(account, name, message, hasText));
   }
 

@@ -56,6 +56,10 @@ public record PageBudget(long pageBytes) {
         + conversation.last().map(last -> textBytes(last.text())).orElse(0L);
   }
 
+  long bytesOf(Map.Entry<String, String> preference) {
+    return "'':'',".length() + textBytes(preference.getKey()) + textBytes(preference.getValue());
+  }
+
   long bytesOf(OkPayload.RoomInfo room) {
     return ITEM_BYTES + textBytes(room.topic());
   }

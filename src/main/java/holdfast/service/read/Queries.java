@@ -17,12 +17,12 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
+import holdfast.chat.model.Preferences;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.service.request.NameResolver;
-import holdfast.service.request.UnreadPreferences;
 import holdfast.session.ClientConnection;
 import holdfast.session.EventEncoder;
 import holdfast.session.Login;
@@ -44,8 +44,6 @@ import holdfast.storage.chat.Page;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.chat.ThreadReads.ThreadPage;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,6 +51,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -72,6 +71,9 @@ public final class Queries {
 
   /// Maximum number of saved messages that one SAVED request examines.
   private static final int SAVED_PAGE = 50;
+
+  /// Maximum number of preferences per page. One page holds every setting of 1,000 rooms.
+  private static final int PREFERENCES_PAGE = 5_000;
 
   /// Maximum number of unknown names that are looked up when searching an imported message for
   /// mentions. Each unknown name costs a database read, because the cache holds only existing
@@ -150,24 +152,11 @@ public final class Queries {
   }
 
   private MainViewReads.Filter filterOf(Login login) {
-    Map<String, String> preferences = reads.preferences(login.account());
-    Set<Long> ignored = new HashSet<>();
-    UnreadPreferences.ignored(preferences).stream()
-        .distinct()
-        .forEach(name -> nameCache.accountId(name).ifPresent(ignored::add));
-    Map<ConversationId, Long> marks = new HashMap<>();
-    UnreadPreferences.marks(preferences)
-        .forEach(
-            (name, seq) -> findConversation(name, login).ifPresent(found -> marks.put(found, seq)));
-    return new MainViewReads.Filter(ignored, marks);
-  }
-
-  private Optional<ConversationId> findConversation(String name, Login login) {
-    return name.startsWith("@")
-        ? nameCache
-            .accountId(name.substring(1))
-            .map(other -> ConversationId.direct(login.account(), other))
-        : names.findRoom(name, login).map(ConversationId::room);
+    return new MainViewReads.Filter(
+        Preferences.ignored(reads.preference(login.account(), Preferences.IGNORE)).stream()
+            .distinct()
+            .flatMap(name -> nameCache.accountId(name).stream())
+            .collect(Collectors.toSet()));
   }
 
   private OkPayload.Conversation conversation(ConversationRow row, Login login) {
@@ -680,10 +669,33 @@ public final class Queries {
     return switch (read) {
       case ClientRequest.Users users -> users(users, login);
       case ClientRequest.Profiles profiles -> profiles(profiles, login);
-      case ClientRequest.Preferences preferences ->
-          new OkPayload.Preferences(reads.preferences(login.account()));
+      case ClientRequest.Preferences request ->
+          request.name().isPresent()
+              ? preference(login.account(), request.name().get())
+              : preferences(login.account(), request.after(), budget.pageBytes());
       case ClientRequest.Sessions _ -> sessions(login.account(), login.session());
     };
+  }
+
+  private OkPayload preference(long account, String name) {
+    return new OkPayload.Preferences(
+        reads.preference(account, name).map(value -> Map.of(name, value)).orElse(Map.of()),
+        Optional.empty());
+  }
+
+  /// Returns the page of an account's preferences that follows the name `after`. It takes at most
+  /// `bytesMax` on the wire, unless it has only one preference.
+  public OkPayload.Preferences preferences(long account, Optional<String> after, long bytesMax) {
+    SequencedMap<String, String> page = new LinkedHashMap<>();
+    long bytes = 0;
+    for (var entry : reads.preferences(account, after.orElse(""), PREFERENCES_PAGE + 1)) {
+      bytes += budget.bytesOf(entry);
+      if (page.size() == PREFERENCES_PAGE || (!page.isEmpty() && bytes > bytesMax)) {
+        return new OkPayload.Preferences(page, Optional.of(page.lastEntry().getKey()));
+      }
+      page.put(entry.getKey(), entry.getValue());
+    }
+    return new OkPayload.Preferences(page, Optional.empty());
   }
 
   /// Lists the login sessions of an account.

@@ -116,11 +116,45 @@ public final class ChatRows {
   }
 
   public RoomOptions roomOptions(long room) {
-    return main.query("SELECT title, posting FROM room_option WHERE room = ?")
+    return main.query(
+            "SELECT title, posting, " + groupColumn(main) + " FROM room_option WHERE room = ?")
         .with(room)
-        .first(
-            row -> new RoomOptions(row.getString(1), RoomOptions.Posting.valueOf(row.getString(2))))
+        .first(row ->
+            new RoomOptions(
+                row.getString(1), RoomOptions.Posting.valueOf(row.getString(2)), row.getBoolean(3)))
         .orElse(RoomOptions.DEFAULT);
+  }
+
+  /// Returns the SQL for `room_option.is_group`, which is 0 until the schema has that column.
+  private static String groupColumn(Sqlite main) {
+    return Schema.isAtLeast(main, Schema.VERSION_1_3) ? "is_group" : "0";
+  }
+
+  /// Returns an SQL query for the members who are notified of all messages in their room, with the
+  /// columns `room`, `name` (the room's) and `account`. They are those who chose that level, and in
+  /// a group also those who chose none.
+  ///
+  /// @param rooms an SQL query for the ids of the rooms
+  static String subscribersQuery(Sqlite main, String rooms) {
+    return """
+    SELECT room.id AS room, room.name, preference.account FROM room
+      CROSS JOIN preference ON preference.name = 'notify.' || room.name AND preference.value = 'all'
+      CROSS JOIN room_member member ON member.room = room.id AND member.account = preference.account
+      WHERE room.id IN (%1$s)
+    UNION ALL SELECT room.id, room.name, member.account FROM room_option
+      CROSS JOIN room ON room.id = room_option.room
+      CROSS JOIN room_member member ON member.room = room.id
+      WHERE room_option.room IN (%1$s) AND %2$s AND NOT EXISTS (SELECT 1 FROM preference
+        WHERE account = member.account AND name = 'notify.' || room.name)
+    """
+        .formatted(rooms, groupColumn(main));
+  }
+
+  public Optional<String> preference(long account, String name) {
+    return main.query("SELECT value FROM preference WHERE account = ? AND name = ?")
+        .set(1, account)
+        .set(2, name)
+        .first(row -> row.getString(1));
   }
 
   /// Returns the account with this single sign-on identity. The result of the index lookup is

@@ -1,13 +1,13 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Preferences;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -46,8 +46,7 @@ public final class MainViewReads {
   /// The preferences that affect which messages count as unread.
   ///
   /// @param ignored the senders whose messages the account does not see
-  /// @param marks for each conversation that the account has marked as unread, the first unread seq
-  public record Filter(Set<Long> ignored, Map<ConversationId, Long> marks) {}
+  public record Filter(Set<Long> ignored) {}
 
   /// The newest messages in a conversation's main view, excluding messages from ignored accounts.
   ///
@@ -110,8 +109,7 @@ public final class MainViewReads {
   /// Returns the newest message and the unread messages in a conversation's main view, for an
   /// account that has read up to `readSeq`.
   Tail tail(ConversationId conversation, long lastSeq, long readSeq, Filter filter) {
-    long firstUnread =
-        Math.min(readSeq + 1, filter.marks.getOrDefault(conversation, Long.MAX_VALUE));
+    long firstUnread = Math.min(readSeq + 1, unreadMark(conversation));
     long stop = cost + COST_MAX;
     OptionalLong last = OptionalLong.empty();
     List<Long> unread = new ArrayList<>();
@@ -138,6 +136,24 @@ public final class MainViewReads {
     }
     boolean isComplete = next < firstUnread || unread.size() == UNREAD_LISTED_MAX;
     return new Tail(last, unread.reversed(), isComplete ? Optional.empty() : Optional.of(next));
+  }
+
+  /// Returns the seq from which the account has marked a conversation as unread, as
+  /// `Preferences.unreadMark` does.
+  private long unreadMark(ConversationId conversation) {
+    String name =
+        conversation.isRoom()
+            ? "SELECT name FROM room WHERE id = ?2"
+            : "SELECT '@' || username FROM account WHERE id = ?2";
+    return Preferences.unreadMark(
+        main.query(
+                "SELECT value FROM preference WHERE account = ?1 AND name = 'unread.' || ("
+                    + name
+                    + ")")
+            .with(
+                account,
+                conversation.isRoom() ? conversation.roomId() : conversation.other(account))
+            .first(row -> row.getString(1)));
   }
 
   /// Returns the seqs from `first` to `last` that appear in the conversation's main view, in

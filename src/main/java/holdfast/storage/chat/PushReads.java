@@ -6,8 +6,8 @@ import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
 
 /// Finds the accounts that should get a push notification for new messages. Only accounts with a
-/// push subscription are notified. They are notified of direct messages and mentions. An account
-/// can also opt in to notifications for every message in a room's main view (see `MainViewReads`).
+/// push subscription are notified. They are notified of direct messages and mentions. A room's
+/// subscribers are notified of every message in its main view (see `MainViewReads`).
 public final class PushReads {
   /// The maximum number of messages scanned per call.
   private static final int SLICE_MESSAGES_MAX = 1_000;
@@ -56,7 +56,8 @@ public final class PushReads {
 
   /// Returns the SQL for [#after]. A push notification replaces the previous one for the same
   /// conversation, so the subquery `newest` keeps only each sender's last message per conversation.
-  /// CROSS JOIN fixes the join order, so that a room's members are enumerated only for `@all`.
+  /// CROSS JOIN fixes the join order, so that a room's members are enumerated only for `@all` and
+  /// in groups.
   private String receiversQuery() {
     return """
     WITH newest AS MATERIALIZED (
@@ -69,20 +70,18 @@ public final class PushReads {
       UNION SELECT mention.id, member.account FROM mention
         CROSS JOIN room_member member ON member.room = mention.room
         WHERE mention.id > ?1 AND mention.id <= ?2 AND mention.account = 0
-      UNION SELECT newest.id, member.account FROM newest
-        CROSS JOIN room ON room.id = newest.high
-        CROSS JOIN preference ON preference.name = 'notify.' || room.name
-          AND preference.value = 'all'
-        CROSS JOIN room_member member ON member.room = room.id
-          AND member.account = preference.account
-        WHERE newest.low = 0)
+      UNION SELECT newest.id, subscriber.account FROM (%s) subscriber
+        JOIN newest ON newest.low = 0 AND newest.high = subscriber.room)
     SELECT meant.account, message.id, low, high, seq, time FROM meant
       CROSS JOIN message ON message.id = meant.id
       WHERE meant.account <> sender AND EXISTS (
         SELECT 1 FROM login_session WHERE account = meant.account AND push_endpoint <> '')
       ORDER BY message.id
     """
-        .formatted(ImportRows.NOT_IMPORTED, ReplyIndex.broadcastColumn(main));
+        .formatted(
+            ImportRows.NOT_IMPORTED,
+            ReplyIndex.broadcastColumn(main),
+            ChatRows.subscribersQuery(main, "SELECT high FROM newest WHERE low = 0"));
   }
 
   /// Finds the first message sent at or after `time`, and returns its id minus 1. Searches only the

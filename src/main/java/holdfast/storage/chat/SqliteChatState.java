@@ -583,15 +583,18 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public Optional<String> preference(long account, String name) {
-    return main.query("SELECT value FROM preference WHERE account = ? AND name = ?")
-        .set(1, account)
-        .set(2, name)
-        .first(row -> row.getString(1));
+    return rows.preference(account, name);
   }
 
   @Override
-  public int preferenceCount(long account) {
-    return count("SELECT count(*) FROM preference WHERE account = ?", account);
+  public int preferenceCount(long account, String prefix) {
+    // Names are ASCII, so DEL sorts after all of their characters.
+    return Math.toIntExact(
+        main.query(
+                "SELECT count(*) FROM preference WHERE account = ?1 AND name >= ?2 AND name < ?2 || char(127)")
+            .set(1, account)
+            .set(2, prefix)
+            .number());
   }
 
   @Override
@@ -701,6 +704,9 @@ public final class SqliteChatState implements ChatState {
         .set(2, options.title())
         .set(3, options.posting().name())
         .update();
+    if (options.isGroup()) {
+      main.query("UPDATE room_option SET is_group = 1 WHERE room = ?").with(room).update();
+    }
   }
 
   @Override

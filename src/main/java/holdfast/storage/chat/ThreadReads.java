@@ -164,13 +164,13 @@ public final class ThreadReads {
   private List<Long> subscribers(long room, int membersMax) {
     return main.query(
             """
-            SELECT member.account FROM room
-              CROSS JOIN room_member member ON member.room = room.id
-              CROSS JOIN preference ON preference.account = member.account
-                AND preference.name = 'notify.' || room.name AND preference.value = 'all'
-              WHERE room.id = ? AND room.members <= ? AND NOT EXISTS (SELECT 1 FROM preference
-                WHERE account = member.account AND name = 'mute.' || room.name)
-            """)
+            SELECT account FROM (%s) subscriber WHERE NOT EXISTS (SELECT 1 FROM preference
+              WHERE account = subscriber.account AND name = 'mute.' || subscriber.name)
+              ORDER BY account
+            """
+                .formatted(
+                    ChatRows.subscribersQuery(
+                        main, "SELECT id FROM room WHERE id = ?1 AND members <= ?2")))
         .with(room, membersMax)
         .list(row -> row.getLong(1));
   }

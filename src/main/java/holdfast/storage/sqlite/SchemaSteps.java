@@ -211,7 +211,7 @@ final class SchemaSteps {
           CREATE INDEX flag_by_thread ON message_flag(account, flag, named, thread) WHERE thread <> 0;
           """);
 
-  /// Schema version 4, from release 1.3.
+  /// Schema version 4, from release 1.3. See `RoomOptions` for the column.
   private static final Migration MAIN_4 =
       new Migration(
           Command.VERSION_1_3, List.of(new Column("room_option", "is_group", "INTEGER", "0")), "");
