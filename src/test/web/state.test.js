@@ -97,7 +97,9 @@ test('at most 300 messages are held, and the others can be loaded', async () => 
   const { clock, cluster, alice, bob, within } = await twoPeople();
   for (let i = 1; i <= 600; i++) {
     bob.send(`m${i}`);
-    if (i % 200 === 0) await clock.advance(100);
+    if (i % 200 > 0) continue;
+    await clock.advance(100);
+    alice.markShown([i], { isAtEnd: true, hasSkipped: true });
   }
   assert.equal(texts(alice).length, 300);
   assert.equal(texts(alice).at(-1), 'm600');

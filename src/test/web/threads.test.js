@@ -45,7 +45,7 @@ test('a long thread opens at the linked reply, and can be read from there to its
   assert.equal(await within(alice.threadOf(ROOM, 1)), null);
 });
 
-for (const [servers, settings] of Object.entries({ 'skip them': {}, 'skip a few': { skippedMax: 70 }, 'skip none': { isOld: true } })) {
+for (const [servers, settings] of Object.entries({ 'skip them': {}, 'skip a few': { skippedMax: 70 } })) {
   test(`a room that ends with many replies opens and can be read, if servers ${servers}`, async () => {
     const { clock, cluster, alice, within } = await twoPeople();
     Object.assign(cluster.chat, settings);

@@ -9,6 +9,9 @@ import { ROOM, twoPeople } from './fakes/scenario.js';
 const SEEDS = process.env.SEED ? [Number(process.env.SEED)] : Array.from({ length: Number(process.env.SEEDS ?? 10) }, (_, i) => i + 1);
 const STEPS = 120;
 const SETTLE_MS = 1_500;
+const SHORT_MS = 20_000; // An absence after which the client resumes from its cursor.
+const LONG_MS = 6 * 60_000; // An absence after which it reloads.
+const RECONNECT_MS = 5_000;
 const NAMES = [ROOM, '#work', '@bob'];
 
 // A reference model of what alice should see. It shares no code with the client or the fake servers.
@@ -33,6 +36,11 @@ class Model {
     };
     all.push(message);
     return message;
+  }
+
+  // Whether an own message is ahead of the position. An unread mark then holds the position while alice writes.
+  isMarked(name) {
+    return this.messages[name].some(one => one.sender === 'alice' && !one.isPassed);
   }
 
   drawn(name) {
@@ -74,7 +82,7 @@ function check(model, { state }, context) {
 
 // Runs random actions on alice's two devices. After every step, their counts and notifications must match the model.
 async function run(seed) {
-  const { clock, cluster, alice, within } = await twoPeople();
+  const { clock, cluster, browsers, alice, within } = await twoPeople();
   const random = randomFrom(seed);
   const pick = list => list[random(list.length)];
   const write = (account, type, payload) => {
@@ -88,8 +96,10 @@ async function run(seed) {
   const others = Array.from({ length: seed % 2 === 0 ? 3 : 260 }, (_, i) => `#other-${i}`);
   for (const room of others) write('alice', 'CREATE_ROOM', { room });
   cluster.chat.conversationsMax = seed % 2 === 0 ? 2 : Infinity;
+  cluster.chat.preferencesMax = seed % 2 === 0 ? 1 : Infinity;
   cluster.readDelay = () => random(30);
-  const devices = [alice, new Browser(clock, cluster, 'phone').open('http://s3')];
+  const machines = [browsers.alice, new Browser(clock, cluster, 'phone')];
+  const devices = [alice, machines[1].open('http://s3')];
   await within(devices[1].signIn('alice', 'correct horse'));
   const notified = [[], []];
   const listen = at => devices[at].onAlert((name, { seq, text }) => notified[at].push([name, seq, text]));
@@ -156,15 +166,16 @@ async function run(seed) {
     // Sending must not mark the main view as read, although servers move the read position.
     ownPost: async (name, device) => {
       await within(device.send('mine', { to: name }));
+      const passes = !model.isMarked(name) || model.drawn(name).every(one => one.isPassed || one.isDeleted || !one.isInMainView);
       const mine = model.post(name, 'alice', {});
-      passThread(name, []);
+      if (passes) passThread(name, []);
       mine.isPassed = model.messages[name].every(one => one.isPassed);
     },
     ownReply: async (name, device, parent) => {
       if (!parent) return;
       await within(device.send('my reply', { to: name, replyTo: parent.seq, inThread: true }));
+      if (!model.isMarked(name)) passThread(name, []);
       const reply = model.post(name, 'alice', { parent });
-      passThread(name, []);
       reply.isPassed = model.messages[name].every(one => one.isPassed);
     },
     read: (name, device) => readMainView(device, name),
@@ -181,6 +192,18 @@ async function run(seed) {
     },
     ignore: (_, device) => within(device.setPreference('ignore', toggle(model.ignored, 'eve') ? 'eve' : null)),
     bury: () => others.slice(0, 60).forEach(room => write('alice', 'SEND', { to: room, text: 'newer' })),
+    // A device that sleeps is not notified of what it missed, so only chatter that notifies nobody arrives meanwhile.
+    sleep: async (name, device) => {
+      const machine = machines[devices.indexOf(device)];
+      machine.goOffline();
+      if (!model.notifiesOfAll.has(name)) {
+        model.post(name, 'eve', {});
+        write('eve', 'SEND', { to: name, text: 'chatter' });
+      }
+      await clock.advance(pick([SHORT_MS, LONG_MS]));
+      machine.goOnline();
+      await clock.advance(RECONNECT_MS);
+    },
     reload: (_, device) => {
       const at = devices.indexOf(device);
       devices[at] = device.reload();
@@ -215,6 +238,149 @@ async function run(seed) {
 }
 
 for (const seed of SEEDS) test(`two devices count unread messages as the model does, seed ${seed}`, () => run(seed));
+
+// Stands in for ui/log.js: a screen of a few rows, with a user who reads downwards and never asks to skip anything.
+class Screen {
+  static ROWS = 12;
+  displayed = new Set();
+  // The seq of the top row.
+  top = null;
+
+  constructor(root = null) {
+    this.root = root;
+  }
+
+  // Reports the rows on the screen to the client. With `scrolls`, the user first scrolls down by a screen.
+  look(client, scrolls) {
+    const { open } = client.state;
+    const list = this.root ? open?.thread : open;
+    if (list?.status !== 'ready') return void (this.top = null);
+    const seqs = list.messages.map(one => one.seq).filter(Boolean);
+    const end = Math.max(0, seqs.length - Screen.ROWS);
+    const divider = seqs.findIndex(seq => seq >= (list.firstUnread ?? Infinity));
+    // If its row is gone, a screen that is already placed ends up at the end.
+    const before = seqs.includes(this.top) ? seqs.indexOf(this.top) : this.top === null && divider >= 0 ? divider : end;
+    const at = Math.min(end, before + (scrolls ? Screen.ROWS : 0));
+    const shown = seqs.slice(at, at + Screen.ROWS);
+    const isAtEnd = at === end && !list.hasNewer;
+    this.top = seqs[at];
+    shown.forEach(seq => this.displayed.add(seq));
+    client.markShown(shown, { inThread: Boolean(this.root), isAtEnd, hasSkipped: isAtEnd && at > before });
+    if (at === end && list.hasNewer) this.root ? client.loadNewerReplies() : client.loadNewer();
+  }
+}
+
+// Alice is repeatedly away while messages arrive. Whatever the servers then hold as read, she must have displayed.
+async function comeBack(seed) {
+  const { clock, cluster, browsers, within, alice: first } = await twoPeople();
+  const { chat } = cluster;
+  const random = randomFrom(seed);
+  const pick = list => list[random(list.length)];
+  const room = chat.conversations.get(ROOM);
+  const root = seed % 3 === 0 ? 1 : null;
+  const screen = new Screen(root);
+  const post = (text, parent) => chat.write('bob', 'SEND', { to: ROOM, text, reply_to: parent }).payload.seq;
+  const log = [];
+  let alice = first;
+  const open = () => alice.open(ROOM).then(() => root && alice.openThread(root));
+  const position = () => Math.min(room.read.alice ?? 0, Number(chat.accounts.get('alice').preferences[`unread.${ROOM}`] ?? Infinity) - 1);
+  const isRead = ({ seq, root: parent }) => (parent ? chat.seen.has(`alice ${ROOM} ${seq}`) : seq <= position());
+  const others = () => room.messages.filter(one => one.sender === 'bob');
+  const watch = async (ms, scrolls) => {
+    for (const end = clock.time + ms; clock.time < end; ) {
+      await clock.advance(1 + random(40));
+      screen.look(alice, scrolls);
+    }
+  };
+  const checkRead = () =>
+    assert.deepEqual(others().filter(one => isRead(one) && !screen.displayed.has(one.seq)).map(one => one.seq), [], log.join(', '));
+
+  alice.send('a question');
+  await watch(SETTLE_MS, true);
+  await within(open());
+  await watch(SETTLE_MS, true);
+  cluster.readDelay = () => random(60);
+  for (let round = 0; round < 6; round++) {
+    const [kind, count, writes] = [pick(['short', 'long', 'long', 'reload', 'failover']), pick([3, 40, 120, 190, 350]), random(3) === 0];
+    log.push(`${kind} with ${count} messages${writes ? ' and an own one' : ''}`);
+    const server = cluster.server(alice.state.connection.server.id);
+    if (kind === 'failover') server.kill();
+    else browsers.alice.goOffline();
+    const news = Array.from({ length: count }, () => post('news', root));
+    // A reader of the thread leaves the main view unread.
+    if (root) post('in the main view');
+    if (writes) alice.send('mine', { replyTo: root, inThread: Boolean(root) });
+    if (kind === 'short' || kind === 'long') await clock.advance(kind === 'short' ? SHORT_MS : LONG_MS);
+    if (kind === 'reload') {
+      alice = alice.reload();
+      screen.top = null;
+      open();
+    }
+    browsers.alice.goOnline();
+    // More messages arrive while the client reconnects.
+    for (let i = 0; i < 10; i++) {
+      await watch(20, false);
+      post('live', root);
+      cluster.push();
+    }
+    await watch(RECONNECT_MS, false);
+    server.start();
+    checkRead();
+    const list = root ? alice.state.open.thread : alice.state.open;
+    assert.ok(list.messages.some(one => one.seq === news[0]), `the first new message is loaded after ${log.join(', ')}`);
+    if (count > Screen.ROWS && (!root || kind === 'long' || kind === 'reload'))
+      assert.equal(list.messages.find(one => one.seq >= list.firstUnread)?.seq, news[0], `the divider after ${log.join(', ')}`);
+    await watch(2 * RECONNECT_MS, true);
+    checkRead();
+    const isOnScreen = one => (one.root ?? null) === root;
+    assert.deepEqual(others().filter(one => isOnScreen(one) && !isRead(one)).map(one => one.seq), [], log.join(', '));
+  }
+}
+
+for (const seed of SEEDS) test(`after an absence, only what was displayed is read, seed ${seed}`, () => comeBack(seed));
+
+test('a room that was read elsewhere during a long absence opens at its end', async () => {
+  const { clock, cluster, browsers, alice, bob } = await twoPeople();
+  bob.send('yesterday');
+  await clock.advance(500);
+  browsers.alice.goOffline();
+  for (let i = 0; i < 500; i++) cluster.chat.write('bob', 'SEND', { to: ROOM, text: `m${i}` });
+  cluster.chat.write('alice', 'MARK_READ', { conversation: ROOM, seq: 499 });
+  await clock.advance(LONG_MS);
+  browsers.alice.goOnline();
+  await clock.advance(RECONNECT_MS);
+  const { firstUnread, hasNewer } = alice.state.open;
+  assert.deepEqual([firstUnread, hasNewer], [500, false]);
+});
+
+test('a new group notifies of its first message, until the user opts out', async () => {
+  const { clock, cluster, alice, within } = await twoPeople();
+  const notified = [];
+  alice.onAlert((_, { text }) => notified.push(text));
+  const send = async text => {
+    cluster.chat.write('bob', 'SEND', { to: '#us', text });
+    cluster.push();
+    await clock.advance(SETTLE_MS);
+  };
+  cluster.chat.write('bob', 'CREATE_GROUP', { room: '#us', usernames: ['alice'] });
+  await send('lunch?');
+  assert.equal(alertCount(alice.state), 1);
+  await within(alice.setPreference('notify.#us', 'mentions'));
+  await send('anybody?');
+  assert.deepEqual([notified, alertCount(alice.state)], [['lunch?'], 0]);
+});
+
+test('a rejected setting is undone, and the user is told if unread messages could not be kept', async () => {
+  const { clock, cluster, alice, bob, within } = await twoPeople();
+  cluster.fail = type => (type === 'SET_PREFERENCE' ? { code: 'LIMIT', message: 'you have 2000', retry: false } : undefined);
+  await assert.rejects(within(alice.setPreference(`mute.${ROOM}`, 'on')), { code: 'LIMIT' });
+  assert.deepEqual(alice.state.preferences, {});
+  bob.send('news');
+  await clock.advance(500);
+  alice.send('mine');
+  await clock.advance(500);
+  assert.match(alice.state.notice.text, /#town.*2000/);
+});
 
 test('jumping past unread messages does not mark them as read', async () => {
   const { clock, alice, bob } = await twoPeople();

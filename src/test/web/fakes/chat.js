@@ -12,14 +12,14 @@ export class Chat {
   seen = new Set();
   mutedThreads = new Set();
 
-  // Whether reads ignore `timeline`, as in version 1.1.
-  isOld = false;
-
   // Maximum number of thread replies that one HISTORY request skips.
   skippedMax = Infinity;
 
   // Maximum size of a CONVERSATIONS page, to simulate short pages.
   conversationsMax = Infinity;
+
+  // Maximum size of a PREFERENCES page.
+  preferencesMax = Infinity;
 
   // Requests before this log index are forgotten.
   forgottenBefore = 0;
@@ -78,6 +78,12 @@ export class Chat {
     if (this.conversations.has(room)) return rejection('ROOM_EXISTS');
     this.#begin(room, [account]);
     this.#event('ROOM', [account], () => ({ room, change: 'created', username: account, by: account }));
+    return {};
+  }
+
+  CREATE_GROUP(account, { room, usernames }) {
+    const { members } = Object.assign(this.#begin(room, [account, ...usernames]), { isGroup: true });
+    members.forEach(username => this.#event('ROOM', [...members], () => ({ room, change: 'joined', username, by: account })));
     return {};
   }
 
@@ -213,7 +219,7 @@ export class Chat {
     const all = [...this.conversations.values()]
       .filter(each => each.members.includes(account) && (each.key.startsWith('#') || each.messages.length))
       .sort((a, b) => b.time - a.time)
-      .map(each => this.#summary(each, account, timeline && !this.isOld));
+      .map(each => this.#summary(each, account, timeline));
     const from = after ? all.findIndex(each => each.conversation === after) + 1 : 0;
     const invited = [...this.conversations.values()].filter(each => each.invited === account).map(each => each.key);
     return { conversations: all.slice(from, from + limit), more: all.length > from + limit, ...(invited.length > 0 && { invited }) };
@@ -230,6 +236,7 @@ export class Chat {
     const isMention = each => !each.deleted && each.notifies.includes(account);
     return {
       conversation: found.nameFor(account),
+      group: found.isGroup,
       last_seq: found.messages.length,
       read_seq: read,
       unread: unread.length,
@@ -249,7 +256,7 @@ export class Chat {
     let skipped = 0;
     while (page.length < limit && skipped < this.skippedMax && page.length + skipped < all.length) {
       const message = nearestFirst[page.length + skipped];
-      if (!timeline || this.isOld || isInMainView(found, message)) page.push(message);
+      if (!timeline || isInMainView(found, message)) page.push(message);
       else skipped++;
     }
     const next = page.length === 0 ? nearestFirst[skipped - 1]?.seq : undefined;
@@ -286,8 +293,12 @@ export class Chat {
     return { messages: listed.slice(next - limit, next), next: String(next), more: listed.length > next, unread: all.filter(each => each.unread).length };
   }
 
-  PREFERENCES(account) {
-    return { preferences: { ...this.accounts.get(account).preferences } };
+  PREFERENCES(account, { after = '' }) {
+    const { preferences } = this.accounts.get(account);
+    const names = Object.keys(preferences).filter(name => name > after && preferences[name] !== undefined).sort();
+    const page = names.slice(0, this.preferencesMax);
+    const next = page.length < names.length ? page.at(-1) : undefined;
+    return { preferences: Object.fromEntries(page.map(name => [name, preferences[name]])), next };
   }
 
   PINS() {

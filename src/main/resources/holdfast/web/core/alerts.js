@@ -2,6 +2,7 @@
 /** @import { Message } from './messages.js' */
 /** @import { Store } from './store.js' */
 import { fromServer, isFor } from './messages.js';
+import { conversationOf } from './state.js';
 import { isIgnored, isMuted, unreadOf, wantsAll } from './unread.js';
 
 // How long an incoming message is kept while the client determines whether it is unread. The client may first have to
@@ -41,7 +42,9 @@ export class Alerts {
     const { conversation: name, sender } = event;
     if (sender === me || isMuted(preferences, name) || isIgnored(preferences, sender)) return;
     const message = fromServer(event);
-    if (!isFor(message, me) && !wantsAll(preferences, name)) return;
+    // A room that is not listed yet may be a new group.
+    const known = conversationOf(this.#store.state, name);
+    if (known && !isFor(message, me) && !wantsAll(preferences, known)) return;
     const until = this.#env.monotonic() + PENDING_MS;
     this.#pending = [...this.#pending, { name, message, until }].slice(-PENDING_MAX);
   }

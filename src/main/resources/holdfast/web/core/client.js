@@ -3,6 +3,7 @@ import { Alerts } from './alerts.js';
 import { Connector } from './connector.js';
 import { Drafts } from './drafts.js';
 import { browserEnvironment } from './environment.js';
+import { errorMessage } from './errors.js';
 import { Files } from './files.js';
 import { Mentions } from './mentions.js';
 import { fromServer, isInMainView, own } from './messages.js';
@@ -13,7 +14,7 @@ import { Room } from './room.js';
 import { Servers } from './servers.js';
 import { Session } from './session.js';
 import { INITIAL } from './model.js';
-import { announced, conversationOf, loadedOf, readUpTo, withPreference } from './state.js';
+import { announced, conversationOf, loadedOf, outdated, readUpTo, withPreference } from './state.js';
 import { Storage } from './storage.js';
 import { Store } from './store.js';
 import { Sync } from './sync.js';
@@ -73,9 +74,6 @@ class Client {
   // Whether a server has accepted the account's login since the account began.
   #hasLoggedIn = false;
 
-  // The request ids of this tab's messages whose MESSAGE event has not arrived yet.
-  #sending = new Set();
-
   // The number of unconfirmed changes of each preference.
   #preferenceWrites = new Map();
 
@@ -106,7 +104,9 @@ class Client {
     });
     const read = (type, payload, apply) => this.#sync.read(type, payload, apply);
     const write = (type, payload) => this.#writes.write(type, payload);
-    this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records => this.#writes.resume(records));
+    this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records =>
+      this.#writes.resume(records, error => this.#warn('A setting could not be stored.', error)),
+    );
     this.#files = new Files(env, this.#store, this.#requests);
     this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read, this.#files);
     this.#mainView = new MainView(
@@ -115,7 +115,7 @@ class Client {
       name => this.#sync.whenListed(name),
       name => this.#writes.unsentOf(name),
     );
-    this.#thread = new Thread(this.#store, read, write);
+    this.#thread = new Thread(this.#store, read, write, () => this.#mentions.whenLoaded());
     this.#mentions = new Mentions(this.#store, this.#timers, read, write);
     this.#alerts = new Alerts(env, this.#store);
     this.#room = new Room(this.#store, read);
@@ -302,7 +302,6 @@ class Client {
     this.#mentions.clear();
     this.#alerts.clear();
     this.#readMarks.clear();
-    this.#sending.clear();
     this.#hasLoggedIn = false;
     this.#files.clearLinks();
     this.#store.change({ ...INITIAL, connection, servers, ...changes });
@@ -357,6 +356,10 @@ class Client {
     this.#store.change({ connection: { ...this.state.connection, allowsGuests, sso, isSsoRequired, webUrl } });
     this.#showRejection(null);
     this.#showPrimary(connection.hasPrimary);
+    const isResumed = this.#session.cursor && !login?.reset;
+    // At the first login nothing can be outdated: the account's first reads are still in flight.
+    const isFirst = !this.#hasLoggedIn && !login?.reset;
+    if (login && !isFirst && !isResumed) this.#store.set(outdated(this.state));
     this.#requests.use(connection);
     if (!login) return;
     this.#files.clearLinks();
@@ -366,15 +369,12 @@ class Client {
       isAdministrator: login.administrator === true,
       isSso: login.sso === true,
     });
-    const isResumed = this.#session.cursor && !login.reset;
     if (!isResumed) {
       this.#session.cursor = login.cursor;
       this.#store.set(announced(this.state, login.announcements ?? []));
     }
-    // At the first login nothing can be outdated: the account's first reads are still in flight.
-    const isFirst = !this.#hasLoggedIn;
     this.#hasLoggedIn = true;
-    if (isFirst && !login.reset) return;
+    if (isFirst) return;
     this.#profiles.refresh();
     if (!isResumed) return this.#reload(login.reset);
     this.#sync.refreshPresence();
@@ -423,10 +423,10 @@ class Client {
     if (isReset) {
       this.#session.wrote(null);
       this.#readMarks.clear();
-      this.#store.change({ conversations: [], isListComplete: false });
+      this.#store.change({ conversations: [] });
     }
-    Promise.all([this.#mainView.reload(isReset), this.#thread.reload(isReset), this.#room.refresh()]).catch(() => {});
     this.#load();
+    Promise.all([this.#mainView.reload(isReset), this.#thread.reload(isReset), this.#room.refresh()]).catch(() => {});
   }
 
   #onEvent(type, event) {
@@ -441,10 +441,7 @@ class Client {
     // An unconfirmed change is newer than the value in the event.
     if (type === 'PREFERENCE' && this.#preferenceWrites.has(event.name)) return;
     // Other messages may have arrived while the user's own was on its way, or was waiting for a connection.
-    if (type === 'MESSAGE' && this.#sending.delete(event.request_id)) this.#keepUnread(event.conversation);
-    // The user has read on another device. Servers on release 1.1 do not report which mentions were seen there.
-    const isOwnRead = type === 'READ' && event.username === this.state.me;
-    if (isOwnRead && event.seq !== this.#readMarks.get(event.conversation)) this.#mentions.refreshIfUnread();
+    if (type === 'MESSAGE' && this.#writes.claim(event)) this.#keepUnread(event.conversation);
     this.#sync.onEvent(type, event);
     this.#mentions.onEvent(type, event);
     this.#alerts.onEvent(type, event);
@@ -525,6 +522,7 @@ class Client {
     if (!open) return;
     const position = positionAfter(this.state, seqs, options);
     this.#mentions.onShown(open.name, seqs);
+    if (options.inThread) this.#thread.onShown(seqs);
     if (position === null) return;
     this.markRead(position);
     if (!open.keepsMark) this.#advanceUnreadMark(open.name, position);
@@ -537,7 +535,7 @@ class Client {
     // An unsent reply will move the servers' position, so the mark is still needed.
     if (position >= conversationOf(this.state, name)?.readSeq && !own(this.state.unsent, name))
       this.clearUnreadMark(name);
-    else if (position >= mark) this.setPreference(`unread.${name}`, String(position + 1)).catch(() => {});
+    else if (position >= mark) this.#holdUnread(name, position + 1);
   }
 
   // Marks everything in the mentions list as read.
@@ -620,8 +618,7 @@ class Client {
     const keepsPlace = isCatchingUp || !isInMainView(to, { replyTo, isBroadcast });
     if (isCatchingUp) this.#keepUnread(to);
     else if (replyTo === null) this.clearUnreadMark(to);
-    const requestId = this.#writes.send(to, text, { replyTo, isBroadcast, attachments });
-    this.#sending.add(requestId);
+    this.#writes.send(to, text, { replyTo, isBroadcast, attachments });
     this.#typedAt = -Infinity;
     if (to !== this.state.open?.name) return;
     if (inThread) await this.#thread.showNewest();
@@ -632,8 +629,18 @@ class Client {
   // the end of the conversation, so this method sets the unread mark on the first of them.
   #keepUnread(name) {
     const from = firstUnreadSeq(this.state, name);
-    if (from !== null && from < (markedUnread(this.state.preferences, name) ?? Infinity))
-      this.setPreference(`unread.${name}`, String(from)).catch(() => {});
+    if (from !== null && from < (markedUnread(this.state.preferences, name) ?? Infinity)) this.#holdUnread(name, from);
+  }
+
+  // Sets an unread mark that the user has not asked for, and tells the user if the servers reject it.
+  #holdUnread(name, from) {
+    this.setPreference(`unread.${name}`, String(from)).catch(error =>
+      this.#warn(`The messages in ${name} could not be kept unread.`, error),
+    );
+  }
+
+  #warn(text, error) {
+    if (error.code !== 'NOT_LOGGED_IN') this.#store.change({ notice: { text: `${text} ${errorMessage(error)}` } });
   }
 
   async retry(key) {
@@ -692,19 +699,25 @@ class Client {
   }
 
   // Sets a preference. The value is applied locally at once. It is applied again after the server confirms it, because
-  // the response to a concurrent read may have restored the old value.
+  // the response to a concurrent read may have restored the old value. A rejected change is undone.
   async setPreference(name, value) {
-    const show = () => this.#store.set(withPreference(this.state, name, value));
+    const show = shown => this.#sync.showPreference(name, shown);
     const count = step => {
       const writes = (this.#preferenceWrites.get(name) ?? 0) + step;
       if (writes === 0) this.#preferenceWrites.delete(name);
       else this.#preferenceWrites.set(name, writes);
     };
     const before = this.state;
-    show();
+    show(value);
     count(1);
-    await this.#writes.write('SET_PREFERENCE', { name, value: value ?? undefined }).finally(() => count(-1));
-    if (!this.#preferenceWrites.has(name)) show();
+    let outcome = before.preferences[name];
+    try {
+      await this.#writes.write('SET_PREFERENCE', { name, value: value ?? undefined });
+      outcome = value;
+    } finally {
+      count(-1);
+      if (!this.#preferenceWrites.has(name) && this.state.me === before.me) show(outcome);
+    }
     this.#sync.onPreferencesChanged(before, withPreference(before, name, value).preferences);
   }
 

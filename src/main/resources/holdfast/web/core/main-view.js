@@ -1,12 +1,12 @@
 /** @import { Open, State } from './model.js' */
 /** @import { Store } from './store.js' */
-import { trim, fromServer, isInMainView, merge, sentMessages, withUnsent } from './messages.js';
+import { CONTEXT, trim, fromServer, merge, sentMessages, withUnsent } from './messages.js';
 import { opened, UNREAD_LISTED_MAX } from './model.js';
-import { conversationOf, inAllMessages } from './state.js';
-import { firstUnreadSeq, isIgnored, unreadOf } from './unread.js';
+import { conversationOf, inAllMessages, isListed } from './state.js';
+import { firstUnreadSeq, isIgnored, positionOf, unreadOf } from './unread.js';
 
 const PAGE = 50;
-const AROUND = 30;
+const PAGE_MAX = 200; // The most that servers return.
 // The number of conversations that stay in memory after the user has left them.
 const KEPT_MAX = 8;
 
@@ -18,6 +18,8 @@ export class MainView {
   #unsentOf;
   #whenListed;
   #visits = 0;
+  // The message at which the open conversation was opened, or null.
+  #target = null;
 
   // `read` and `whenListed` are those of Sync. `unsentOf(name)` returns the user's unsent messages in a conversation.
   /** @param {Store} store */
@@ -36,6 +38,7 @@ export class MainView {
     if (open?.name === name && open.status === 'ready' && (!seq || open.messages.some(message => message.seq === seq)))
       return;
     const visit = ++this.#visits;
+    this.#target = seq ?? null;
     const known = state.kept.find(each => each.name === name);
     // Without a connection, any messages are better than none.
     const isUsable = known && (hasPlace(state, known, seq) || state.connection.status !== 'connected');
@@ -60,20 +63,57 @@ export class MainView {
     });
   }
 
-  // Reloads the history after events were missed, for example in a long disconnection. `isReset` means that the loaded
-  // messages are invalid.
+  // Reloads the history after events were missed, for example in a long disconnection. The result is as if they had
+  // arrived: the loaded messages stay, and the new ones follow without a gap. The conversation is opened afresh if the
+  // user has read on elsewhere, or if the loaded messages are invalid (`isReset`).
   async reload(isReset) {
-    this.#store.change({ kept: [] });
     const open = this.#open;
     if (!open) return;
-    const sent = sentMessages(open.messages);
-    const place = open.isReadingBack && !isReset ? (sent[Math.floor(sent.length / 2)]?.seq ?? null) : null;
+    const { name } = open;
+    const position = () => {
+      const conversation = conversationOf(this.#store.state, name);
+      return conversation && positionOf(conversation, this.#store.state.preferences);
+    };
+    const before = position();
+    const visit = ++this.#visits; // Responses to earlier requests must not apply.
+    const reopen = seq => {
+      const { room, members, pins } = this.#open;
+      this.#change(visit, { ...opened(name, visit), room, members, pins, messages: this.#unsentOf(name) });
+      return this.#load(seq);
+    };
     // Drop the cached quoted messages, because they may have been edited or deleted in the meantime. The UI reloads
     // those that it still shows.
-    this.#change(open.visit, { quoted: [], isStale: true });
-    if (isReset)
-      this.#change(open.visit, { messages: this.#unsentOf(open.name), firstUnread: null, unreadSince: null });
-    await this.#load(place);
+    this.#change(open.visit, { visit, quoted: [], isLoading: true });
+    const sent = sentMessages(open.messages);
+    if (isReset || sent.length === 0 || open.status !== 'ready') return reopen(isReset ? null : this.#target);
+    await this.#whenListed(name);
+    if (this.#open?.visit !== visit) return;
+    if (position() > Math.max(before, sent.at(-1).seq) && !open.isReadingBack) return reopen(null);
+    await this.#show(visit, () => this.#refresh({ name, visit }, sent[0].seq - 1, sent.at(-1).seq));
+  }
+
+  // Replaces the loaded messages after seq `after` with the servers' copies, up to `last` and a page beyond.
+  async #refresh(open, after, last) {
+    let end = after;
+    await this.#history(open, { after, limit: PAGE_MAX }, (now, loaded, more) => {
+      end = loaded.at(-1)?.seq ?? Infinity;
+      const isDone = !more || loaded.length === 0 || loaded.at(-PAGE)?.seq > last;
+      const others = now.messages.filter(({ seq }) => seq === null || seq <= after || (!isDone && seq > end));
+      if (!isDone) return { messages: merge(others, loaded) };
+      const wasRead = (firstUnreadSeq(this.#store.state, open.name) ?? Infinity) > last;
+      const keepsLast = wasRead && !now.isReadingBack;
+      const { messages, isTrimmed } = trim(merge(others, loaded), keepsLast);
+      const hasNewer = more || (isTrimmed && !keepsLast);
+      return {
+        messages,
+        hasOlder: now.hasOlder || (isTrimmed && keepsLast),
+        hasNewer,
+        isReadingBack: now.isReadingBack || hasNewer,
+        isStale: false,
+        firstUnread: wasRead && end > last ? null : now.firstUnread,
+      };
+    });
+    if (this.#open?.visit === open.visit && this.#open.isStale) await this.#refresh(open, end, last);
   }
 
   async loadOlder() {
@@ -144,15 +184,21 @@ export class MainView {
   }
 
   // Loads the first page: around message `seq`, or else from the first unread message or near the end.
-  async #load(seq) {
+  #load(seq) {
     const open = this.#open;
     const { name, visit } = open;
-    this.#change(visit, { isLoading: true });
+    const { state } = this.#store;
+    return this.#show(visit, () => {
+      if (seq !== null) return Promise.all([this.#loadAround(open, seq), this.#whenListed(name)]);
+      return isListed(state, name) ? this.#loadUnread(open) : this.#loadUnlisted(open);
+    });
+  }
+
+  // Runs `load`, and then shows the conversation or the error.
+  async #show(visit, load) {
     try {
-      if (seq !== null) await Promise.all([this.#loadAround(open, seq), this.#whenListed(name)]);
-      else if (conversationOf(this.#store.state, name)) await this.#loadUnread(open);
-      else await this.#loadUnlisted(open);
-      this.#change(visit, { status: 'ready', error: null, isLoading: false, isStale: false });
+      await load();
+      this.#change(visit, { status: 'ready', error: null, isLoading: false });
       this.#markUnread(visit);
     } catch ({ code, message }) {
       this.#change(visit, { status: 'rejected', error: { code, message }, isLoading: false });
@@ -190,7 +236,7 @@ export class MainView {
       return { ...base, messages: merge(base.messages, loaded) };
     };
     await Promise.all([
-      this.#history(open, { before: seq, limit: AROUND }, (now, loaded, more) => ({
+      this.#history(open, { before: seq, limit: CONTEXT }, (now, loaded, more) => ({
         ...withPage(now, loaded),
         hasOlder: more,
       })),
@@ -213,20 +259,19 @@ export class MainView {
 
   // Reads a page of the main view, and keeps reading until a page contains a message to show. A page can consist
   // entirely of thread replies, which the main view does not show. Servers skip only a limited number of those replies
-  // per request, and servers on release 1.1 do not skip them at all.
+  // per request.
   async #history({ name, visit }, range, apply) {
-    const shown = messages => messages.map(fromServer).filter(message => isInMainView(name, message));
     const { messages, more, next } = await this.#read(
       'HISTORY',
       { conversation: name, ...range, timeline: true },
       (state, page) =>
         state.open?.visit === visit
-          ? { ...state, open: { ...state.open, ...apply(state.open, shown(page.messages), page.more) } }
+          ? { ...state, open: { ...state.open, ...apply(state.open, page.messages.map(fromServer), page.more) } }
           : state,
     );
-    if (!more || shown(messages).length > 0 || this.#open?.visit !== visit) return;
+    if (!more || messages.length > 0 || this.#open?.visit !== visit) return;
     const isForward = range.after !== undefined;
-    const from = isForward ? { after: next ?? messages.at(-1).seq } : { before: next ?? messages[0].seq };
+    const from = isForward ? { after: next } : { before: next };
     await this.#history({ name, visit }, { ...from, limit: range.limit }, (now, loaded, hasMore) => ({
       messages: merge(now.messages, loaded),
       ...(isForward ? { hasNewer: hasMore, isReadingBack: hasMore } : { hasOlder: hasMore }),

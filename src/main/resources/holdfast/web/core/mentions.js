@@ -20,6 +20,7 @@ export class Mentions {
   #wanted = PAGE;
   #round = 0;
   #loads = 0;
+  #lastLoad = Promise.resolve();
   // Keys of mentions seen in this tab whose MARK_SEEN is not confirmed yet.
   #seen = new Set();
   // The messages displayed since the list was last loaded. They are checked again after the next load, because a new
@@ -46,7 +47,7 @@ export class Mentions {
   }
 
   // Reloads the list if it has unread items, because the user may have seen them on another device without this client
-  // being told. SEEN events are not replayed after a reconnect, and servers on release 1.1 do not send them at all.
+  // being told. SEEN events are not replayed after a reconnect.
   refreshIfUnread() {
     if (this.#items.some(item => item.isUnseen)) this.refresh();
   }
@@ -107,7 +108,16 @@ export class Mentions {
     return this.#items.filter(item => item.conversation === conversation && seqs.includes(item.message.seq));
   }
 
-  async load() {
+  // Resolves once the newest load has ended.
+  async whenLoaded() {
+    for (let awaited = null; awaited !== this.#lastLoad;) await (awaited = this.#lastLoad);
+  }
+
+  load() {
+    return (this.#lastLoad = this.#load());
+  }
+
+  async #load() {
     const round = ++this.#round;
     // Remember the mentions that are being marked as seen. The response to this load may still list them as unseen,
     // even if it arrives after their MARK_SEEN is confirmed.

@@ -4,6 +4,8 @@
 // messages at the end.
 
 export const MESSAGES_MAX = 300;
+// The number of messages that are loaded above the place at which a conversation or a thread opens.
+export const CONTEXT = 30;
 const REPLIERS_MAX = 8;
 
 // Looks up an own property. The key is untrusted and could be 'constructor'.

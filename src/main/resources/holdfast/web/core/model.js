@@ -74,6 +74,8 @@ export const INITIAL = {
   announcements: [],
   /** @type {Record<string, string>} */
   preferences: {},
+  // Whether `preferences` has been loaded since events were last missed.
+  hasPreferences: false,
   notice: null,
 };
 Object.freeze(INITIAL);
@@ -134,6 +136,8 @@ export function openedThread(root, visit) {
     isLoading: true,
     // The seq of the reply below the "New since …" divider, or null if there is no divider.
     firstUnread: null,
+    // The seq of the message at the top of the screen.
+    topSeq: 0,
     isMuted: false,
     // Whether all servers support "Also send to the room".
     canBroadcast: false,
@@ -149,13 +153,12 @@ export function fromConversation(item, draft) {
     lastSeq: item.last_seq,
     readSeq: item.read_seq,
     /** @type {number[]} Ascending seqs of the main view's newest messages that may be unread. See unread.js. */
-    recentSeqs: item.unread_seqs ?? seqsUpTo(item.last_seq, Math.min(item.unread, UNREAD_LISTED_MAX)),
+    recentSeqs: item.unread_seqs,
     // The seq at which the server stopped its backward search for unread messages, or 0 if the search was complete.
     // Unread messages at or below this seq may be missing from `recentSeqs`.
     unsearchedSeq: item.unsearched_seq ?? 0,
-    // True if the server is on release 1.1 and returned only an unread count. `recentSeqs` is then a guess, and may
-    // include thread replies and messages from ignored accounts.
-    isEstimated: item.unread_seqs === undefined,
+    // True from when events were missed until the servers have listed this conversation again.
+    isStale: false,
     last: last && {
       seq: last.seq,
       sender: last.sender,
@@ -165,10 +168,9 @@ export function fromConversation(item, draft) {
     },
     peerReadSeq: item.peer_read_seq ?? null,
     isPrivate: item.private === true,
+    isGroup: item.group === true,
     title: item.title ?? '',
     posting: item.posting ?? 'members',
     draft,
   };
 }
-
-const seqsUpTo = (last, length) => Array.from({ length }, (_, i) => last - length + 1 + i);

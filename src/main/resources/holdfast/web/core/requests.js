@@ -57,6 +57,7 @@ export class Requests {
   // - requestId and since, for writes. `since` is an `index` known before the first attempt, or null.
   // - onFirstAttempt(since), called before a write is first sent.
   // - time, which orders writes taken over from another page ahead of newer ones.
+  // - isReady(): while it returns false, this write and all later ones wait. Call `sendDue` when that may have changed.
   // - isQuery: the request only reads the account's state, so `readAhead` may send it.
   // - timeoutMs, after which the request fails.
   // - backoffMaxMs: the request fails instead of waiting longer than this for a retry.
@@ -68,7 +69,7 @@ export class Requests {
       }
       const place = this.#queue.findIndex(each => each.attempts === 0 && each.time > request.time);
       this.#queue.splice(place < 0 ? this.#queue.length : place, 0, request);
-      this.#send();
+      this.sendDue();
     });
   }
 
@@ -111,14 +112,14 @@ export class Requests {
     this.#queue.forEach(request => {
       if (!connection || request.sentOn !== connection) request.state = 'waiting';
     });
-    this.#send();
+    this.sendDue();
   }
 
   // Sends queries right behind a connection's LOGIN, which saves a round trip. A server runs them after the LOGIN. If
   // that fails, they are sent again on the connection that `use` gets.
   readAhead(connection) {
     this.#candidate = connection;
-    this.#send();
+    this.sendDue();
   }
 
   // Stops sending on the current connection, which is about to be replaced.
@@ -128,17 +129,20 @@ export class Requests {
 
   resume() {
     this.#isPaused = false;
-    this.#send();
+    this.sendDue();
   }
 
-  #send() {
+  // Sends the requests that need not wait.
+  sendDue() {
     const connection = this.#connection ?? this.#candidate;
+    let mustWritesWait = this.#areWritesPaused;
     const isDue = request =>
       this.#connection
-        ? request.state === 'waiting' && !(request.requestId && this.#areWritesPaused)
+        ? request.state === 'waiting' && !(request.requestId && mustWritesWait)
         : request.isQuery && request.sentOn !== connection;
     for (const request of [...this.#queue]) {
       if (!connection || this.#isPaused || connection.inFlight >= IN_FLIGHT_MAX) return;
+      mustWritesWait ||= request.isReady?.() === false;
       if (isDue(request)) this.#attempt(request, connection);
     }
   }
@@ -182,7 +186,7 @@ export class Requests {
   #settle(request, complete) {
     this.#remove(request);
     complete();
-    this.#send();
+    this.sendDue();
   }
 
   #remove(request) {
@@ -211,13 +215,13 @@ export class Requests {
 
   #retry(request) {
     if (request.state === 'failed') request.state = 'waiting';
-    this.#send();
+    this.sendDue();
   }
 
   #retryWrites() {
     this.#areWritesPaused = false;
     this.#queue.filter(request => request.requestId).forEach(request => (request.state = 'waiting'));
-    this.#send();
+    this.sendDue();
   }
 
   #cancelWriteRetry() {

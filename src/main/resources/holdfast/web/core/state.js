@@ -2,6 +2,7 @@
 /** @import { Conversation, Open, OpenThread, State } from './model.js' */
 import {
   change,
+  CONTEXT,
   trim,
   fromServer,
   isInMainView,
@@ -12,13 +13,15 @@ import {
   withReplyCounted,
 } from './messages.js';
 import { fromConversation, UNREAD_LISTED_MAX } from './model.js';
-import { isIgnored, unreadOf } from './unread.js';
+import { firstUnreadSeq, isIgnored, unreadOf } from './unread.js';
 
 // Pure reducers that compute the next state from the current state and an event. They are idempotent, because any event
 // may arrive twice: after a failover, or while a history page is loading.
 
 const LAST_TEXT_MAX = 200;
 const ANNOUNCEMENTS_MAX = 10;
+// A user who is watching gets the "New since …" divider once this many messages are unread, as after a disconnection.
+const BURST_MESSAGES = 10;
 
 /** @param {OpenThread} thread */
 export const oldestReply = ({ root, messages }) => messages.find(message => message.seq !== root);
@@ -30,7 +33,7 @@ export const belongsTo = (thread, { root, replyTo }) =>
   (root ?? replyTo) === thread.root || (replyTo !== null && thread.messages.some(each => each.seq === replyTo));
 
 // Adds a message to the open thread if it belongs there. If the thread then has more than MESSAGES_MAX messages, its
-// oldest reply is dropped.
+// oldest reply is dropped if that is above the screen. Otherwise the new one is left for `Thread.loadNewer`.
 /** @param {State} state @param {Message} message @returns {State} */
 export function withReply(state, name, message) {
   const thread = state.open?.name === name && state.open.thread;
@@ -43,11 +46,12 @@ export function withReply(state, name, message) {
   if (known?.root) return state;
   const all = merge(thread.messages, [message]);
   const isFull = !known && all.length > MESSAGES_MAX;
-  const next = {
-    ...thread,
-    messages: isFull ? all.filter(each => each !== oldestReply(thread)) : all,
-    hasOlder: thread.hasOlder || isFull,
-  };
+  const oldest = oldestReply(thread);
+  const next = !isFull
+    ? { ...thread, messages: all }
+    : oldest.seq < thread.topSeq
+      ? { ...thread, messages: all.filter(each => each !== oldest), hasOlder: true }
+      : { ...thread, hasNewer: true };
   return { ...state, open: { ...state.open, thread: next } };
 }
 
@@ -60,7 +64,23 @@ export function conversationOf({ conversations }, name) {
   return byName.get(conversations).get(name);
 }
 
+// Returns whether the unread messages of a conversation are known, or the list is known to lack it.
+/** @param {State} state */
+export const isListed = (state, name) =>
+  state.isListComplete || (state.hasPreferences && conversationOf(state, name)?.isStale === false);
+
 // ---- conversations
+
+// Records that events were missed. Until the conversations are loaded again, nothing in them is marked as read.
+/** @param {State} state @returns {State} */
+export const outdated = state => ({
+  ...state,
+  conversations: state.conversations.map(each => ({ ...each, isStale: true })),
+  isListComplete: false,
+  hasPreferences: false,
+  open: state.open && { ...state.open, isStale: true },
+  kept: [],
+});
 
 // Inserts a page of conversations after those of the earlier pages, whose names are in `earlier`. Local read positions
 // that no server has confirmed yet are kept.
@@ -200,29 +220,34 @@ function onMessage(state, event, isWatched) {
     next = readUpTo(state, name, seq);
   }
   if (!loadedOf(next, name)) return next;
-  const startsUnread = isVisible && !isWatched && !isOwn && unreadOf(state, name).mainView.length === 0;
+  const unread = unreadOf(state, name).mainView;
+  const startsUnread = isVisible && !isOwn && unread.length === (isWatched ? BURST_MESSAGES : 0);
   next = withReply(
-    changeLoaded(next, name, open => received(open, message, startsUnread)),
+    changeLoaded(next, name, open =>
+      received(open, message, firstUnreadSeq(state, name), startsUnread ? (unread[0] ?? seq) : null),
+    ),
     name,
     message,
   );
   return event.root ? inAllMessages(next, name, messages => withReplyCounted(messages, event)) : next;
 }
 
-// Adds an incoming message to an open or kept conversation. With `startsUnread`, the "New since …" divider moves to this
-// message.
+// Adds an incoming message to an open or kept conversation that is unread from `unreadSeq` on. If `dividerSeq` is set,
+// the "New since …" divider moves to that message.
 /** @param {Open} open @param {Message} arrived @returns {Open} */
-function received(open, arrived, startsUnread) {
-  const { seq, sender, time } = arrived;
+function received(open, arrived, unreadSeq, dividerSeq) {
+  const { seq, sender } = arrived;
   const sent = sentMessages(open.messages);
   const isNewer = seq > (sent.at(-1)?.seq ?? 0);
-  const isFull = open.isReadingBack && sent.length >= MESSAGES_MAX;
+  // New messages evict neither those that the user is reading, nor the first unread one and those just above it.
+  const isFull = sent.length >= MESSAGES_MAX && (open.isReadingBack || (unreadSeq ?? Infinity) <= sent[CONTEXT].seq);
   const typing = open.typing.includes(sender) ? open.typing.filter(name => name !== sender) : open.typing;
   if (!isInMainView(open.name, arrived)) {
     const isItsUnsentCopy = one => one.seq === null && one.requestId === arrived.requestId;
     const hasCopy = open.messages.some(isItsUnsentCopy);
     return { ...open, typing, messages: hasCopy ? open.messages.filter(one => !isItsUnsentCopy(one)) : open.messages };
   }
+  if (isNewer && open.isStale) return { ...open, typing };
   if (isNewer && (open.hasNewer || isFull)) return { ...open, hasNewer: true, typing };
   if (!isNewer && seq < sent[0]?.seq) return { ...open, typing };
   const known = sent.find(message => message.seq === seq);
@@ -233,7 +258,7 @@ function received(open, arrived, startsUnread) {
     messages,
     typing,
     hasOlder: open.hasOlder || isTrimmed,
-    ...(startsUnread && isNewer && { firstUnread: seq, unreadSince: time }),
+    ...(dividerSeq && isNewer && { firstUnread: dividerSeq, unreadSince: null }),
   };
 }
 

@@ -3,6 +3,7 @@ import { INITIAL } from './model.js';
 import {
   conversationOf,
   conversationsLoaded,
+  isListed,
   isNameReused,
   onEvent,
   withoutConversations,
@@ -81,7 +82,7 @@ export class Sync {
 
   async loadPreferences() {
     const before = this.#store.state;
-    this.onPreferencesChanged(before, (await this.#readPreferences()).preferences);
+    this.onPreferencesChanged(before, await this.#readPreferences());
   }
 
   // Reloads the unread messages if the `preferences` make that necessary. `before` is the state without them.
@@ -89,14 +90,36 @@ export class Sync {
     if (needsUnreadReload(before, preferences)) this.#refreshSoon();
   }
 
-  #readPreferences() {
-    return this.read('PREFERENCES', {}, (state, { preferences }) => ({ ...state, preferences }));
+  // Shows a preference that this tab is storing. Responses in flight do not undo it.
+  showPreference(name, value) {
+    this.#journals.forEach(journal => journal.push(['PREFERENCE', { name, value }]));
+    this.#store.set(withPreference(this.#store.state, name, value));
   }
 
-  // Resolves once the unread messages of a conversation are known, or the list is known to lack it.
+  // Resolves to all preferences. The state changes only with the last page, and includes the changes since the first.
+  async #readPreferences() {
+    const journal = [];
+    const pages = {};
+    const withPage = (state, { preferences, next }) => {
+      Object.assign(pages, preferences);
+      const changes = journal.filter(([type]) => type === 'PREFERENCE').map(([, event]) => event);
+      const loaded = { ...state, preferences: pages, hasPreferences: true };
+      return next ? state : changes.reduce((now, { name, value }) => withPreference(now, name, value), loaded);
+    };
+    this.#journals.set(pages, journal);
+    try {
+      let after;
+      do after = (await this.read('PREFERENCES', { after }, withPage)).next;
+      while (after);
+      return pages;
+    } finally {
+      this.#journals.delete(pages);
+    }
+  }
+
+  // Resolves once `isListed` is true.
   async whenListed(name) {
-    const isKnown = state => state.isListComplete || conversationOf(state, name);
-    while (!isKnown(this.#store.state)) await new Promise(resolve => this.#pageWaiters.push(resolve));
+    while (!isListed(this.#store.state, name)) await new Promise(resolve => this.#pageWaiters.push(resolve));
   }
 
   // Loads every page of the conversation list, because any conversation may be unread. One load runs at a time, so
@@ -146,6 +169,7 @@ export class Sync {
 
   #onPage() {
     this.#pageWaiters.splice(0).forEach(resolve => resolve());
+    this.#requests.sendDue();
   }
 
   #refreshSoon() {
@@ -192,8 +216,8 @@ export class Sync {
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
       this.#announceInvitation(event);
     }
-    // Reload the preferences when the user's membership changes, because creating a group room also sets a preference
-    // for each member.
+    // Reload the preferences when the user's membership changes, because leaving a room removes its settings. Until all
+    // servers run 1.3, creating a group also sets one.
     if (type === 'ROOM' && event.username === me && MEMBER_CHANGES.has(event.change)) {
       this.#timers.once('preferences', REFRESH_DELAY_MS, () => this.loadPreferences());
     }

@@ -1,31 +1,31 @@
 /** @import { OpenThread } from './model.js' */
 /** @import { Store } from './store.js' */
-import { fromServer, merge } from './messages.js';
+import { CONTEXT, fromServer, merge } from './messages.js';
 import { openedThread } from './model.js';
 import { oldestReply } from './state.js';
 import { unreadReplies } from './unread.js';
 
 const PAGE = 100;
-// Number of replies to show before a linked reply.
-const AROUND = 30;
 
 // Loads the thread that is shown beside the open conversation. Events keep it up to date: see state.js.
 export class Thread {
   #store;
   #read;
   #write;
+  #whenMentionsLoaded;
   #visits = 0;
 
   /** @param {Store} store */
-  constructor(store, read, write) {
+  constructor(store, read, write, whenMentionsLoaded) {
     this.#store = store;
     this.#read = read;
     this.#write = write;
+    this.#whenMentionsLoaded = whenMentionsLoaded;
   }
 
-  // Opens a thread and loads its newest replies. If `seq` is given and is older than those, loads the replies around
-  // `seq` instead.
-  async open(root, seq = null) {
+  // Opens a thread at the reply `seq` if given, otherwise at its first unread reply or at the end. Replies after
+  // `shownSeq` count as new even if they did not notify the user.
+  async open(root, seq = null, shownSeq = Infinity) {
     const { open } = this.#store.state;
     if (!open) return;
     const visit = ++this.#visits;
@@ -33,12 +33,15 @@ export class Thread {
     const divider = open.thread?.root === root ? open.thread.firstUnread : null;
     this.#store.change({ open: { ...open, thread: { ...openedThread(root, visit), firstUnread: divider } } });
     try {
-      await this.#page(visit, {});
-      if (seq && this.#lacks(visit, seq)) {
-        await this.#page(visit, { before: seq, limit: AROUND }, { messages: [], hasNewer: true });
-        if (this.#thread?.visit === visit) await this.#page(visit, { after: seq - 1 });
+      await Promise.all([this.#page(visit, {}), this.#whenMentionsLoaded()]);
+      const missed = this.#thread?.messages.at(-1)?.seq > shownSeq ? [shownSeq + 1] : [];
+      const news = [...unreadReplies(this.#store.state, open.name, root), ...missed];
+      const firstUnread = divider ?? (news.length > 0 ? Math.min(...news) : null);
+      const place = seq ?? firstUnread;
+      if (place && this.#lacks(visit, place)) {
+        await this.#page(visit, { before: place, limit: CONTEXT }, { messages: [], hasNewer: true });
+        if (this.#thread?.visit === visit) await this.#page(visit, { after: place - 1 });
       }
-      const firstUnread = divider ?? unreadReplies(this.#store.state, open.name, root)[0] ?? null;
       this.#change(visit, { status: 'ready', firstUnread });
     } catch ({ code, message }) {
       this.#change(visit, { status: 'rejected', error: { code, message } });
@@ -54,8 +57,13 @@ export class Thread {
   async reload(isReset) {
     const thread = this.#thread;
     if (!thread) return;
-    if (isReset) this.#change(thread.visit, { firstUnread: null });
-    await this.open(thread.root);
+    this.#change(thread.visit, { firstUnread: null });
+    await this.open(thread.root, null, isReset || thread.hasNewer ? Infinity : thread.messages.at(-1)?.seq);
+  }
+
+  onShown([topSeq]) {
+    const thread = this.#thread;
+    if (thread && topSeq && topSeq !== thread.topSeq) this.#change(thread.visit, { topSeq });
   }
 
   async loadOlder() {

@@ -24,8 +24,13 @@ export const isIgnored = (preferences, sender) => (preferences.ignore ?? '').spl
 
 export const isMuted = (preferences, name) => preferences[`mute.${name}`] !== undefined;
 
-// Returns whether every message in the main view triggers a notification, not only mentions.
-export const wantsAll = (preferences, name) => !name.startsWith('#') || preferences[`notify.${name}`] === 'all';
+export const isFavourite = (preferences, name) => preferences[`favourite.${name}`] !== undefined;
+
+// Returns whether every message in the main view triggers a notification, not only mentions. That is the default in a
+// group.
+/** @param {{ name: string, isGroup?: boolean }} conversation */
+export const wantsAll = (preferences, { name, isGroup }) =>
+  !name.startsWith('#') || (preferences[`notify.${name}`] ?? (isGroup && 'all')) === 'all';
 
 // Returns the `seq` from which the user has marked a conversation as unread, or null.
 export const markedUnread = (preferences, name) => Number(preferences[`unread.${name}`]) || null;
@@ -106,13 +111,15 @@ function compute({ conversations, mentions: { items }, preferences }) {
   const unsearched = new Set(
     conversations.filter(one => one.unsearchedSeq > positionOf(one, preferences)).map(one => one.name),
   );
+  const groups = new Set(conversations.filter(one => one.isGroup).map(one => one.name));
   const result = new Map();
   for (const name of new Set([...mainViews.keys(), ...notified.map(item => item.conversation)])) {
     const mainView = mainViews.get(name) ?? [];
     const mentions = notified.filter(item => item.conversation === name).sort((a, b) => a.message.seq - b.message.seq);
     const mentioned = mentions.map(item => item.message.seq);
     const all = [...new Set([...mainView, ...mentioned])];
-    const alerts = isMuted(preferences, name) ? [] : wantsAll(preferences, name) ? all : mentioned;
+    const wanted = wantsAll(preferences, { name, isGroup: groups.has(name) }) ? all : mentioned;
+    const alerts = isMuted(preferences, name) ? [] : wanted;
     const isTruncated = mainView.length >= UNREAD_LISTED_MAX || unsearched.has(name);
     result.set(name, { mainView, isTruncated, mentions, count: all.length, alerts });
   }
@@ -131,7 +138,7 @@ function compute({ conversations, mentions: { items }, preferences }) {
 export function positionAfter(state, shown, { inThread = false, isAtEnd = false, hasSkipped = false } = {}) {
   const { open, preferences } = state;
   const conversation = state.conversations.find(one => one.name === open.name);
-  if (!conversation || open.status !== 'ready') return null;
+  if (!conversation || conversation.isStale || open.status !== 'ready' || open.isStale) return null;
   const unread = unreadOf(state, open.name);
   const before = next => (next ?? conversation.lastSeq + 1) - 1;
   if (inThread) return unread.isTruncated ? null : before(unread.mainView.find(seq => !shown.includes(seq)));
@@ -141,8 +148,10 @@ export function positionAfter(state, shown, { inThread = false, isAtEnd = false,
   const above = rendered.findLast(seq => seq < shown[0]) ?? (open.hasOlder ? (shown[0] ?? 1) - 1 : 0);
   const isUnreadAbove = (firstUnreadSeq(state, open.name) ?? Infinity) <= above;
   if (isUnreadAbove && (!hasSkipped || open.hasNewer)) return null;
-  if (isAtEnd && !open.hasNewer)
-    return before((conversation.isEstimated ? rendered : unread.mainView).find(seq => seq > last));
+  const next = unread.mainView.find(seq => seq > last);
+  // A truncated list may lack unread messages between the screen and `next`.
+  const mayHaveGap = unread.isTruncated && next !== undefined;
+  if (isAtEnd && !open.hasNewer && !mayHaveGap) return before(next);
   if (shown.length === 0) return null;
-  return unread.isTruncated ? last : before(unread.mainView.find(seq => seq > last));
+  return unread.isTruncated ? last : before(next);
 }

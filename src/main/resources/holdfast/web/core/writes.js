@@ -1,7 +1,7 @@
 import { namesOf } from './files.js';
 import { fromOutbox, fromServer, isInMainView, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
-import { conversationOf, inMessages, withReply } from './state.js';
+import { conversationOf, inMessages, isListed, withReply } from './state.js';
 
 const UNSENT_MAX = 500;
 const UNREACHED_MAX = 20; // Messages.
@@ -18,6 +18,9 @@ export class Writes {
   #read;
   #files;
 
+  // The request ids of this tab's messages whose MESSAGE event has not arrived yet.
+  #awaited = new Set();
+
   constructor(env, store, outbox, requests, read, files) {
     this.#env = env;
     this.#store = store;
@@ -33,7 +36,11 @@ export class Writes {
       .map(record => fromOutbox(record, this.#store.state.me));
   }
 
-  // Returns the message's request_id.
+  // Returns whether a MESSAGE event is the first for a message that this tab has sent.
+  claim(event) {
+    return this.#awaited.delete(event.request_id);
+  }
+
   send(name, text, { replyTo, isBroadcast, attachments }) {
     if (this.#outbox.records.length >= UNSENT_MAX) {
       throw new RequestError({
@@ -50,9 +57,7 @@ export class Writes {
       broadcast: isBroadcast || undefined,
       files,
     };
-    const record = this.#record('SEND', payload, afterSeq);
-    this.#submit(record).catch(() => {});
-    return record.requestId;
+    this.#submit(this.#record('SEND', payload, afterSeq)).catch(() => {});
   }
 
   // Resolves once a server has confirmed the change.
@@ -85,11 +90,12 @@ export class Writes {
 
   #isUnwanted = key => this.#outbox.records.some(record => record.key === key && record.isUnwanted);
 
-  // Resends the writes left behind by a reload or by another tab.
-  resume(records) {
-    records
-      .filter(record => !record.error)
-      .forEach(record => (record.isUnwanted ? this.#onForgotten(record, {}) : this.#attempt(record)).catch(() => {}));
+  // Resends the writes left behind by a reload or by another tab. Calls onSettingLost(error) if a preference is rejected.
+  resume(records, onSettingLost) {
+    for (const record of records.filter(one => !one.error)) {
+      const attempt = record.isUnwanted ? this.#onForgotten(record, {}) : this.#attempt(record);
+      attempt.catch(error => record.type === 'SET_PREFERENCE' && onSettingLost(error));
+    }
     this.show();
   }
 
@@ -126,13 +132,17 @@ export class Writes {
   async #attempt(record) {
     const { key, type, payload, requestId, since, time } = record;
     const onFirstAttempt = sent => sent !== since && this.#outbox.change(key, { since: sent });
+    // A message moves its sender's read position, so it waits until the client knows what must be kept unread.
+    const isReady = () => type !== 'SEND' || isListed(this.#store.state, payload.to);
+    if (type === 'SEND') this.#awaited.add(requestId);
     try {
-      const request = () => this.#requests.add({ type, payload, requestId, since, time, onFirstAttempt });
+      const request = () => this.#requests.add({ type, payload, requestId, since, time, onFirstAttempt, isReady });
       const response = await (payload.files ? this.#afterUpload(record, request) : request());
       if (type === 'SEND') this.#onSent(record, response);
       else this.#outbox.remove(key);
       return response;
     } catch (error) {
+      this.#awaited.delete(requestId);
       if (error.code === 'FORGOTTEN') return this.#onForgotten(record, error);
       this.#onRejected(record, error);
       throw error;
@@ -174,13 +184,13 @@ export class Writes {
       requestId: record.requestId,
     };
     const { open } = this.#store.state;
-    const isShown = open?.name === conversation && !open.messages.some(each => each.seq === seq);
+    const isShown = open?.name === conversation && !open.isStale && !open.messages.some(each => each.seq === seq);
     if (isShown && isInMainView(conversation, message) && (!open.hasNewer || open.isGoingToEnd)) {
       this.#store.set(inMessages(this.#store.state, conversation, messages => merge(messages, [message])));
     }
     this.#store.set(withReply(this.#store.state, conversation, message));
     this.show();
-    // Errors are ignored, because the message has been sent anyway. Servers on release 1.1 always reject UNREACHED.
+    // Errors are ignored, because the message has been sent anyway.
     this.#checkReach(conversation, message).catch(() => {});
   }
 

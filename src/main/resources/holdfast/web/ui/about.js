@@ -90,14 +90,17 @@ export function Switch({ label, hint, checked, change }) {
 
 function Mute({ name }) {
   const muted = useChat(state => isMuted(state.preferences, name));
-  const all = useChat(state => wantsAll(state.preferences, name));
+  const isGroup = useChat(state => conversationOf(state, name)?.isGroup ?? false);
+  const all = useChat(state => wantsAll(state.preferences, { name, isGroup }));
+  // Only a level that differs from the room's default is stored.
+  const level = on => (on === isGroup ? undefined : on ? 'all' : 'mentions');
   const hint = useChat(state => state.open?.room?.memberCount > SMALL_ROOM_MEMBERS_MAX)
     ? 'Notifications for every message here, except replies in threads, because this room is large.'
     : 'Notifications for every message and reply here, not only for mentions.';
   return html`<section><${Switch} label="Mute" hint="No notifications, on all your devices." checked=${muted}
     change=${on => attempt(client.setPreference(`mute.${name}`, on ? 'on' : undefined))} />
     ${isRoom(name) && !muted && html`<${Switch} label="All messages" hint=${hint}
-      checked=${all} change=${on => attempt(client.setPreference(`notify.${name}`, on ? 'all' : undefined))} />`}</section>`;
+      checked=${all} change=${on => attempt(client.setPreference(`notify.${name}`, level(on)))} />`}</section>`;
 }
 
 const setRoom = (room, options) => attempt(client.request('SET_ROOM', { room, ...options }, { write: true }));

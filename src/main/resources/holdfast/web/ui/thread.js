@@ -37,7 +37,7 @@ export function ThreadPanel({ open, address, ignored }) {
   const messages = useMemo(
     () =>
       isReady ? [...thread.messages, ...open.messages.filter(one => one.seq === null && belongsTo(thread, one))] : [],
-    [thread, open.messages],
+    [isReady, thread?.messages, open.messages],
   );
   const { replyTo, endReply, editing, editLast, actions } = useWriting(messages, REPLY_BOX);
   const target = useMemo(() => ({ seq: reply }), [reply]);
