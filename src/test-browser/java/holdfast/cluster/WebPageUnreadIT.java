@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /// Tests that no message goes unnoticed in the web client. The tests share one server and one
@@ -63,6 +65,21 @@ final class WebPageUnreadIT {
       window.sent = [];
       const send = WebSocket.prototype.send;
       WebSocket.prototype.send = function (frame) { sent.push(JSON.parse(frame)); send.call(this, frame); };
+      """;
+
+  /// Disconnects the web client until `wake()`, which also advances its clock.
+  private static final String SLEEP =
+      """
+      minutes => {
+        const [realFetch, realNow] = [fetch, Date.now];
+        window.fetch = () => Promise.reject(new TypeError('asleep'));
+        window.wake = () => {
+          Date.now = () => realNow() + minutes * 60_000;
+          window.fetch = realFetch;
+          dispatchEvent(new Event('online'));
+        };
+        pageLoader.socket.close();
+      }
       """;
 
   private static final String SET_VISIBILITY =
@@ -231,6 +248,74 @@ final class WebPageUnreadIT {
     assertTrue(unread(reader, "#away") > 0);
     page.page().locator(".to-newest").getByText("new messages").tap();
     ServerProcesses.await("the rest is read", () -> unread(reader, "#away") == 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 480})
+  void wakingUpShowsTheFirstNewMessageHoweverLongTheSleep(int minutes) throws Exception {
+    String room = "#night" + minutes;
+    RawClient writer = user("owl" + minutes, room);
+    RawClient reader = user("lark" + minutes, room);
+    sendMany(writer, room, "yesterday", 30);
+    reader.ok("MARK_READ", "{'conversation':'%s','seq':30}".formatted(room));
+    ChatPage page = signIn(browsers.visitor(), servers, "lark" + minutes);
+    page.seesConfirmed("yesterday 29");
+    page.page().evaluate(SLEEP, minutes);
+    page.page().getByText("Connecting").first().waitFor();
+    sendMany(writer, room, "night", 120);
+    page.page().evaluate("() => wake()");
+    page.textbox("Message").click();
+    Locator.GetByTextOptions exactly = new Locator.GetByTextOptions().setExact(true);
+    assertThat(page.log().getByText("night 0", exactly)).isInViewport();
+    assertThat(page.log().getByText("New since")).isInViewport();
+    assertThat(page.page().locator(".to-newest")).containsText("new messages");
+    assertTrue(unread(reader, room) > 60);
+  }
+
+  @Test
+  void favouritesComeFirstAndACollapsedSectionShowsWhatIsUnreadOrOpen() throws Exception {
+    RawClient sam = user("sam", "#s1", "#s2", "#s3", "#s4", "#s5");
+    RawClient sue = user("sue", "#s1", "#s2", "#s3", "#s4", "#s5");
+    send(sam, "@sue", "hello");
+    sue.ok("SET_PREFERENCE", "{'name':'mute.#s5','value':'on'}");
+    ChatPage page = signIn(browsers.visitor(), servers, "sue");
+    Locator rows = page.page().locator("nav li .row-name");
+    link(page, "sam").click();
+    page.button("Favourite").click();
+    assertThat(rows).containsText(new String[] {"sam", "s1", "s2", "s3", "s4", "s5"});
+    assertThat(rows.first()).hasText("sam");
+    page.page().keyboard().press("Alt+ArrowDown");
+    assertThat(page.page()).hasTitle(Pattern.compile("^#s1"));
+
+    page.button("Rooms").click();
+    send(sam, "#s5", "muted");
+    send(sam, "#s3", "news");
+    assertThat(rows).hasText(new String[] {"sam", "s1", "s3"});
+    assertEquals("", WebPageIT.findings(page.page()), "a collapsed section");
+    page.page().reload();
+    assertThat(rows).hasText(new String[] {"sam", "s1", "s3"});
+    assertThat(signIn(browsers.phone(), servers, "sue").page().locator("nav li .row-name").first())
+        .hasText("sam");
+  }
+
+  @Test
+  void aGroupCountsInTheTitleUntilItsMemberOptsOut() throws Exception {
+    RawClient tia = user("tia");
+    RawClient tom = user("tom", "#toms");
+    ChatPage page = signIn(browsers.visitor(), servers, "tom");
+    assertThat(page.page()).hasTitle(Pattern.compile("^#toms"));
+    tia.ok("CREATE_GROUP", "{'room':'#pair','title':'Pair','usernames':['tom']}");
+    send(tia, "#pair", "lunch?");
+    assertThat(page.page()).hasTitle(Pattern.compile("^\\(1\\) "));
+    link(page, "#pair").click();
+    page.page().locator(".about-button").click();
+    page.page().getByLabel("All messages").uncheck();
+    ServerProcesses.await(
+        "the choice is stored", () -> tom.ok("PREFERENCES", "{}").toString().contains("mentions"));
+    link(page, "#toms").click();
+    send(tia, "#pair", "anybody?");
+    link(page, "#pair, Pair, 1 unread").waitFor();
+    assertThat(page.page()).hasTitle(Pattern.compile("^#toms"));
   }
 
   @Test

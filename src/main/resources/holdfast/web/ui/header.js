@@ -2,10 +2,13 @@
 
 /** @import { Open } from '../core/model.js' */
 import { own } from '../core/messages.js';
+import { conversationOf } from '../core/state.js';
+import { isFavourite } from '../core/unread.js';
 import { html } from '/lib/preact.js';
-import { isRoom, title, useChat, useTitle } from './client.js';
+import { client, isRoom, title, useChat, useTitle } from './client.js';
 import { searchAddress, togglePanel } from './address.js';
 import { Back } from './back.js';
+import { attempt } from './message.js';
 import { Avatar, count, Icon, IconButton, Name } from './parts.js';
 import { relativeTime } from './time.js';
 import { titleOf } from './titles.js';
@@ -19,6 +22,8 @@ export function Head({ name, open, panel }) {
   const presence =
     person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${relativeTime(lastSeen)}` : '';
   const room = open?.room;
+  const isListed = useChat(state => conversationOf(state, name) !== undefined);
+  const isStarred = useChat(state => isFavourite(state.preferences, name));
   useTitle(name);
   const heading = useChat(state => titleOf(state, name)) || name;
   // Show the room's name as well as its title, because titles are not unique. The name goes on the second line, where a
@@ -33,6 +38,8 @@ export function Head({ name, open, panel }) {
         <h1>${person ? html`<${Name} of=${person} otherwise=${title(name)} />` : html`<bdi>${heading}</bdi>`}</h1>
         ${below && html`<p dir="auto" title=${below}>${below}</p>`}
       </div>
+      ${isListed && html`<${IconButton} icon="star" label="Favourite" class="icon-button star" aria-pressed=${isStarred}
+        onClick=${() => attempt(client.setPreference(`favourite.${name}`, isStarred ? undefined : 'on'))} />`}
       ${room && html`<${IconButton} icon="pin" label="Pinned" aria-pressed=${panel === 'pins'}
         onClick=${() => togglePanel(name, 'pins', panel)} />`}
       ${open?.status !== 'rejected' && html`<a class="icon-button head-search" href=${searchAddress(`in:${name} `)}

@@ -2,6 +2,7 @@
 
 import { own } from '../core/messages.js';
 import { conversationOf } from '../core/state.js';
+import { deviceStorage } from '../core/storage.js';
 import { unreadMentions, unreadOf } from '../core/unread.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isMuted, isRoom, senderName, title, useChat, useProfile, useTitle } from './client.js';
@@ -11,19 +12,15 @@ import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, badge, Icon, IconButton, Name, ConversationIcon } from './parts.js';
 import { Logo } from './logo.js';
 import { Saved } from './pins.js';
+import { listed, sections } from './sections.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
 import { shortTime } from './time.js';
-import { alphabetical, needsName, titleOf } from './titles.js';
+import { needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
 
 const INVITATIONS_MAX = 50; // Servers list no more than this with the conversations.
-
-/**
- * Returns the conversations in display order: alphabetical in a wide window, and newest first on a phone, where the
- * rows show message previews.
- */
-const listed = conversations => (WIDE.matches ? alphabetical(conversations) : conversations);
+const FOR_YOU = 'For you'; // This section has only unread conversations, so it does not collapse.
 
 /**
  * Keeps the order of the conversations fixed while `isHeld` is true, so that a row does not move just before it is
@@ -68,8 +65,10 @@ export function Sidebar({ current, page, children }) {
   const list = useRef();
   const liftedNames = new Set(useChat(state => (WIDE.matches ? '' : namesForYou(state))).split(' '));
   const lifted = [...liftedNames].map(name => conversationOf(client.state, name)).filter(Boolean);
-  const rooms = conversations.filter(one => isRoom(one.name) && !liftedNames.has(one.name));
-  const people = conversations.filter(one => !isRoom(one.name) && !liftedNames.has(one.name));
+  const { favourites, rooms, people } = sections(
+    conversations.filter(one => !liftedNames.has(one.name)),
+    useChat(state => state.preferences),
+  );
   return html`
     <div class="sidebar" role=${isAlone ? 'main' : 'region'} aria-label="Holdfast">
       <div class="sidebar-head">
@@ -85,12 +84,13 @@ export function Sidebar({ current, page, children }) {
         ${conversations.length === 0 &&
           html`<p class="hint phone-only">Join a room, or send a direct message. Anyone who joins a room can read its history.</p>`}
         <${MentionsRow} isCurrent=${page === 'mentions'} />
-        ${lifted.length > 0 && html`<${Section} name="For you" conversations=${lifted} current=${current} me=${me} />`}
+        ${lifted.length > 0 && html`<${Section} name=${FOR_YOU} conversations=${lifted} current=${current} me=${me} />`}
         ${isAdministrator && html`
           <a class="row shortcut ${page === 'admin' ? 'current' : ''}" href=${adminAddress('people')} aria-current=${page === 'admin' ? 'page' : null}>
             <span class="sign"><${Icon} name="shield" size=${16} /></span><span>Administration</span></a>`}
         ${invitedTo.map(name => html`<${InvitationRow} key=${name} name=${name} />`)}
         ${invitedTo.length >= INVITATIONS_MAX && html`<button type="button" class="row add" onClick=${openRooms}><span class="sign"></span>All invitations</button>`}
+        ${favourites.length > 0 && html`<${Section} name="Favourites" conversations=${favourites} current=${current} me=${me} />`}
         <${Section} name="Rooms" conversations=${rooms} current=${current} me=${me} />
         <button type="button" class="row add" onClick=${openRooms}><span class="sign"><${Icon} name="plus"
           size=${16} /></span>Join a room</button>
@@ -187,14 +187,35 @@ function MentionsRow({ isCurrent }) {
     </a>`;
 }
 
+/** Returns whether a collapsed section shows a conversation as unread. In a muted one, only mentions count. */
+function hasNews(state, name) {
+  const { count, mentions } = unreadOf(state, name);
+  return (isMuted(state.preferences, name) ? mentions.length : count) > 0;
+}
+
+/** A section of the list. Its heading collapses it to the unread conversations and the open one, on this device. */
 function Section({ name, conversations, current, me }) {
   const id = `list-${name.toLowerCase().replace(' ', '-')}`;
+  const key = `collapsed.${id}`;
+  const [isCollapsed, setCollapsed] = useState(() => deviceStorage.get(key) === true);
+  const toggle = () => {
+    deviceStorage.set(key, !isCollapsed || null);
+    setCollapsed(!isCollapsed);
+  };
+  const shownIn = state =>
+    conversations.filter(one => !isCollapsed || one.name === current || hasNews(state, one.name));
+  // Subscribes to the names, so that an unchanged result causes no render.
+  useChat(state => isCollapsed && String(shownIn(state).map(one => one.name)));
+  const shown = shownIn(client.state);
   const today = new Date().toDateString(); // Rows show times relative to today.
   return html`
-    <h2 id=${id} class="section-name">${name}</h2>
-    ${conversations.length > 0 && html`
+    <h2 id=${id} class="section-name">
+      ${name === FOR_YOU ? name : html`
+        <button type="button" aria-expanded=${!isCollapsed} onClick=${toggle}>${name}<${Icon} name="next" size=${12} /></button>`}
+    </h2>
+    ${shown.length > 0 && html`
       <ul aria-labelledby=${id}>
-        ${conversations.map(one => html`<${Row} key=${one.name} conversation=${one} isCurrent=${one.name === current} me=${me} today=${today} />`)}
+        ${shown.map(one => html`<${Row} key=${one.name} conversation=${one} isCurrent=${one.name === current} me=${me} today=${today} />`)}
       </ul>`}`;
 }
 
