@@ -26,9 +26,10 @@ import java.util.stream.Collectors;
 /// and compares their digests. It then reads the rows of the slices that differ.
 ///
 /// The servers are read at different log indexes, so a row that is being modified can appear to
-/// differ. Each slice is therefore read twice. The second read waits for the highest log index seen
-/// in the first read. A difference is reported only if each server returned the same values for the
-/// row in both reads.
+/// differ. A slice that differs is therefore read three times, each time at or after the highest
+/// log index of the previous reads. A difference is reported only if each server returned the same
+/// values for the row every time. All second reads then lie between each server's first and third,
+/// so a row that exists only briefly is not reported either.
 final class RowComparison {
   /// The search in a table ends after this many differing rows.
   static final int ROWS_MAX = 20;
@@ -149,12 +150,14 @@ final class RowComparison {
     List<Difference> differences() {
       Map<List<String>, Map<ServerId, Map<String, String>>> first = rows(0);
       Map<List<String>, Map<ServerId, Map<String, String>>> second = rows(latestIndex);
+      Map<List<String>, Map<ServerId, Map<String, String>>> third = rows(latestIndex);
       List<Difference> found = new ArrayList<>();
-      second.forEach((key, byServer) -> {
+      third.forEach((key, byServer) -> {
         Map<Map<String, String>, List<ServerId>> versions = versions(byServer);
         if (versions.size() > 1
             && isCovered(key)
-            && versions.equals(versions(first.getOrDefault(key, Map.of())))) {
+            && versions.equals(versions(first.getOrDefault(key, Map.of())))
+            && versions.equals(versions(second.getOrDefault(key, Map.of())))) {
           found.add(new Difference(table, key, versions));
         }
       });

@@ -94,6 +94,26 @@ final class RowComparisonTest {
   }
 
   @Test
+  void rowThatExistsOnlyBetweenTwoReadsOfAServerIsNotReported() {
+    // The row is inserted at index 2 and deleted at index 4. Only server 1 runs ahead.
+    Map<ServerId, RowComparison.Source> servers =
+        Map.of(new ServerId(1), shortLivedRow(1, 5), new ServerId(2), shortLivedRow(2, 3));
+    assertEquals(List.of(), new RowComparison(servers, failures::add).differences("message_flag"));
+  }
+
+  /// Returns a server that is at the index `first`, and at `later` once a request waits for one.
+  private static RowComparison.Source shortLivedRow(long first, long later) {
+    return request -> {
+      long index = request.logIndex() == 0 ? first : Math.max(later, request.logIndex());
+      List<TableRow> rows =
+          index >= 2 && index < 4
+              ? List.of(new TableRow(List.of("7"), Map.of("flag", "0")))
+              : List.of();
+      return new TableSlice(index, rows.toString(), Optional.empty(), rows, false);
+    };
+  }
+
+  @Test
   void valuesAppearOnlyInTheDetailsAndCannotControlTheTerminal() {
     two.texts.put(7L, "\u001b[2J");
     RowComparison.Difference row = differences().getFirst();
