@@ -31,19 +31,8 @@ public record NoLink(
     REJECTED
   }
 
-  public NoLink {
-    code = code.isEmpty() ? codeInRelease11(text) : code;
-  }
-
   public NoLink(Cause cause, String text) {
     this(text, cause.name());
-  }
-
-  /// Compatibility with 1.1.0, whose servers send no code: recognizes their texts.
-  private static String codeInRelease11(String text) {
-    return text.equals("is down: start it")
-        ? Cause.DOWN.name()
-        : text.startsWith("runs") ? Cause.MISCONFIGURED.name() : "";
   }
 
   /// Returns whether the server shows no sign of running.

@@ -326,9 +326,8 @@ final class StatusTable {
   private static String summary(OkPayload.Status status) {
     long voters = status.servers().stream().filter(ServerStatus::voter).count();
     if (status.primary().isEmpty()) {
-      // Servers of 1.1.0 begin their reason with the same words.
       return "no primary, so no writes: "
-          + status.why().orElse("no server is elected").replaceFirst("^no primary: ", "")
+          + status.why().orElse("no server is elected")
           + " (quorum "
           + status.quorum()
           + " of "

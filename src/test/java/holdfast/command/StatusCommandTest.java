@@ -449,13 +449,6 @@ final class StatusCommandTest {
     assertTrue(text.endsWith("\nserver 2 is at 10.0.0.9\n"), text);
   }
 
-  @Test
-  void reasonsOfRelease11AreRecognizedWithoutACode() throws Exception {
-    assertEquals(NoLink.DOWN, new NoLink("is down: start it", ""));
-    String text = statusWithProcess(new NoLink("runs at 10.0.0.9, but does not answer", ""));
-    assertTrue(text.endsWith("\nserver 2 runs at 10.0.0.9, but does not answer\n"), text);
-  }
-
   /// Returns the status, with single spaces, while the primary has no link to server 2.
   private String statusWithoutLink(NoLink why) throws IOException {
     listeners.get(1).close();

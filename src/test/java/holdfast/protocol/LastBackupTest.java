@@ -206,6 +206,26 @@ final class LastBackupTest {
     }
   }
 
+  /// The directory was written by 1.2.0. It has a group of alice and bob, and bob's mute for it.
+  @Test
+  void aDataDirectoryOfVersion120OpensAndItsGroupKeepsNotifying() throws Exception {
+    unpack("/holdfast/storage/data-1.2.0.zip");
+    Path old = tempDir.resolve("data-1.2.0");
+    CommandCodec codec = new CommandCodec();
+    try (SqliteStore store = SqliteStore.open(old, StoreSettings.defaults(), codec, codec)) {
+      assertEquals(Schema.VERSION_1_2, Schema.versionOf(store.main));
+    }
+    try (TestServers servers = restore(old.resolve(DataDirectory.MAIN), 1);
+        RawClient bob = login(servers, 1, "bob")) {
+      awaitMigrated();
+      bob.ok("SEND", "{'to':'#us','text':'at one','reply_to':1}");
+      assertEquals("alice", history(bob, "#us").at("/1/notifies/0").asString());
+      assertEquals(
+          RawClient.json("{'mute.#us':'on','notify.#us':'all'}"),
+          bob.ok("PREFERENCES", "{}").path("preferences").toString());
+    }
+  }
+
   private void awaitMigrated() {
     await().until(() -> number("PRAGMA user_version") == Schema.MAIN.version());
   }

@@ -158,7 +158,7 @@ final class RollingUpgradeTest {
 
   /// Servers without a cluster are at command version 1, which 1.0.0 can read.
   @Test
-  void version100IsRejectedEvenWhileItCouldReadTheLog() throws Exception {
+  void version110IsRejectedEvenWhileItCouldReadTheLog() throws Exception {
     Path file =
         Files.writeString(
             tempDir.resolve("servers.properties"),
@@ -168,13 +168,13 @@ final class RollingUpgradeTest {
         ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off"));
     try (Server _ =
         Processes.withoutForks(() -> Server.start(config, new ServerId(1), TestServers.CHEAP))) {
-      HandshakeResult rejected = dial(config, release(1), 3, 1);
+      HandshakeResult rejected = dial(config, release(Command.VERSION_1_1), 3, 1);
       assertTrue(rejected.text().startsWith("VERSION: server 3 runs an older"), rejected::text);
 
-      HandshakeResult linked = dial(config, release(Command.VERSION_1_1), 3, 1);
+      HandshakeResult linked = dial(config, release(Command.VERSION_1_2), 3, 1);
       assertEquals("linked", linked.text());
-      // A server of 1.0.0 makes the same check when this server dials it.
-      assertFalse(linked.by().orElseThrow().commandVersions().overlaps(new Versions(1, 1)));
+      // A server of 1.1.0 makes the same check when this server dials it.
+      assertFalse(linked.by().orElseThrow().commandVersions().overlaps(new Versions(2, 2)));
     }
   }
 

@@ -55,13 +55,13 @@ public record PeerIdentity(
   }
 
   /// Returns the command versions that a server announces. Two servers connect only if their ranges
-  /// overlap. The range never includes command version 1, so servers of release 1.0.0 are rejected
-  /// even while the cluster still uses that version.
+  /// overlap. The range starts at command version 3, so servers of releases before 1.2 are rejected
+  /// even while the cluster still uses their command version.
   ///
   /// @param inUse the cluster's current command version
   /// @param newest the newest command version that the server can read
   public static Versions commandsFor(int inUse, int newest) {
-    return new Versions(Math.max(inUse, Command.VERSION_1_1), newest);
+    return new Versions(Math.max(inUse, Command.VERSION_1_2), newest);
   }
 
   /// Returns a copy that announces `own` as its address, or no address if `own` is empty.
