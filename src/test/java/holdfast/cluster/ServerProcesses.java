@@ -1,5 +1,7 @@
 package holdfast.cluster;
 
+import holdfast.config.ConfigException;
+import holdfast.config.ServerConfig;
 import holdfast.demo.FaultProxy;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
@@ -410,6 +412,12 @@ public final class ServerProcesses implements AutoCloseable {
     } catch (IOException | AssertionError e) {
       return Optional.empty();
     }
+  }
+
+  /// Returns a connection to a server that is authenticated as an operator.
+  public RawClient operator(int number) throws IOException, ConfigException {
+    return RawClient.connect(clientPort(number))
+        .asOperator(ServerConfig.load(file(1), environmentOfCommands(), List.of()), number);
   }
 
   public JsonNode status(int number) throws IOException {

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.config.ConfigException;
+import holdfast.config.LocalSecret;
+import holdfast.config.OperatorKey;
+import holdfast.config.ServerConfig;
+import holdfast.replication.log.ServerId;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -332,6 +337,15 @@ public final class RawClient implements AutoCloseable {
   /// `unfinished`.
   JsonNode search(String payload, String... extras) {
     return await().until(() -> ok("SEARCH", payload, extras), page -> !page.has("unfinished"));
+  }
+
+  /// Authenticates as an operator of server `number`, and returns this client.
+  public RawClient asOperator(ServerConfig config, int number) throws IOException, ConfigException {
+    String nonce = ok("ADMIN", "{}").path("nonce").asString();
+    String proof =
+        new OperatorKey(LocalSecret.forCommand(config), "any").proof(nonce, new ServerId(number));
+    ok("ADMIN", "{'proof':'%s'}".formatted(proof));
+    return this;
   }
 
   static boolean isOk(JsonNode reply) {

@@ -4,8 +4,6 @@ import static org.awaitility.Awaitility.await;
 
 import holdfast.chat.model.ChatLimits;
 import holdfast.config.ConfigException;
-import holdfast.config.LocalSecret;
-import holdfast.config.OperatorKey;
 import holdfast.config.ServerConfig;
 import holdfast.node.repair.Scrubber;
 import holdfast.replication.log.ServerId;
@@ -374,12 +372,7 @@ public final class TestServers implements AutoCloseable {
 
   /// Returns a connection to server `number` that is authenticated as an operator.
   public RawClient operator(int number) throws Exception {
-    ServerId id = new ServerId(number);
-    RawClient client = client(number);
-    String nonce = client.ok("ADMIN", "{}").path("nonce").asString();
-    String proof = new OperatorKey(LocalSecret.forCommand(config), "any").proof(nonce, id);
-    client.ok("ADMIN", "{'proof':'%s'}".formatted(proof));
-    return client;
+    return client(number).asOperator(config, number);
   }
 
   public RawClient client(int number) throws IOException {

@@ -1,6 +1,7 @@
 package holdfast.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.cluster.Commands;
@@ -8,7 +9,6 @@ import holdfast.cluster.ServerProcesses;
 import holdfast.cluster.Writer;
 import holdfast.protocol.RawClient;
 import java.io.IOException;
-import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import tools.jackson.databind.JsonNode;
@@ -17,100 +17,77 @@ import tools.jackson.databind.JsonNode;
 /// the last release, all must apply its rules; `check` then compares their databases.
 final class ChangedRules {
   private static final String OWNER = "owner";
+  private static final String MEMBER = "member";
+
+  /// An account with as many preferences as the last release allows.
+  private static final String FULL = "full";
 
   private final ServerProcesses servers;
 
-  /// The credentials that a former administrator issued while all servers ran the last release.
-  private final Issued beforeUpgrade;
+  /// A group that was created while all servers ran the last release.
+  private final String oldGroup;
 
-  private int rounds;
-
-  /// The credentials that `issuer` created as an administrator and as the owner of `room`.
-  private record Issued(
-      String issuer, String room, String signUpCode, String roomCode, String hook) {}
+  private int groups;
 
   /// Must be called while all servers run the last release.
   ChangedRules(ServerProcesses servers) throws IOException, InterruptedException {
     this.servers = servers;
     ok(1, "", "REGISTER", credentials(OWNER));
-    ok(1, "", "REGISTER", credentials("all"));
+    ok(1, "", "REGISTER", credentials(MEMBER));
+    ok(1, "", "REGISTER", credentials(FULL));
+    try (RawClient client = RawClient.connect(servers.clientPort(1))) {
+      client.ok("LOGIN", credentials(FULL));
+      for (int i = 0; i < 100; i++) {
+        client.ok("SET_PREFERENCE", "{'name':'mute.#room%d','value':'on'}".formatted(i));
+      }
+    }
     Commands.ok(servers, "user", "admin", OWNER);
-    beforeUpgrade = issueAndDemote(1);
+    oldGroup = createGroup(1);
   }
 
   /// Checks at server `number` that the cluster still applies the rules of the last release.
-  void checkOldRules(int number) throws IOException, InterruptedException {
-    Issued issued = issueAndDemote(number);
-    assertEquals("OK", signUp(number, issued.signUpCode()));
-    assertEquals("OK", chooseFirstPassword(number, issued));
-    assertTrue(recordsRequestWithoutEffect(number));
+  void checkOldRules(int number) throws InterruptedException {
+    String group = createGroup(number);
+    assertFalse(isGroup(number, group));
+    ok(number, MEMBER, "LEAVE_ROOM", "{'room':'%s'}".formatted(group));
+    assertTrue(hasLevel(number, group), "leaving keeps the level");
+    assertEquals("LIMIT", muteOneMore(number));
   }
 
-  /// Checks the new rules, and that the upgrade has revoked the credentials that the old rules left
-  /// valid.
-  void checkNewRules() throws IOException, InterruptedException {
-    ServerProcesses.await("the new rules", () -> !recordsRequestWithoutEffect(1));
-    Issued issued = issueAndDemote(2);
-    assertEquals("INVITE_CODE_NEEDED", signUp(3, issued.signUpCode()));
-    assertEquals("OK", signUp(3, beforeUpgrade.signUpCode()), "its issuer was not recorded");
-    for (Issued revoked : List.of(beforeUpgrade, issued)) {
-      ok(1, OWNER, "ENABLE_ACCOUNT", "{'username':'%s'}".formatted(revoked.issuer()));
-      assertEquals("INVITE_CODE_NEEDED", signUp(3, revoked.roomCode()));
-      assertEquals("BAD_CREDENTIALS", chooseFirstPassword(1, revoked));
-      String post = "{'secret':'%s','text':'back'}".formatted(revoked.hook());
-      assertEquals("BAD_CREDENTIALS", result(ask(3, "", "POST_WEBHOOK", post)));
-    }
-    ok(2, "all", "CREATE_ROOM", "{'room':'#all'}");
-    ok(2, "all", "SEND", "{'to':'#all','text':'@all lunch'}");
-    JsonNode history = ok(2, "all", "HISTORY", "{'conversation':'#all'}");
-    assertTrue(history.at("/messages/0/all").asBoolean(), history::toString);
+  /// Checks the new rules, and that the upgrade has converted nothing.
+  void checkNewRules() throws InterruptedException {
+    ServerProcesses.await("the new rules", () -> muteOneMore(1).equals("OK"));
+    String group = createGroup(2);
+    assertTrue(isGroup(3, group));
+    assertFalse(hasLevel(3, group));
+    assertFalse(isGroup(3, oldGroup));
+    assertTrue(hasLevel(3, oldGroup));
+    ok(1, MEMBER, "LEAVE_ROOM", "{'room':'%s'}".formatted(oldGroup));
+    assertFalse(hasLevel(3, oldGroup));
   }
 
-  /// Creates an administrator who issues one credential of each kind, and then demotes and disables
-  /// that account.
-  private Issued issueAndDemote(int number) throws IOException, InterruptedException {
-    String name = "issuer" + ++rounds;
-    Issued issued = new Issued(name, "#" + name, secret(), secret(), secret());
-    String room = "'room':'%s'".formatted(issued.room());
-    ok(number, "", "REGISTER", credentials(name));
-    Commands.ok(servers, "user", "admin", name);
-    ok(number, name, "CREATE_ROOM", "{%s,'private':true}".formatted(room));
-    ok(number, name, "INVITE", "{%s,'username':'%s'}".formatted(room, OWNER));
+  private String createGroup(int number) throws InterruptedException {
+    String room = "#group" + ++groups;
     ok(
         number,
-        name,
-        "SET_INVITE_CODE",
-        "{%s,'invite_code':'%s'}".formatted(room, issued.roomCode()));
-    ok(
-        number,
-        name,
-        "CREATE_WEBHOOK",
-        "{%s,'secret':'%s','name':'ci'}".formatted(room, issued.hook()));
-    ok(number, name, "ISSUE_INVITE_CODE", "{'invite_code':'%s'}".formatted(issued.signUpCode()));
-    ok(number, name, "CREATE_ACCOUNT", credentials(name + "-friend"));
-    Commands.ok(servers, "user", "admin", name, "--remove");
-    ok(number, OWNER, "DISABLE_ACCOUNT", "{'username':'%s'}".formatted(name));
-    return issued;
+        OWNER,
+        "CREATE_GROUP",
+        "{'room':'%s','title':'Us','usernames':['%s']}".formatted(room, MEMBER));
+    return room;
   }
 
-  private boolean recordsRequestWithoutEffect(int number) throws InterruptedException {
-    JsonNode before = ok(number, OWNER, "ADMIN_ACTIONS", "{'limit':1}");
-    ok(number, OWNER, "REMOVE_FILES", "{'files':['%s']}".formatted(secret()));
-    return !before.equals(ok(number, OWNER, "ADMIN_ACTIONS", "{'limit':1}"));
+  private boolean isGroup(int number, String room) throws InterruptedException {
+    return ok(number, MEMBER, "ROOMS", "{'pattern':'%s'}".formatted(room))
+        .requiredAt("/rooms/0")
+        .has("group");
   }
 
-  private String signUp(int number, String code) throws InterruptedException {
-    String payload =
-        "{'username':'%s','password':'%s','invite_code':'%s'}"
-            .formatted(secret(), Writer.PASSWORD, code);
-    return result(ask(number, "", "REGISTER", payload));
+  private boolean hasLevel(int number, String room) throws InterruptedException {
+    return ok(number, MEMBER, "PREFERENCES", "{}").path("preferences").has("notify." + room);
   }
 
-  private String chooseFirstPassword(int number, Issued issued) throws InterruptedException {
-    String payload =
-        "{'username':'%s-friend','old':'%s','new':'another password'}"
-            .formatted(issued.issuer(), Writer.PASSWORD);
-    return result(ask(number, "", "SET_PASSWORD", payload));
+  private String muteOneMore(int number) throws InterruptedException {
+    return result(ask(number, FULL, "SET_PREFERENCE", "{'name':'mute.#more','value':'on'}"));
   }
 
   private JsonNode ok(int number, String user, String type, String payload)
@@ -132,7 +109,7 @@ final class ChangedRules {
             if (!user.isEmpty()) {
               client.ok("LOGIN", credentials(user));
             }
-            response.set(client.ask(type, payload, requestId));
+            response.set(client.ask(type, payload, requestId, "'read':'linearizable'"));
             return !response.get().at("/payload/retry").asBoolean(false);
           }
         });

@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 
 /// Upgrades a cluster from an older version to the current one, server by server and under load.
-/// Then downgrades one server, and runs `SchemaMigration`.
+/// Then downgrades one server, and runs `SchemaMigration` and `RandomWrites`.
 ///
-/// Argument: the older version's jar. Exits with status 1 if a check fails.
+/// Arguments: the older version's jar, and the seed of the random writes. Exits with status 1 if a
+/// check fails.
 public final class RollingUpgrade {
   private static final String ROOM = "#ledger";
   private static final int SERVERS = 3;
@@ -52,6 +53,7 @@ public final class RollingUpgrade {
       run(oldJar, false);
       run(oldJar, true);
       SchemaMigration.run(oldJar);
+      RandomWrites.run(oldJar, Long.parseLong(arguments[1]));
     } catch (AssertionError | IllegalStateException e) {
       System.out.println("FAILED: " + e);
       e.printStackTrace(System.out);

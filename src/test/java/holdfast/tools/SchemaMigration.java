@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.Command;
 import holdfast.cluster.Commands;
 import holdfast.cluster.ServerProcesses;
 import holdfast.cluster.TestJvm;
@@ -31,15 +32,13 @@ import tools.jackson.databind.JsonNode;
 
 /// Upgrades a cluster from the last release under load. It has imported messages and single sign-on
 /// accounts, and one member is down at first. The schema is migrated while that member receives a
-/// snapshot, and the other two are killed in the middle of the migration.
+/// snapshot, and the other two are killed as soon as they begin the migration, usually before they
+/// commit it.
 final class SchemaMigration {
   private static final int LATE = 3;
-  private static final int OLD_SCHEMA = 2;
+  private static final int OLD_SCHEMA = Schema.VERSION_1_2;
   private static final int IMPORTED = 200;
   private static final long ORIGINAL_TIME = 1_500_000_000_000L;
-
-  /// Enough accounts to make the migration last until a server is killed.
-  private static final int FILLER_ACCOUNTS = 50_000;
 
   /// Enough messages to exceed `log.keep` several times, and to keep the late member's link busy
   /// for several seconds.
@@ -118,7 +117,6 @@ final class SchemaMigration {
   private void upgradeWithOneMemberDown() throws Exception {
     for (int number : servers.all()) {
       stop(number);
-      addFillerAccounts(number);
       start(number, number == LATE ? oldJar : TestJvm.JAR);
       servers.awaitPrimary();
     }
@@ -130,20 +128,6 @@ final class SchemaMigration {
       assertEquals(OLD_SCHEMA, number(number, "PRAGMA user_version"));
     }
     System.out.println("  with a member down, the upgraded servers keep the old schema");
-  }
-
-  /// Adds filler accounts to a stopped server; every server gets the same rows. Their ids are
-  /// higher than any that this cluster's log assigns.
-  private void addFillerAccounts(int number) {
-    try (Sqlite database = Sqlite.open(database(number), 1_024)) {
-      database.run(
-          """
-          WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < %s)
-          INSERT INTO account(id, username, password_hash, generation, created, last_seen)
-            SELECT (1 << 30) + i, 'filler' || i, 'oidc https://other.example ' || i, 0, 1, 1 FROM n
-          """
-              .formatted(FILLER_ACCOUNTS));
-    }
   }
 
   private void flood(int number) throws IOException {
@@ -216,7 +200,9 @@ final class SchemaMigration {
 
   private void reportKill(int number) {
     boolean isRolledBack = number(number, "PRAGMA user_version") == OLD_SCHEMA;
-    assertEquals(isRolledBack ? 2 : 3, number(number, "SELECT command_version FROM state"));
+    assertEquals(
+        isRolledBack ? Command.VERSION_1_2 : Command.VERSION_1_3,
+        number(number, "SELECT command_version FROM state"));
     System.out.printf(
         "  server %s was killed %s it committed the migration%n",
         number, isRolledBack ? "before" : "after");
@@ -248,11 +234,6 @@ final class SchemaMigration {
     checkImported(number, "first", "anna");
     checkImported(number, "later", "carla");
     assertEquals(Schema.MAIN.version(), number(number, "PRAGMA user_version"));
-    assertEquals(
-        0, number(number, "SELECT count(*) FROM account WHERE password_hash GLOB 'oidc*'"));
-    assertEquals(
-        FILLER_ACCOUNTS + 3, number(number, "SELECT count(*) FROM account WHERE identity <> ''"));
-    assertEquals(IMPORTED, number(number, "SELECT count(*) FROM message WHERE original_time > 0"));
   }
 
   private void checkImported(int number, String team, String reader) throws Exception {
