@@ -25,16 +25,16 @@
     <!-- Newer Error Prone (2.51, 2.52) depends on an artifact that Maven Central does not have. -->
     <error.prone.version>2.50.0</error.prone.version>
     <!-- docs/DECISIONS.md explains the choice of libraries. -->
-    <jackson.version>3.2.4</jackson.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
+    <jackson.version>3.3.1</jackson.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <logback.version>1.6.10</logback.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <acme4j.version>4.0.0</acme4j.version>
-    <jose4j.version>0.9.6</jose4j.version>
-    <jetty.version>12.1.15</jetty.version>
+    <jose4j.version>0.9.7</jose4j.version>
+    <jetty.version>12.1.16</jetty.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <prometheus.version>1.10.0</prometheus.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
     <preact.version>10.28.0</preact.version>

@@ -8,11 +8,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.TokenStreamContext;
-import tools.jackson.core.sym.BinaryNameMatcher;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.sym.PropertyNameMatcher;
+import tools.jackson.core.util.Named;
 
 /// Reads the value at a parser's current token, without coercion: 7 is not a string, and 1.0 is not
 /// an integer. If a value is invalid, each method throws an `InvalidRequestException` whose message
@@ -25,33 +27,37 @@ public final class JsonValues {
   /// allocating a string, which it otherwise does for every name because it has no symbol table
   /// (see `IsolatedJsonFactory`). The list affects only speed: other names are read as usual.
   private static final PropertyNameMatcher COMMON_NAMES =
-      BinaryNameMatcher.construct(
-          List.of(
-              "type",
-              "id",
-              "request_id",
-              "since",
-              "ack",
-              "payload",
-              "to",
-              "text",
-              "term",
-              "server_id",
-              "session",
-              "number",
-              "command",
-              "prev_log_index",
-              "prev_log_term",
-              "commit_index",
-              "entries",
-              "index",
-              "match_index",
-              "v",
-              "time",
-              "account",
-              "digest",
-              "room",
-              "direct"));
+      new JsonFactory()
+          .constructNameMatcher(
+              Stream.of(
+                      "type",
+                      "id",
+                      "request_id",
+                      "since",
+                      "ack",
+                      "payload",
+                      "to",
+                      "text",
+                      "term",
+                      "server_id",
+                      "session",
+                      "number",
+                      "command",
+                      "prev_log_index",
+                      "prev_log_term",
+                      "commit_index",
+                      "entries",
+                      "index",
+                      "match_index",
+                      "v",
+                      "time",
+                      "account",
+                      "digest",
+                      "room",
+                      "direct")
+                  .map(Named::fromString)
+                  .toList(),
+              /* alreadyInterned= */ true);
 
   private JsonValues() {}
 
