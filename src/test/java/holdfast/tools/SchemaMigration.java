@@ -45,7 +45,7 @@ final class SchemaMigration {
   private static final int FLOOD_MESSAGES = 1_500;
 
   private static final long LINK_BYTES_PER_SECOND = 400_000;
-  private static final String MIGRATING = "migrating schema";
+  private static final String MIGRATING = "migrating schema from version " + OLD_SCHEMA;
   private static final String ARRIVING = "snapshot-arriving.db";
 
   private final ServerProcesses servers;
@@ -82,7 +82,6 @@ final class SchemaMigration {
       killDuringMigration();
       writers.awaitMore(10);
       signIn(1, "carla");
-      Commands.ok(servers, "registration", "invite");
       importWith(TestJvm.JAR, "later", "carla");
       writers.stop();
       writers.check(servers, servers.all());
@@ -299,7 +298,15 @@ final class SchemaMigration {
     }
     lines.replaceAll(line -> RawClient.json(line.replace("TEAM", team)));
     Path export = Files.write(file(team + ".jsonl"), lines);
-    Commands.okWith(jar, servers, "import", export.toString(), "--yes", "--owner", owner);
+    Commands.okWith(
+        jar,
+        servers,
+        "import",
+        export.toString(),
+        "--yes",
+        "--allow-open-registration",
+        "--owner",
+        owner);
   }
 
   private void start(int number, Path jar) throws IOException {

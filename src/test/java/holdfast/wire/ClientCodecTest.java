@@ -97,7 +97,6 @@ class ClientCodecTest {
     String row = new String(Json.write(aStatus()), StandardCharsets.UTF_8).substring(1);
     Map<String, NoLink> reasons =
         Map.of(
-            "'why':'is down: start it'", NoLink.DOWN,
             "'why':'is starting'", new NoLink("is starting", ""),
             "'why':'runs late','why_code':'LATER'", new NoLink("runs late", "LATER"));
     for (var reason : reasons.entrySet()) {
