@@ -147,26 +147,27 @@ function Popup({ anchor, content, label, onToggle }) {
       if (!anchor.isConnected) return;
       const rect = anchor.getBoundingClientRect();
       const { offsetWidth: width, offsetHeight: height, style } = popup;
-      const end = visualViewport.height - EDGE;
+      const start = visualViewport.offsetTop + EDGE;
+      const end = visualViewport.offsetTop + visualViewport.height - EDGE;
       const below = rect.bottom + EDGE / 2 + height < end;
       const top = below ? rect.bottom + EDGE / 2 : rect.top - EDGE / 2 - height;
-      style.top = `${Math.max(EDGE, Math.min(top, end - height))}px`;
+      style.top = `${Math.max(start, Math.min(top, end - height))}px`;
       style.left = `${Math.max(EDGE, Math.min(rect.right - width, innerWidth - width - EDGE))}px`;
     };
     place();
     ((hasMouse() && popup.querySelector('input')) || popup.querySelector('button'))?.focus({ preventScroll: true });
     const away = event => !popup.contains(event.target) && !anchor.contains(event.target) && closePopup();
-    document.addEventListener('pointerdown', away);
-    document.addEventListener('keydown', onKeyDown, true);
-    document.addEventListener('scroll', place, true);
-    visualViewport.addEventListener('resize', place);
+    const closed = new AbortController();
+    const { signal } = closed;
+    document.addEventListener('pointerdown', away, { signal });
+    document.addEventListener('keydown', onKeyDown, { capture: true, signal });
+    document.addEventListener('scroll', place, { capture: true, signal });
+    visualViewport.addEventListener('resize', place, { signal });
+    visualViewport.addEventListener('scroll', place, { signal });
     onToggle?.(true);
     return () => {
       onToggle?.(false);
-      document.removeEventListener('pointerdown', away);
-      document.removeEventListener('keydown', onKeyDown, true);
-      document.removeEventListener('scroll', place, true);
-      visualViewport.removeEventListener('resize', place);
+      closed.abort();
     };
   }, []);
   const onKeyDown = event => {

@@ -2,6 +2,7 @@
 //
 // Only the user skips messages. The list never scrolls past an unseen message by itself (`follow`), and messages above
 // the screen are marked as read only after the user has scrolled or jumped to the end (`hasSkipped`).
+// A change of layout never stops the list from following new messages (`onScrollEvent`).
 
 /** @import { Open } from '../core/model.js' */
 import { isInMainView, withoutIgnored } from '../core/messages.js';
@@ -34,6 +35,8 @@ export class Log extends Component {
   passedSeq = 0;
   // Whether the user has gone to the end since messages were last marked as read.
   hasSkipped = false;
+  // Whether `follow` has stopped to keep the edit box on screen. It resumes when the edit ends.
+  isHeldByEdit = false;
 
   renderRest = () => {
     if (!this.isPartial || !this.box) return;
@@ -91,6 +94,7 @@ export class Log extends Component {
   componentDidUpdate(previous, _, anchor) {
     const { open, address } = this.props;
     const before = previous.open.messages;
+    if (this.isHeldByEdit && previous.editing !== this.props.editing) this.follow();
     if (before === open.messages && previous.address === address) return;
     const last = open.messages.at(-1);
     // Sending does not move the main view if unread messages would be skipped, or for a reply written in the thread.
@@ -129,6 +133,11 @@ export class Log extends Component {
     return this.box.scrollHeight - this.box.scrollTop - this.box.clientHeight < AT_END;
   }
 
+  /** The heights of the content and of its visible part, as a value that can be compared. */
+  get layout() {
+    return `${this.box.scrollHeight} ${this.box.clientHeight}`;
+  }
+
   /** Lets `follow` scroll past this row, if there is one. */
   pass(row) {
     this.passedSeq = Math.max(this.passedSeq, Number(row?.dataset.seq ?? 0));
@@ -165,7 +174,7 @@ export class Log extends Component {
       if (line && line.offsetTop < this.box.scrollTop) this.box.scrollTop = line.offsetTop - AT_END;
     }
     this.top = this.box.scrollTop;
-    this.atEnd = this.hasSkipped = false;
+    this.atEnd = this.hasSkipped = this.isHeldByEdit = false;
     this.onScroll();
   }
 
@@ -178,15 +187,20 @@ export class Log extends Component {
 
   /**
    * Scrolls towards the end, but stops following it when the first unseen message reaches the top. That happens if the
-   * user is away, if the list is covered, or if more than a screen of messages arrives at once.
+   * user is away, if the list is covered, or if more than a screen of messages arrives at once. A message that is
+   * being edited stays on screen, too.
    */
   follow() {
     const { open, root } = this.props;
     const conversation = !root && conversationOf(client.state, open.name);
     // The user may be reading on another device.
     const passed = Math.max(this.passedSeq, conversation ? positionOf(conversation, client.state.preferences) : 0);
-    const unseen = this.sentRows.find(row => Number(row.dataset.seq) > passed);
-    this.box.scrollTop = unseen ? unseen.offsetTop - AT_END : this.box.scrollHeight;
+    const first = open.messages.find(({ seq, sender }) => seq > passed && sender !== client.state.me);
+    const unseen = first && this.sentRows.find(row => Number(row.dataset.seq) >= first.seq);
+    const edited = this.list.querySelector('.edit-box')?.closest('.message');
+    const end = unseen ? unseen.offsetTop - AT_END : this.box.scrollHeight;
+    this.box.scrollTop = Math.min(end, edited?.offsetTop ?? end);
+    this.isHeldByEdit = Boolean(edited);
     this.top = this.box.scrollTop;
     this.atEnd = this.isNearEnd && !open.hasNewer;
     this.onScroll();
@@ -199,6 +213,12 @@ export class Log extends Component {
     this.hasSkipped = true;
     this.onScroll();
   };
+
+  /**
+   * Handles a scroll event. Browsers also scroll by themselves, when the content shrinks or its frame grows, even for a
+   * moment. Scrolling that comes with a change of layout is therefore not the user's.
+   */
+  onScrollEvent = () => (this.box && this.atEnd && this.layout !== this.lastLayout ? this.follow() : this.onScroll());
 
   /**
    * Updates `atEnd`. While that flag is set, the list follows new messages. Here, the flag is cleared only when the
@@ -214,8 +234,9 @@ export class Log extends Component {
         this.pass(this.sentRows.at(-1));
       } else if (!this.atEnd) this.pass(this.sentRows.findLast(row => row.offsetTop - AT_END < scrollTop));
       this.atEnd = true;
-    } else if (this.isNearEnd || scrollTop < this.top) this.atEnd = this.hasSkipped = false;
+    } else if (this.isNearEnd || scrollTop < this.top) this.atEnd = this.hasSkipped = this.isHeldByEdit = false;
     this.top = scrollTop;
+    this.lastLayout = this.layout;
     this.box.parentElement.classList.toggle('at-end', this.atEnd);
     this.remember();
     this.scheduleCheck();
@@ -303,7 +324,7 @@ export class Log extends Component {
     return html`
       <div class="log-frame at-end">
         <div class="log" role="log" aria-label=${root ? 'Thread' : 'Messages'} aria-live="off" aria-busy=${open.status === 'loading'} tabindex="-1" ref=${box => { this.box = box; }}
-          onScroll=${this.onScroll} onClick=${this.onClick} onKeyDown=${this.onKeyDown}>
+          onScroll=${this.onScrollEvent} onClick=${this.onClick} onKeyDown=${this.onKeyDown}>
           <div class="log-list" ref=${list => { this.list = list; }}>
             ${open.status === 'loading' ? html`<p key="loading" class="loading">Loading messages…</p>` : root ? null : open.hasOlder ? html`<p key="older" class="log-older">${open.isLoading && 'Loading older messages…'}</p>` :
               html`<${Beginning} key="beginning" open=${open} />`}

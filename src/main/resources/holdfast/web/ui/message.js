@@ -387,11 +387,16 @@ function EditBox({ message, end }) {
 
 const FITS_ITSELF = CSS.supports('field-sizing', 'content');
 
-/** Resizes a text area to fit its content, in browsers that lack CSS field-sizing. */
+/**
+ * Resizes a text area to fit its content, in browsers that lack CSS field-sizing. The box must collapse to be measured,
+ * and a margin holds its space meanwhile. Otherwise the browser would scroll the message list to fill that space.
+ */
 export function autoResize(box) {
   if (FITS_ITSELF) return;
+  box.style.marginBottom = `${box.offsetHeight}px`;
   box.style.height = 'auto';
   box.style.height = `${box.scrollHeight + box.offsetHeight - box.clientHeight}px`;
+  box.style.marginBottom = '';
 }
 
 /** Returns whether a key press sends the message: Enter without Shift, except on touch screens. */

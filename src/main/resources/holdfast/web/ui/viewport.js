@@ -27,13 +27,25 @@ export const REPLY_BOX = 'reply-box';
 
 export const focusMessageBox = (id = 'message-box') => document.getElementById(id)?.focus();
 
-/** Keeps the message box above the keyboard on iOS, where the keyboard covers the page instead of making it smaller. */
+/**
+ * Fits the chat and its overlays above the keyboard on iOS, where the keyboard covers the page instead of making it
+ * smaller. The styles read the uncovered area from `--window` (its height) and `--window-top`.
+ */
 export function followKeyboard() {
-  const view = globalThis.visualViewport;
-  view?.addEventListener('resize', () => {
-    const isCovered = view.scale === 1 && innerHeight - view.height > KEYBOARD_MIN;
-    document.documentElement.style.setProperty('--window', isCovered ? `${view.height}px` : '');
-    if (isCovered) scrollTo(0, 0);
+  const view = visualViewport;
+  const root = document.documentElement;
+  const measure = () => {
+    const isCovered = view.scale === 1 && root.clientHeight - view.height > KEYBOARD_MIN;
+    root.style.setProperty('--window', isCovered ? `${view.height}px` : '');
+    root.style.setProperty('--window-top', isCovered ? `${view.offsetTop}px` : '');
+    return isCovered;
+  };
+  view.addEventListener('scroll', measure);
+  view.addEventListener('resize', () => {
+    if (!measure()) return;
+    // The browser has scrolled the page to the focused field. The sign-in form needs that, but the chat now fits.
+    if (document.querySelector('.app')) scrollTo(0, 0);
+    document.querySelector('input:focus, textarea:focus')?.scrollIntoView({ block: 'nearest' });
   });
 }
 
