@@ -9,7 +9,7 @@ const LOADER = readFileSync(new URL('../../main/resources/holdfast/web/loader.js
 const MAIN = '/assets/v1/main.js';
 
 // Returns a tab that has just started loading. `name` is window.name, which survives a reload.
-function openTab({ name = '', respond = () => 200 } = {}) {
+function openTab({ name = '', respond = () => 200, features = {} } = {}) {
   const clock = new Clock();
   const tab = { clock, name, reloads: 0, requests: [], shown: null };
   let onError;
@@ -21,6 +21,8 @@ function openTab({ name = '', respond = () => 200 } = {}) {
     Date: { now: () => clock.wall },
     AbortSignal,
     performance,
+    CSS: { supports: () => true },
+    ...features,
     WebSocket: class {},
     PerformanceObserver: class {
       constructor(notify) {
@@ -33,6 +35,7 @@ function openTab({ name = '', respond = () => 200 } = {}) {
     location: { origin: 'http://s1', pathname: '/', reload: () => tab.reloads++ },
     fetch: async url => (tab.requests.push(url), new Response('', { status: respond(url) })),
     document: {
+      documentElement: { classList: { toggle: (_, isSet) => (tab.isSupported = isSet) } },
       getElementById: () => app,
       querySelectorAll: selector => (selector === 'template' ? [] : [{ getAttribute: () => MAIN }]),
       createElement: () => ({ append(text) { this.text = text.textContent; } }),
@@ -89,6 +92,16 @@ test('a page that has started is not reloaded', async () => {
   tab.loader.start(() => {});
   await tab.clock.advance(600_000);
   assert.deepEqual([tab.reloads, tab.shown], [0, null]);
+});
+
+test('a browser that lacks a feature neither starts the page nor reloads it', async () => {
+  assert.equal(openTab().isSupported, true);
+  for (const features of [{ CSS: { supports: () => false } }, { Intl: {} }, { RegExp: function () { throw new SyntaxError(); } }]) {
+    const tab = openTab({ features });
+    tab.loader.start(assert.fail);
+    await tab.clock.advance(600_000);
+    assert.deepEqual([tab.isSupported, tab.reloads], [false, 0]);
+  }
 });
 
 test('an import is retried under a new URL each time', async () => {

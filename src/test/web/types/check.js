@@ -103,8 +103,8 @@ function withoutTemplates(source) {
 function check(files, lib) {
   const options = {
     allowJs: true, checkJs: true, noEmit: true, strict: false, noImplicitAny: true, noUnusedLocals: true, skipLibCheck: true, types: [],
-    target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler,
-    lib: ['lib.esnext.d.ts', ...lib],
+    target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler,
+    lib: ['lib.es2023.d.ts', ...lib], // The oldest supported browsers lack later additions.
   };
   const host = ts.createCompilerHost(options);
   host.getDefaultLibLocation = () => directory;

@@ -118,9 +118,23 @@ const pageLoader = (() => {
     app.replaceChildren(section);
   }
 
+  // Tests the newest features that the web client needs. They determine the versions that the HTML pages and
+  // docs/GUIDE.md name. Without the class `supported`, a page shows only those versions.
+  function hasFeatures() {
+    try {
+      new RegExp('(?<=a)'); // Safari 16.4
+      new Intl.Segmenter(); // Firefox 125
+      return CSS.supports('color', 'color-mix(in srgb, red, red)'); // Chrome 111
+    } catch {
+      return false;
+    }
+  }
+
+  const isSupported = document.documentElement.classList.toggle('supported', hasFeatures());
   let isStarted = false;
-  let hasFailed = false;
+  let hasFailed = !isSupported;
   const firstScreen = watch(showInPage);
+  if (!isSupported) firstScreen.stop();
 
   // Handles errors during startup. If an import fails to load, the error fires on the importing script element.
   function onError(event) {
@@ -142,8 +156,8 @@ const pageLoader = (() => {
   async function probe() {
     const begin = performance.now();
     const signal = AbortSignal.timeout(STALL_MS);
-    const { status } = await fetch('/readyz', { cache: 'no-store', credentials: 'omit', signal });
-    return { status, roundTrip: performance.now() - begin };
+    const { status, headers } = await fetch('/readyz', { cache: 'no-store', credentials: 'omit', signal });
+    return { status, roundTrip: performance.now() - begin, isSelfSigned: headers.has('Holdfast-Certificate') };
   }
 
   return {
@@ -153,9 +167,9 @@ const pageLoader = (() => {
     socket: isChat ? new WebSocket(`${location.origin.replace(/^http/, 'ws')}/ws`) : null,
 
     /** The first probe of the page's server, sent here for the same reason. Its status is 0 without a response. */
-    probe: isChat ? probe().catch(() => ({ status: 0, roundTrip: 0 })) : null,
+    probe: isChat ? probe().catch(() => ({ status: 0, roundTrip: 0, isSelfSigned: false })) : null,
 
-    /** Runs the page's main function, unless a file is missing. */
+    /** Runs the page's main function, unless a file is missing or the browser is too old. */
     start(main) {
       if (hasFailed) return;
       firstScreen.stop();

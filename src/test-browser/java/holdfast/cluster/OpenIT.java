@@ -1,11 +1,13 @@
 package holdfast.cluster;
 
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static holdfast.util.Facts.assertMentions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.PlaywrightException;
 import com.microsoft.playwright.options.AriaRole;
@@ -133,6 +135,13 @@ final class OpenIT {
       anna.sees("still here");
       page.reload();
       anna.sees("still here");
+      // To the web client, stopped servers look the same as unaccepted certificates.
+      holdfast("down");
+      Locator lost = page.locator(".sidebar .status");
+      assertThat(lost).containsText("certificates");
+      assertThat(lost.getByRole(AriaRole.LINK)).hasCount(5);
+      assertThat(lost.getByRole(AriaRole.LINK).last())
+          .hasAttribute("href", "https://" + ADDRESS + ":8195/trusted");
     }
   }
 

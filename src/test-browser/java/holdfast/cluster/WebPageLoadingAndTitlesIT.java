@@ -44,6 +44,7 @@ final class WebPageLoadingAndTitlesIT {
       theFirstScreenSurvivesLostFiles(browsers.visitor(), proxy.address());
       ChatPage bob = laterModulesAreRetried(browsers.visitor(), proxy.address());
       aFileThatNeverArrivesIsReported(browsers.visitor(), proxy.address());
+      anOldBrowserIsToldWhatItNeeds(browsers, proxy.address());
       ChatPage alice = eachFileIsDownloadedOnce(browsers, proxy);
       titlesNeverCollide(alice, bob);
       bob.page().close();
@@ -98,11 +99,29 @@ final class WebPageLoadingAndTitlesIT {
     visitor.close();
   }
 
+  /// One browser lacks a feature. In the other, the first script fails before it does anything, as
+  /// it does if its syntax is too new.
+  private static void anOldBrowserIsToldWhatItNeeds(Browsers browsers, String address) {
+    for (String script :
+        List.of("delete Intl.Segmenter", "Object.defineProperty(window, 'pageLoader', {})")) {
+      BrowserContext visitor = browsers.visitor();
+      visitor.addInitScript(script);
+      Page page = visitor.newPage();
+      for (String path : List.of("/", "/cluster")) {
+        page.navigate(address + path);
+        assertThat(page.getByText("Safari 16.4")).isVisible();
+        assertThat(page.locator("#app")).isHidden();
+      }
+      visitor.close();
+    }
+  }
+
   private static ChatPage eachFileIsDownloadedOnce(Browsers browsers, RecordingProxy proxy) {
     String address = proxy.address().replace("127.0.0.1", "localhost");
     ChatPage alice = new ChatPage(browsers.open(browsers.visitor(), address));
     alice.createAccount("alice");
     alice.enterRoom("#town");
+    assertThat(alice.page().getByText("Safari 16.4")).isHidden();
     alice.page().waitForFunction("() => navigator.serviceWorker.controller !== null");
     List<String> assets = proxy.paths("localhost", "/assets/");
     assertTrue(assets.size() > 50, assets::toString);

@@ -5,7 +5,7 @@ import { client, errorMessage, useChat } from './client.js';
 import { registerInvited, useInvitation } from './invitation.js';
 import { Logo } from './logo.js';
 import { beginSso } from './sso.js';
-import { ConnectionStatus } from './status.js';
+import { ConnectionStatus, TrustLinks } from './status.js';
 import { suggestedName } from './folding.js';
 import { hasMouse } from './viewport.js';
 
@@ -57,8 +57,7 @@ function Untrusted() {
     untrusted.length > 0 &&
     html`
     <p class="notice warn">If this server fails, the page switches to another one, but this browser must accept their certificates
-      first. Open each link once, then return here: ${untrusted.map(({ server_id: id, web }) => html`
-        <a key=${id} href="${web}/trusted" target="_blank" rel="noopener">server ${id}</a> `)}</p>`
+      first. Open each link once, then return here:<${TrustLinks} servers=${untrusted} /></p>`
   );
 }
 
