@@ -51,6 +51,7 @@
     <prettier.version>3.9.6</prettier.version>
     <format.version>2.0.0</format.version>
     <playwright.version>1.64.0</playwright.version>
+    <selenium.version>4.55.0</selenium.version>
     <axe.version>4.11.0</axe.version>
     <!-- google-java-format reads the compiler's own syntax tree. -->
     <format.exports>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</format.exports>
@@ -502,7 +503,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Tests of the web client in Chromium, which must be on the PATH. A profile, because Playwright is 200 MB. -->
+      <!-- Tests of the web client in browsers, which must be installed. A profile, because Playwright is 200 MB. -->
       <id>browser</id>
       <dependencies>
         <dependency>
@@ -516,6 +517,19 @@
           <artifactId>playwright</artifactId>
           <version>${axe.version}</version>
           <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.seleniumhq.selenium</groupId>
+          <artifactId>selenium-remote-driver</artifactId>
+          <version>${selenium.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <!-- Selenium Manager downloads browsers and drivers, and reports usage statistics. -->
+            <exclusion>
+              <groupId>org.seleniumhq.selenium</groupId>
+              <artifactId>selenium-manager</artifactId>
+            </exclusion>
+          </exclusions>
         </dependency>
       </dependencies>
       <build>

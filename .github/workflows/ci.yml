@@ -30,6 +30,12 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      # .ci/run installs geckodriver with it.
+      - if: inputs.tier == 'all'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: .ci/run ${{ inputs.tier }}
       - if: failure()
         uses: actions/upload-artifact@v6

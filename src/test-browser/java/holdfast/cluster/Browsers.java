@@ -19,7 +19,7 @@ final class Browsers implements AutoCloseable {
   /// Playwright's timeout for each step.
   private static final double STEP_MS = 60_000;
 
-  private static final List<String> FLAGS =
+  static final List<String> FLAGS =
       List.of("--disable-background-networking", "--disable-component-update", "--disable-sync");
 
   private final Playwright playwright;
