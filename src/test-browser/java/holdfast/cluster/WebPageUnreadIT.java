@@ -261,7 +261,7 @@ final class WebPageUnreadIT {
     ChatPage page = signIn(browsers.visitor(), servers, "lark" + minutes);
     page.seesConfirmed("yesterday 29");
     page.page().evaluate(SLEEP, minutes);
-    page.page().getByText("Connecting").first().waitFor();
+    page.page().locator(".sidebar .status.lost").waitFor();
     sendMany(writer, room, "night", 120);
     page.page().evaluate("() => wake()");
     page.textbox("Message").click();
