@@ -2,6 +2,7 @@
 
 /** @import { Open } from '../core/model.js' */
 import { conversationOf } from '../core/state.js';
+import { isFavourite } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
 import { conversationAddress, go, WIDE, searchAddress } from './address.js';
@@ -97,7 +98,11 @@ function Mute({ name }) {
   const hint = useChat(state => state.open?.room?.memberCount > SMALL_ROOM_MEMBERS_MAX)
     ? 'Notifications for every message here, except replies in threads, because this room is large.'
     : 'Notifications for every message and reply here, not only for mentions.';
-  return html`<section><${Switch} label="Mute" hint="No notifications, on all your devices." checked=${muted}
+  const isStarred = useChat(state => isFavourite(state.preferences, name));
+  // A phone's header has no space for the star.
+  return html`<section><div class="phone-only"><${Switch} label="Favourite" hint="Listed at the top, on all your devices."
+    checked=${isStarred} change=${on => attempt(client.setPreference(`favourite.${name}`, on ? 'on' : undefined))} /></div>
+    <${Switch} label="Mute" hint="No notifications, on all your devices." checked=${muted}
     change=${on => attempt(client.setPreference(`mute.${name}`, on ? 'on' : undefined))} />
     ${isRoom(name) && !muted && html`<${Switch} label="All messages" hint=${hint}
       checked=${all} change=${on => attempt(client.setPreference(`notify.${name}`, level(on)))} />`}</section>`;
