@@ -166,6 +166,15 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         .toList();
   }
 
+  /// Returns the IDs of the servers that can respond to a challenge: they have caught up once, and
+  /// their web port is open.
+  private List<String> ready() {
+    return views.current().servers().stream()
+        .filter(server -> server.up() && server.voter() && server.web().isPresent())
+        .map(ServerStatus::serverId)
+        .toList();
+  }
+
   private Instant now() {
     return Instant.ofEpochMilli(views.time());
   }
@@ -255,14 +264,14 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     }
     Optional<X509Certificate> used = state.certificate(secrets());
     List<String> names = names();
-    if (!awaitsRestart(used) && state.isDue(used, names, now())) {
+    if (!awaitsRestart(used) && state.isDue(used, names, ready(), now())) {
       attempt(state, names);
     }
   }
 
   /// Orders a certificate, and stores and returns the result.
   private AcmeState attempt(AcmeState state, List<String> names) throws InterruptedException {
-    AcmeState attempt = state.attempt(names.getFirst(), now());
+    AcmeState attempt = state.attempt(names.getFirst(), ready(), now());
     store(attempt);
     log.info(
         "ordering a certificate for {} from {}", String.join(", ", names), AcmeState.AUTHORITY);

@@ -1,5 +1,6 @@
 package holdfast.server.acme;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import holdfast.config.HttpAddress;
 import holdfast.config.ServerConfig;
 import holdfast.transport.tls.PublicCertificate;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -42,6 +44,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// @param fault why the last attempt failed and what to do, or empty if it did not fail
 /// @param challenged the host name that the CA is about to validate, or empty if there is none
 /// @param answer the challenge response that servers must present for `challenged`
+/// @param tried the IDs of the servers that were ready during an attempt since the last success
 public record AcmeState(
     byte[] chain,
     List<byte[]> keys,
@@ -50,7 +53,8 @@ public record AcmeState(
     long next,
     String fault,
     String challenged,
-    byte[] answer) {
+    byte[] answer,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> tried) {
   static final String PREFERENCE = "certificate";
 
   /// The ACME directory URL of a test CA, if one is set. Unlike a public CA, a test CA can validate
@@ -68,7 +72,8 @@ public record AcmeState(
 
   private static final byte[] NOTHING = {};
 
-  static final AcmeState NONE = new AcmeState(NOTHING, List.of(), "", 0, 0, "", "", NOTHING);
+  static final AcmeState NONE =
+      new AcmeState(NOTHING, List.of(), "", 0, 0, "", "", NOTHING, List.of());
 
   /// The back-off after failures. Let's Encrypt allows only five failures per name and hour.
   private static final Backoff RETRY = new Backoff(Duration.ofMinutes(5), Duration.ofDays(1));
@@ -89,6 +94,7 @@ public record AcmeState(
 
   public AcmeState {
     keys = List.copyOf(keys);
+    tried = List.copyOf(tried);
   }
 
   /// Returns true if this server needs a certificate from a public CA. That is the case if it
@@ -121,14 +127,19 @@ public record AcmeState(
 
   // ---- the order
 
-  /// Returns true if a certificate for `names` should be ordered now.
+  /// Returns true if a certificate for `names` should be ordered now. A server that was not ready
+  /// during any failed attempt ends the back-off, because the CA may have failed to connect to its
+  /// address.
   ///
   /// @param used the current certificate, if its key can be decrypted
-  boolean isDue(Optional<X509Certificate> used, List<String> names, Instant now) {
+  /// @param ready the IDs of the servers that can respond to a challenge
+  boolean isDue(
+      Optional<X509Certificate> used, List<String> names, List<String> ready, Instant now) {
     Duration wait = Duration.between(now, Instant.ofEpochMilli(next));
     boolean mustWait =
         failures > 0
             && domain.equals(names.getFirst())
+            && tried.containsAll(ready)
             && wait.isPositive()
             && wait.compareTo(RETRY_AFTER_MAX) <= 0;
     return !mustWait && isBetter(names, used, now);
@@ -162,20 +173,28 @@ public record AcmeState(
   /// Returns the state at the start of an attempt to order a certificate. The attempt counts as
   /// failed until it succeeds, so that the next primary also backs off if the current primary
   /// crashes during the attempt.
-  AcmeState attempt(String name, Instant now) {
+  AcmeState attempt(String name, List<String> ready, Instant now) {
     int count = name.equals(domain) ? failures + 1 : 1;
     return new AcmeState(
-        chain, keys, name, count, now.plus(RETRY.after(count)).toEpochMilli(), fault, "", NOTHING);
+        chain,
+        keys,
+        name,
+        count,
+        now.plus(RETRY.after(count)).toEpochMilli(),
+        fault,
+        "",
+        NOTHING,
+        Stream.concat(tried.stream(), ready.stream()).distinct().toList());
   }
 
   AcmeState challenge(String name, byte[] expected) {
-    return new AcmeState(chain, keys, domain, failures, next, fault, name, expected);
+    return new AcmeState(chain, keys, domain, failures, next, fault, name, expected, tried);
   }
 
   /// @param notBefore the earliest time at which the CA accepts the next order
   AcmeState failed(String why, Instant notBefore) {
     long later = Math.max(next, notBefore.toEpochMilli());
-    return new AcmeState(chain, keys, domain, failures, later, why, "", NOTHING);
+    return new AcmeState(chain, keys, domain, failures, later, why, "", NOTHING, tried);
   }
 
   AcmeState issued(List<X509Certificate> certificates, PrivateKey key, List<byte[]> secrets) {
@@ -187,7 +206,8 @@ public record AcmeState(
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot encode a certificate that was just decoded", e);
     }
-    return new AcmeState(der.toByteArray(), List.of(), domain, failures, next, "", "", NOTHING)
+    return new AcmeState(
+            der.toByteArray(), List.of(), domain, failures, next, "", "", NOTHING, tried)
         .encrypted(key, secrets);
   }
 
@@ -198,7 +218,7 @@ public record AcmeState(
 
   /// Resets the failure count, and with it the back-off.
   AcmeState withoutFailures() {
-    return new AcmeState(chain, keys, domain, 0, 0, "", "", NOTHING);
+    return new AcmeState(chain, keys, domain, 0, 0, "", "", NOTHING, List.of());
   }
 
   /// Returns a warning if the last order failed and the certificate is missing, does not cover all
@@ -256,7 +276,7 @@ public record AcmeState(
   /// Returns a copy that holds `key`, encrypted once with each of these secrets.
   AcmeState encrypted(PrivateKey key, List<byte[]> secrets) {
     List<byte[]> all = secrets.stream().map(secret -> encrypted(key, secret)).toList();
-    return new AcmeState(chain, all, domain, failures, next, fault, challenged, answer);
+    return new AcmeState(chain, all, domain, failures, next, fault, challenged, answer, tried);
   }
 
   /// Returns true if the key is encrypted with exactly these secrets.

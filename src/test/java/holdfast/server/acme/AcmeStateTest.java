@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 final class AcmeStateTest {
   private static final String NAME = "chat.example.org";
   private static final List<String> NAMES = List.of(NAME);
+  private static final List<String> READY = List.of("1");
   private static final Instant NOW = Instant.parse("2026-12-21T12:00:00Z");
   private static final byte[] SECRET = secret("first");
   private static final byte[] NEXT_SECRET = secret("second");
@@ -38,7 +39,7 @@ final class AcmeStateTest {
 
   private static AcmeState issued() {
     return AcmeState.NONE
-        .attempt(NAME, NOW)
+        .attempt(NAME, READY, NOW)
         .issued(IDENTITY.chain(), IDENTITY.key(), List.of(SECRET))
         .ended();
   }
@@ -49,30 +50,49 @@ final class AcmeStateTest {
     AcmeState state = AcmeState.NONE;
     Instant now = NOW;
     for (int i = 0; i < 11; i++) {
-      assertTrue(state.isDue(Optional.empty(), NAMES, now));
+      assertTrue(state.isDue(Optional.empty(), NAMES, READY, now));
       // Only this state survives if the primary crashes now.
-      state = AcmeState.of(Optional.of(state.attempt(NAME, now).text()));
+      state = AcmeState.of(Optional.of(state.attempt(NAME, READY, now).text()));
       Instant next = Instant.ofEpochMilli(state.next());
-      assertFalse(state.isDue(Optional.empty(), NAMES, next.minusMillis(1)));
+      assertFalse(state.isDue(Optional.empty(), NAMES, READY, next.minusMillis(1)));
       minutes.add(Duration.between(now, next).toMinutes());
       now = next;
     }
     assertEquals(List.of(5L, 10L, 20L, 40L, 80L, 160L, 320L, 640L, 1280L, 1440L, 1440L), minutes);
-    assertTrue(state.isDue(Optional.empty(), List.of("other.example.org"), NOW));
-    assertTrue(state.isDue(Optional.empty(), NAMES, NOW.minus(Duration.ofDays(365))));
+    assertTrue(state.isDue(Optional.empty(), List.of("other.example.org"), READY, NOW));
+    assertTrue(state.isDue(Optional.empty(), NAMES, READY, NOW.minus(Duration.ofDays(365))));
+  }
+
+  @Test
+  void eachNewServerEndsTheBackoffOnce() {
+    AcmeState state = AcmeState.NONE.attempt(NAME, READY, NOW).failed("no", NOW).ended();
+    List<String> both = List.of("1", "2");
+    assertTrue(state.isDue(Optional.empty(), NAMES, both, NOW));
+    state = state.attempt(NAME, both, NOW).failed("no", NOW).ended();
+    // Server 2 is down during the next attempt, and then returns.
+    state = AcmeState.of(Optional.of(state.attempt(NAME, READY, NOW).text()));
+    assertFalse(state.isDue(Optional.empty(), NAMES, both, NOW));
+    assertTrue(state.isDue(Optional.empty(), NAMES, List.of("1", "3"), NOW));
+  }
+
+  @Test
+  void theStateOfRelease12IsRead() {
+    String text = issued().text();
+    assertFalse(text.contains("tried"), text);
+    assertEquals(IDENTITY.chain(), AcmeState.of(Optional.of(text)).certificates());
   }
 
   @Test
   void certificateIsRenewedWhenAThirdOfItsLifetimeRemainsOrANameIsMissing() {
-    assertFalse(issued().isDue(USED, NAMES, Instant.parse("2672-01-01T00:00:00Z")));
-    assertTrue(issued().isDue(USED, NAMES, Instant.parse("2674-01-01T00:00:00Z")));
-    assertTrue(issued().isDue(USED, List.of(NAME, "s2.chat.example.org"), NOW));
+    assertFalse(issued().isDue(USED, NAMES, READY, Instant.parse("2672-01-01T00:00:00Z")));
+    assertTrue(issued().isDue(USED, NAMES, READY, Instant.parse("2674-01-01T00:00:00Z")));
+    assertTrue(issued().isDue(USED, List.of(NAME, "s2.chat.example.org"), READY, NOW));
   }
 
   @Test
   void failureRaisesAWarningWithoutACertificateOrThreeWeeksBeforeExpiry() {
     Instant asked = NOW.plus(Duration.ofDays(3));
-    AcmeState failed = issued().attempt(NAME, NOW).failed("port 443 is closed", asked);
+    AcmeState failed = issued().attempt(NAME, READY, NOW).failed("port 443 is closed", asked);
     assertMentions(
         failed.warning(Optional.empty(), NAMES, NOW),
         NAME,
