@@ -56,7 +56,12 @@ public sealed interface OkPayload {
       Optional<String> sso,
       @JsonInclude(NON_DEFAULT) boolean ssoRequired,
       Optional<String> webUrl)
-      implements OkPayload {}
+      implements OkPayload {
+    /// Returns the URL with which links for users start, or empty if there is no web client.
+    public Optional<String> linkOrigin() {
+      return webUrl.or(() -> servers.stream().flatMap(server -> server.web().stream()).findFirst());
+    }
+  }
 
   /// The response to STATUS.
   ///

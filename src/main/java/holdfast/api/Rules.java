@@ -276,7 +276,7 @@ final class Rules {
 
   static void registration(String registration) {
     if (Registration.of(registration).isEmpty()) {
-      throw invalid("`registration` must be guests, open, invite or closed");
+      throw invalid("`registration` must be guests, open, invite, team or closed");
     }
   }
 

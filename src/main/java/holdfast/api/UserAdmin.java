@@ -56,8 +56,13 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Creates an account with a one-time password, as in [ResetPassword].
-  record CreateAccount(RequestHeader header, String username, @Secret String password)
+  /// Creates an account with a one-time password, as in [ResetPassword]. It joins `#general`,
+  /// unless it is a `bot`.
+  record CreateAccount(
+      RequestHeader header,
+      String username,
+      @Secret String password,
+      @Since(Command.VERSION_1_3) @JsonInclude(NON_DEFAULT) boolean bot)
       implements Change, Delegated {
     public CreateAccount {
       username = Rules.newAccount("username", username);
@@ -65,7 +70,16 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Sets who may sign up. `registration` is guests, open, invite or closed.
+  /// See [Command.CreateAdministrator].
+  record CreateAdministrator(RequestHeader header, String username, @Secret String password)
+      implements Change {
+    public CreateAdministrator {
+      username = Rules.newAccount("username", username);
+      Rules.newPassword("password", password);
+    }
+  }
+
+  /// Sets who may sign up. `registration` is guests, open, invite, team or closed.
   record SetRegistration(RequestHeader header, String registration) implements Change, Delegated {
     public SetRegistration {
       Rules.registration(registration);

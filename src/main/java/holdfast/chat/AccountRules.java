@@ -321,9 +321,34 @@ final class AccountRules {
     if (rejection.isPresent()) {
       return rejection.get();
     }
-    add(change, create.username(), create.passwordHash(), false);
-    state.resetPassword(change.id(), create.passwordHash(), change.time());
+    addWithOneTimePassword(change, create.username(), create.passwordHash());
+    if (!create.bot() && state.commandVersion() >= Command.VERSION_1_3) {
+      rooms.enterGeneral(change, change.id(), false);
+    }
     return change.done();
+  }
+
+  Outcome createAdministrator(ChatChange change, Command.CreateAdministrator create) {
+    Optional<Account> existing =
+        state
+            .accountNamed(create.username())
+            .filter(found -> state.isAdministrator(found.id()) && !found.isDisabled());
+    if (existing.isPresent()) {
+      return rooms.createGeneral(change, existing.get().id());
+    }
+    Optional<Outcome> rejection = checkNameFree(change, create.username());
+    if (rejection.isPresent()) {
+      return rejection.get();
+    }
+    addWithOneTimePassword(change, create.username(), create.passwordHash());
+    state.setAdministrator(change.id(), true);
+    rooms.enterGeneral(change, change.id(), true);
+    return change.done();
+  }
+
+  private void addWithOneTimePassword(ChatChange change, String username, String passwordHash) {
+    add(change, username, passwordHash, false);
+    state.resetPassword(change.id(), passwordHash, change.time());
   }
 
   /// Rejects a username that is taken. A deleted account keeps its name, unless it was a guest

@@ -76,7 +76,10 @@ final class AdministratorRules {
           Command.RemoveFiles _,
           Command.Announce _ ->
           Optional.empty();
-      case Command.SetAdministrator _, Command.SetReadOnly _, Command.SsoPolicyWrite _ ->
+      case Command.CreateAdministrator _,
+          Command.SetAdministrator _,
+          Command.SetReadOnly _,
+          Command.SsoPolicyWrite _ ->
           forbidden(change, "only an operator can do that");
     };
   }
@@ -190,6 +193,9 @@ final class AdministratorRules {
   private Entry entry(ChatChange change, Command.OperatorWrite write) {
     return switch (write) {
       case Command.CreateAccount _ -> new Entry(Kind.CREATE_ACCOUNT, change.id());
+      case Command.CreateAdministrator c ->
+          new Entry(
+              Kind.APPOINT_ADMINISTRATOR, state.accountNamed(c.username()).orElseThrow().id());
       case Command.ResetPassword c -> new Entry(Kind.RESET_PASSWORD, c.account());
       case Command.DisableAccount c ->
           new Entry(c.disabled() ? Kind.DISABLE_ACCOUNT : Kind.ENABLE_ACCOUNT, c.account());

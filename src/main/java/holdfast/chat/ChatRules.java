@@ -123,6 +123,7 @@ final class ChatRules {
       case Command.ResetPassword reset -> accounts.resetPassword(change, reset);
       case Command.DisableAccount disable -> accounts.disable(change, disable);
       case Command.CreateAccount create -> accounts.create(change, create);
+      case Command.CreateAdministrator create -> accounts.createAdministrator(change, create);
       case Command.SetAdministrator set -> administrators.set(change, set);
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());

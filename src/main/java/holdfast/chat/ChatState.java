@@ -149,6 +149,8 @@ public interface ChatState {
 
   boolean isAdministrator(long account);
 
+  boolean hasAdministrators();
+
   /// Grants or revokes the administrator role; idempotent. Deleting the account also revokes the
   /// role.
   void setAdministrator(long account, boolean isAdministrator);

@@ -210,8 +210,21 @@ public sealed interface Command {
       long time, RequestKey request, @JsonProperty("whom") long account, long session)
       implements OperatorWrite {}
 
-  /// Creates an account with a one-time password.
-  record CreateAccount(long time, RequestKey request, String username, String passwordHash)
+  /// Creates an account with a one-time password. From command version 4 on, the account joins
+  /// `#general`, unless it is a `bot`.
+  record CreateAccount(
+      long time,
+      RequestKey request,
+      String username,
+      String passwordHash,
+      @Since(VERSION_1_3) @JsonInclude(NON_DEFAULT) boolean bot)
+      implements OperatorWrite {}
+
+  /// Creates an administrator with a one-time password, who owns a new `#general` unless that room
+  /// exists. An administrator who already has this name is used instead, and keeps their password.
+  /// All this is one command, so that an interrupted `init` leaves nothing half done.
+  @Since(VERSION_1_3)
+  record CreateAdministrator(long time, RequestKey request, String username, String passwordHash)
       implements OperatorWrite {}
 
   /// Appoints an administrator, or dismisses one with `remove`.

@@ -214,11 +214,13 @@ public final class IdTranslation {
               .map(target -> new Command.EndAccountSession(c.time(), key, target, c.session()));
       case Command.RemoveFiles c -> Optional.of(new Command.RemoveFiles(c.time(), key, c.files()));
       case Command.CreateAccount c ->
-          Optional.of(new Command.CreateAccount(c.time(), key, c.username(), c.passwordHash()));
+          Optional.of(
+              new Command.CreateAccount(c.time(), key, c.username(), c.passwordHash(), c.bot()));
       case Command.GiveRoom c ->
           both(c.room(), c.account())
               .map(of -> new Command.GiveRoom(c.time(), key, of.getFirst(), of.getLast()));
       case Command.DisableAccount _,
+          Command.CreateAdministrator _,
           Command.SetAdministrator _,
           Command.ResetPassword _,
           Command.SetRegistration _,

@@ -170,13 +170,16 @@ final class InviteRules {
       return Optional.of(change.reject(RejectionCode.FORBIDDEN, Registration.IS_CLOSED));
     }
     if (digest.isEmpty()) {
-      return registration == Registration.INVITE
+      return registration == Registration.INVITE || registration == Registration.TEAM
           ? Optional.of(change.reject(RejectionCode.INVITE_CODE_NEEDED, Registration.NEEDS_CODE))
           : Optional.empty();
     }
     Optional<InviteCode> code = valid(change, digest.get());
     if (code.isEmpty()) {
       return Optional.of(change.reject(RejectionCode.INVITE_CODE_NEEDED, InviteCode.NOT_VALID));
+    }
+    if (registration == Registration.TEAM && !code.get().isOfficial()) {
+      return Optional.of(change.reject(RejectionCode.FORBIDDEN, Registration.NEEDS_OFFICIAL_CODE));
     }
     return code.get().room() == 0 || state.member(code.get().room(), account).isPresent()
         ? Optional.empty()

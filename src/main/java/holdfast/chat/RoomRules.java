@@ -44,6 +44,9 @@ final class RoomRules {
           RejectionCode.ROOM_EXISTS,
           create.room() + " already exists; join it or choose another name");
     }
+    if (create.room().equals(GENERAL) && !mayCreateGeneral(creator)) {
+      return change.reject(RejectionCode.FORBIDDEN, "only an administrator can create " + GENERAL);
+    }
     if (create.isPrivate() && isGuest(creator)) {
       return noGuests(change);
     }
@@ -108,12 +111,31 @@ final class RoomRules {
     emitChange(change, room, RoomChange.CREATED, creator, creator);
   }
 
+  /// New accounts join `#general`, so its owner could otherwise pose as the team's administrator.
+  private boolean mayCreateGeneral(long account) {
+    return state.commandVersion() < Command.VERSION_1_3
+        || state.isAdministrator(account)
+        || !state.hasAdministrators();
+  }
+
+  /// Creates `#general` for an administrator, unless it exists.
+  Outcome createGeneral(ChatChange change, long administrator) {
+    if (state.roomNamed(GENERAL).isPresent()) {
+      return change.doneWithoutEffect();
+    }
+    if (isAtRoomLimit(administrator)) {
+      return tooManyRooms(change, administrator);
+    }
+    open(change, administrator, GENERAL, "", false);
+    return change.done();
+  }
+
   /// Adds a new account to the public room `#general`. If that room does not exist and this is the
-  /// cluster's first account, creates the room.
+  /// cluster's first account or first administrator, creates the room.
   void enterGeneral(ChatChange change, long account, boolean isFirst) {
     Optional<Room> room = state.roomNamed(GENERAL);
     if (room.isEmpty()) {
-      if (isFirst) {
+      if (isFirst && mayCreateGeneral(account)) {
         open(change, account, GENERAL, "", false);
       }
       return;

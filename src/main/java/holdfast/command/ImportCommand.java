@@ -206,7 +206,7 @@ final class ImportCommand extends ConfiguredCommand {
     if (registration.isPresent() && !allowOpenRegistration) {
       risks.add(
           "registration is %s, so anyone who can reach a server could sign up and read the public rooms. Run `%s` first, or add --allow-open-registration"
-              .formatted(registration.get(), PrintedCommand.of(spec, "registration invite")));
+              .formatted(registration.get(), PrintedCommand.of(spec, "registration team")));
     }
     if (importer.filesNotDownloaded() > 0 && !skipFiles) {
       risks.add(

@@ -53,7 +53,7 @@ final class UserCommand extends ConfiguredCommand {
   /// Number of accounts or invite codes requested per page.
   private static final int PAGE = 200;
 
-  private static final String ONE_TIME =
+  static final String ONE_TIME =
       "It is valid for 24 hours, and can only be used to choose a new password or to link single sign-on.";
 
   @Unmatched private List<String> arguments = new ArrayList<>();
@@ -177,10 +177,13 @@ final class UserCommand extends ConfiguredCommand {
   @Command(
       aliases = "add",
       description = "Create an account, even if sign-up is closed, and print its password.")
-  int create(@Parameters(paramLabel = "NAME") String name) throws Exception {
+  int create(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--bot", description = "Do not add it to #general.") boolean bot)
+      throws Exception {
     String password = SpokenSecret.random();
     UserAdmin.CreateAccount request =
-        new UserAdmin.CreateAccount(header(), account(name), password);
+        new UserAdmin.CreateAccount(header(), account(name), password, bot);
     return change(
         request,
         "%s was created with the one-time password %s%n%s"
@@ -444,7 +447,7 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
-        "Create and print an invite code with which new users can sign up, unless registration is closed.",
+        "Create and print an invite code and its link, with which new users can sign up, unless registration is closed.",
         "The code is shown only once: --list shows only the IDs of codes."
       })
   int invite(
@@ -478,12 +481,16 @@ final class UserCommand extends ConfiguredCommand {
     if (uses < 1) {
       throw new ParameterException(spec.commandLine(), "--uses must be at least 1");
     }
-    if (end.isEmpty() && isRegistrationClosed()) {
+    OkPayload.Hello hello =
+        ask(
+            new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty()),
+            OkPayload.Hello.class);
+    if (end.isEmpty() && Registration.ofPreference(hello.registration()) == Registration.CLOSED) {
       printError(
           PrintedCommand.in(
               spec,
               "registration is closed: nobody can sign up with this code until you run"
-                  + " `registration invite`"));
+                  + " `registration team`"));
     }
     String code = end.orElseGet(SpokenSecret::random);
     return change(
@@ -496,20 +503,12 @@ final class UserCommand extends ConfiguredCommand {
             days),
         end.isPresent()
             ? code + " is no longer valid"
-            : "%s%nThis invite code is valid for %s and expires in %s."
+            : "%s%n%sThis invite code is valid for %s and expires in %s."
                 .formatted(
                     code,
+                    hello.linkOrigin().map(origin -> origin + "/#/join/" + code + "\n").orElse(""),
                     uses == 1 ? "one account" : uses + " accounts",
                     days == 1 ? "a day" : days + " days"));
-  }
-
-  private boolean isRegistrationClosed() throws Exception {
-    ClientRequest hello =
-        new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
-    return ask(hello, OkPayload.Hello.class)
-        .registration()
-        .flatMap(Registration::of)
-        .equals(Optional.of(Registration.CLOSED));
   }
 
   private int listCodes() throws Exception {
@@ -575,12 +574,12 @@ final class UserCommand extends ConfiguredCommand {
         "Set who may sign up. Takes effect immediately on all servers.",
         "open: anyone (the default). guests: anyone, and visitors may also chat under a temporary "
             + "name without an account. invite: only with an invite code; "
-            + "see user invite. closed: nobody; create accounts with user create."
+            + "see user invite. team: likewise, but codes from the owners of rooms do not count. closed: nobody; create accounts with user create."
       },
       footer = {"", "Exit status: 0 done, 4 rejected, 1 result unknown or no server answers."},
       mixinStandardHelpOptions = true)
   static final class RegistrationCommand extends ConfiguredCommand {
-    @Parameters(paramLabel = "guests|open|invite|closed", description = "Who may sign up.")
+    @Parameters(paramLabel = "guests|open|invite|team|closed", description = "Who may sign up.")
     private String registration = "";
 
     @Override

@@ -3,7 +3,6 @@ package holdfast.importexport;
 import static holdfast.api.RequestHeader.PLAIN;
 
 import holdfast.api.ImportAdmin;
-import holdfast.api.OkPayload;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,12 +21,7 @@ public final class ClaimLinks {
 
   public ClaimLinks(Cluster cluster) throws IOException, InterruptedException {
     this.cluster = cluster;
-    OkPayload.Hello hello = cluster.hello();
-    this.webUrl =
-        hello
-            .webUrl()
-            .or(() -> hello.servers().stream().flatMap(server -> server.web().stream()).findFirst())
-            .orElse("");
+    this.webUrl = cluster.hello().linkOrigin().orElse("");
   }
 
   /// Issues and returns a claim link. Any earlier link for the account becomes invalid.

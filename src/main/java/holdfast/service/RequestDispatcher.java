@@ -135,6 +135,9 @@ final class RequestDispatcher implements ChatService {
     if (request instanceof UserAdmin.CreateAccount create) {
       checkNotClusterName(create.username());
     }
+    if (request instanceof UserAdmin.CreateAdministrator create) {
+      checkNotClusterName(create.username());
+    }
     if (request instanceof ImportAdmin.ImportAccount account && !account.existing()) {
       checkNotClusterName(account.username());
     }

@@ -73,7 +73,7 @@ final class WebPageAdminIT {
     link(anna, "Administration").tap();
     link(anna, "Invitations").tap();
     assertThat(anna.page().getByLabel("Anybody who can reach")).isChecked();
-    anna.page().getByLabel("Invited people").check();
+    anna.page().getByLabel("People invited by an administrator").check();
     anna.button("Create a link").tap();
     anna.page().getByText("1 use left").waitFor();
     screenshot(anna, "invitations");

@@ -66,7 +66,7 @@ final class CredentialRulesTest {
     done(new Command.SetInviteCode(chat.now(), chat.own(eve), ROOM_CODE, room, 9, 9));
     done(new Command.CreateWebhook(chat.now(), chat.own(eve), room, SECRET, "ci"));
     done(new Command.Invite(chat.now(), chat.own(eve), room, invitee));
-    created = done(new Command.CreateAccount(chat.now(), chat.own(eve), "friend", "hash"));
+    created = done(new Command.CreateAccount(chat.now(), chat.own(eve), "friend", "hash", false));
   }
 
   private Set<Issued> revoked() {
@@ -135,7 +135,7 @@ final class CredentialRulesTest {
     done(new Command.ResetPassword(chat.now(), chat.own(0), created, "another hash"));
     appoint(created);
     assertEquals(Set.of(), revoked());
-    created = done(new Command.CreateAccount(chat.now(), chat.own(0), "colleague", "hash"));
+    created = done(new Command.CreateAccount(chat.now(), chat.own(0), "colleague", "hash", false));
     appoint(created);
     assertEquals(Set.of(), revoked());
   }

@@ -66,7 +66,7 @@ final class IdTranslationTest {
         new Command.DisableAccount(9, OPERATOR, 2L + more, true),
         new Command.EndAccountSession(9, OPERATOR, 2L + more, 5),
         new Command.GiveRoom(9, OPERATOR, 3L + more, 2L + more),
-        new Command.CreateAccount(9, OPERATOR, "bob", "hash"));
+        new Command.CreateAccount(9, OPERATOR, "bob", "hash", false));
   }
 
   /// The client's own `since` refers to the lost timeline, so it must be replaced.
@@ -106,6 +106,7 @@ final class IdTranslationTest {
             new Command.ResetPassword(9, OPERATOR, 2, "hash"),
             new Command.DisableAccount(9, OPERATOR, 2, false),
             new Command.SetRegistration(9, OPERATOR, Registration.CLOSED),
+            new Command.CreateAdministrator(9, OPERATOR, "anna", "hash"),
             new Command.SetReadOnly(9, OPERATOR, true),
             new Command.SetSsoRequired(9, OPERATOR, false),
             new Command.SetSsoExempt(9, OPERATOR, 2, false),

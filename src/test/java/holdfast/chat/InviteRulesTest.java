@@ -86,14 +86,36 @@ final class InviteRulesTest {
   }
 
   @Test
+  void inTeamModeOnlyOperatorsCodesAndAdministratorsCodesWithoutARoomAllowSigningUp() {
+    chat.apply(new Command.Members(chat.now(), false, Command.VERSION_1_3));
+    chat.apply(new Command.SetAdministrator(chat.now(), chat.own(OPERATOR), owner, false));
+    registration(Registration.TEAM);
+    assertEquals(Optional.of(RejectionCode.INVITE_CODE_NEEDED), register("a", Optional.empty()));
+    set(owner, OTHER, room, 1, 7);
+    assertEquals(Optional.of(RejectionCode.FORBIDDEN), register("a", Optional.of(OTHER)));
+    set(owner, CODE, 0, 1, 7);
+    assertEquals(Optional.empty(), register("a", Optional.of(CODE)));
+    set(OPERATOR, CODE, room, 1, 7);
+    assertEquals(Optional.empty(), register("b", Optional.of(CODE)));
+    assertEquals(Optional.empty(), use(chat.state.accountNamed("a").orElseThrow().id(), OTHER));
+  }
+
+  @Test
+  void anUnknownModeAdmitsNoOne() {
+    assertEquals(Registration.CLOSED, Registration.ofPreference(Optional.of("of-a-later-release")));
+  }
+
+  @Test
   void operatorsCreateAccountsWithAOneTimePassword() {
     registration(Registration.CLOSED);
     Command.CreateAccount create =
-        new Command.CreateAccount(chat.now(), ChatBench.request(OPERATOR, "c", ""), "new", "hash");
+        new Command.CreateAccount(
+            chat.now(), ChatBench.request(OPERATOR, "c", ""), "new", "hash", false);
     assertEquals(Optional.empty(), rejection(chat.apply(create)));
     assertTrue(chat.state.accountNamed("new").orElseThrow().isReset());
     Command.CreateAccount again =
-        new Command.CreateAccount(chat.now(), ChatBench.request(OPERATOR, "d", ""), "new", "hash");
+        new Command.CreateAccount(
+            chat.now(), ChatBench.request(OPERATOR, "d", ""), "new", "hash", false);
     assertEquals(Optional.of(RejectionCode.USERNAME_TAKEN), rejection(chat.apply(again)));
   }
 

@@ -1088,6 +1088,11 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public boolean hasAdministrators() {
+    return !administrators.isEmpty();
+  }
+
+  @Override
   public void setAdministrator(long account, boolean isAdministrator) {
     if (isAdministrator) {
       put(administrators, account, true);

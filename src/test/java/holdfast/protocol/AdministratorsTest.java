@@ -79,6 +79,7 @@ final class AdministratorsTest {
       READ_SLICE
       REMOVE_SERVER
       REPLACE_SERVER
+      CREATE_ADMINISTRATOR
       SET_ADMINISTRATOR
       SET_READ_ONLY
       SET_SSO_REQUIRED

@@ -489,6 +489,9 @@ public final class ErrorTable {
       ENABLE_ACCOUNT | operator | {} | BAD_REQUEST
       ENABLE_ACCOUNT | operator | {'username':'no-such'} | NO_SUCH_USER
 
+      CREATE_ADMINISTRATOR | alice | {'username':'new','password':'battery staple'} | FORBIDDEN
+      CREATE_ADMINISTRATOR | operator | {'username':'new'} | BAD_REQUEST
+      CREATE_ADMINISTRATOR | operator | {'username':'bob','password':'battery staple'} | USERNAME_TAKEN
       CREATE_ACCOUNT | alice | {'username':'new','password':'battery staple'} | FORBIDDEN
       CREATE_ACCOUNT | operator | {'username':'new'} | BAD_REQUEST
       CREATE_ACCOUNT | operator | {'username':'bob','password':'battery staple'} | USERNAME_TAKEN

@@ -42,6 +42,7 @@ final class EveryRequestAcrossFailoverTest {
           "END_ACCOUNT_SESSION",
           "ANNOUNCE",
           "CREATE_ACCOUNT",
+          "CREATE_ADMINISTRATOR",
           "SET_REGISTRATION",
           "SET_READ_ONLY",
           "SET_SSO_REQUIRED",

@@ -113,7 +113,7 @@ final class ImportSafetyTest {
     assertContains(importing(0, "slack"), "registration is open");
     for (String registration : List.of("open", "guests")) {
       run(0, tempDir, "registration", registration);
-      assertContains(importing(4, "slack", "--yes"), "registration invite", OPEN);
+      assertContains(importing(4, "slack", "--yes"), "registration team", OPEN);
     }
     assertEquals(List.of(), publicRooms());
 

@@ -54,7 +54,7 @@ final class InviteCodesTest {
       try (RawClient client = servers.client(2)) {
         String alone = TestServers.credentials(TestServers.freshName("alone"));
         JsonNode rejected = client.error("INVITE_CODE_NEEDED", "REGISTER", alone);
-        assertTrue(rejected.path("message").asString().contains("ask a member"));
+        assertTrue(rejected.path("message").asString().contains("ask an administrator"));
         operator.ok(
             "ISSUE_INVITE_CODE", "{'invite_code':'%s'}".formatted(code), "'request_id':'i'");
         operator.ok(
@@ -76,6 +76,28 @@ final class InviteCodesTest {
       } finally {
         operator.ok("SET_REGISTRATION", "{'registration':'open'}");
       }
+    }
+  }
+
+  @Test
+  void inTeamModeTheCodeOfARoomsOwnerAdmitsOnlyExistingUsers(@TempDir Path directory)
+      throws Exception {
+    String own = fresh();
+    String official = fresh();
+    try (TestServers team = TestServers.start(directory, 1);
+        RawClient inviter = team.as(team.newUser("inviter"), 1);
+        RawClient known = team.as(team.newUser("known"), 1);
+        RawClient operator = team.operator(1);
+        RawClient client = team.client(1)) {
+      operator.ok("SET_REGISTRATION", "{'registration':'team'}");
+      operator.ok("ISSUE_INVITE_CODE", "{'invite_code':'%s','uses':1000}".formatted(official));
+      inviter.ok("CREATE_ROOM", "{'room':'#den'}");
+      inviter.ok("SET_INVITE_CODE", "{'invite_code':'%s','room':'#den'}".formatted(own));
+      inviter.error("FORBIDDEN", "ISSUE_INVITE_CODE", "{'invite_code':'%s'}".formatted(fresh()));
+      client.error("INVITE_CODE_NEEDED", "REGISTER", TestServers.credentials("new"));
+      client.error("FORBIDDEN", "REGISTER", withCode("new", own));
+      client.ok("REGISTER", withCode("new", official));
+      known.ok("USE_INVITE_CODE", "{'invite_code':'%s'}".formatted(own));
     }
   }
 

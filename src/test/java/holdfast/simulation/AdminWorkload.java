@@ -129,7 +129,7 @@ final class AdminWorkload {
         "administer",
         (time, key) ->
             switch (kind) {
-              case 0 -> new Command.CreateAccount(time, key, name, "once");
+              case 0 -> new Command.CreateAccount(time, key, name, "once", false);
               case 1 -> new Command.ResetPassword(time, key, other, "once");
               case 2 -> new Command.DisableAccount(time, key, other, flag);
               case 3 -> new Command.GiveRoom(time, key, room, other);

@@ -253,7 +253,8 @@ public final class RandomChat {
     RequestKey request = request(0);
     return switch (random.nextInt(9)) {
       case 5 -> new Command.GiveRoom(time, request, room(), whom);
-      case 2 -> new Command.CreateAccount(time, request, "user" + random.nextInt(12), "one-time");
+      case 2 ->
+          new Command.CreateAccount(time, request, "user" + random.nextInt(12), "one-time", false);
       case 3 -> new Command.SetInviteCode(time, request, code(), random.nextInt(2) * room(), 2, 1);
       case 4 -> {
         Registration[] all = Registration.values();

@@ -724,6 +724,7 @@ class ClientCodecTest {
             "ACCOUNT_SESSIONS",
             "END_ACCOUNT_SESSION",
             "CREATE_ACCOUNT",
+            "CREATE_ADMINISTRATOR",
             "SET_REGISTRATION",
             "SET_READ_ONLY",
             "SET_SSO_REQUIRED",

@@ -92,6 +92,7 @@ public class CommandCodecTest {
     all.add(new Command.EndWebhook(TIME, BY_ALICE, LARGE_ID, "00ff00ff00ff00ff"));
     all.add(TestCommands.postWebhook(TIME, BY_ALICE, DIGEST, "disk full"));
     all.addAll(writesOfVersion2());
+    all.addAll(writesForGoingLive());
     return all;
   }
 
@@ -109,6 +110,20 @@ public class CommandCodecTest {
     byte[] encoded = CommandCodec.stamp(CommandCodec.body(reply), TIME);
     assertEquals(Command.VERSION_1_2, CommandCodec.versionOf(encoded));
     assertEquals(reply, CommandCodec.decode(encoded));
+  }
+
+  private static List<Command.Write> writesForGoingLive() {
+    return List.of(
+        new Command.CreateAccount(TIME, BY_OPERATOR, "bob", "$argon2id$", true),
+        new Command.CreateAdministrator(TIME, BY_OPERATOR, "bob", "$argon2id$"),
+        new Command.SetRegistration(TIME, BY_OPERATOR, Registration.TEAM));
+  }
+
+  /// A server of release 1.2 would read the new registration mode as `open`.
+  @Test
+  void writesForGoingLiveNeedVersion4() {
+    writesForGoingLive()
+        .forEach(write -> assertEquals(Command.VERSION_1_3, CommandCodec.versionNeeded(write)));
   }
 
   private static List<Command.Write> writesOfVersion2() {
@@ -231,7 +246,7 @@ public class CommandCodecTest {
             new RequestKey(0, Optional.of("alice"), "r", DIGEST),
             "$argon2id$",
             Optional.of(new Digest(7, -8))),
-        new Command.CreateAccount(TIME, BY_OPERATOR, "bob", "$argon2id$"),
+        new Command.CreateAccount(TIME, BY_OPERATOR, "bob", "$argon2id$", false),
         new Command.GiveRoom(TIME, BY_OPERATOR, LARGE_ID, 9),
         new Command.ImportAccount(
             TIME, BY_OPERATOR, 1, 2, "bob", "Bob", "bob", true, false, Optional.empty()),

@@ -1,6 +1,7 @@
 package holdfast.chat.model;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import holdfast.util.Since;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -13,6 +14,10 @@ public enum Registration {
   OPEN,
   /// Signing up requires an invite code.
   INVITE,
+  /// Signing up requires a code for which [InviteCode#isOfficial] holds, so ordinary users cannot
+  /// admit anyone. The command version is a literal, because `Command` is in a higher package.
+  @Since(4)
+  TEAM,
   /// Only operators and administrators can create accounts.
   CLOSED;
 
@@ -27,7 +32,11 @@ public enum Registration {
           + " (`registration guests`)";
 
   public static final String NEEDS_CODE =
-      "signing up requires an invitation; ask a member or an administrator for an invite code";
+      "signing up requires an invitation; ask an administrator for an invite code";
+
+  public static final String NEEDS_OFFICIAL_CODE =
+      "that invitation is only for users who have an account; ask an administrator for a link to"
+          + " sign up";
 
   /// Returns the name of this mode as it is written in requests and settings.
   @JsonValue
@@ -41,6 +50,8 @@ public enum Registration {
       case GUESTS -> "everybody can sign up, or sign in as a guest";
       case OPEN -> "everybody can sign up";
       case INVITE -> "only people with an invite code can sign up; `user invite` creates one";
+      case TEAM ->
+          "only people invited by an operator or an administrator can sign up; `user invite` creates a link";
       case CLOSED -> "nobody can sign up; `user create` creates an account";
     };
   }
@@ -54,8 +65,8 @@ public enum Registration {
     return Optional.empty();
   }
 
-  /// Parses the value of [#PREFERENCE]. The default is `OPEN`.
+  /// Parses the value of [#PREFERENCE]. The default is `OPEN`, and an unknown mode admits no one.
   public static Registration ofPreference(Optional<String> value) {
-    return value.flatMap(Registration::of).orElse(OPEN);
+    return value.map(text -> of(text).orElse(CLOSED)).orElse(OPEN);
   }
 }

@@ -140,6 +140,13 @@ final class UserRequests {
               WriteHandler.UNSTAMPED,
               key,
               create.username(),
+              hasher.hash(create.password(), HASHING_ORIGIN),
+              create.bot());
+      case UserAdmin.CreateAdministrator create ->
+          new Command.CreateAdministrator(
+              WriteHandler.UNSTAMPED,
+              key,
+              create.username(),
               hasher.hash(create.password(), HASHING_ORIGIN));
       case UserAdmin.SetAdministrator set ->
           new Command.SetAdministrator(

@@ -47,6 +47,13 @@ public final class RegistrationGate {
     }
     if (inviteCode.isPresent()) {
       checkCode(inviteCode.get(), origin);
+      if (registration() == Registration.TEAM
+          && !reads
+              .inviteCode(InviteCode.digest(inviteCode.get()))
+              .map(InviteCode::isOfficial)
+              .orElse(true)) {
+        throw new RequestRejectedException(ErrorCode.FORBIDDEN, Registration.NEEDS_OFFICIAL_CODE);
+      }
     }
   }
 
@@ -67,7 +74,7 @@ public final class RegistrationGate {
     }
     return switch (registration()) {
       case GUESTS, OPEN -> Optional.empty();
-      case INVITE ->
+      case INVITE, TEAM ->
           inviteCode.isPresent()
               ? Optional.empty()
               : Optional.of(

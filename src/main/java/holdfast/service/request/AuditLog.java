@@ -103,6 +103,7 @@ public final class AuditLog {
       case UserAdmin.EndAccountSession r ->
           Optional.of("end session " + r.session() + " of " + r.username());
       case UserAdmin.CreateAccount r -> Optional.of("create account " + r.username());
+      case UserAdmin.CreateAdministrator r -> Optional.of("create administrator " + r.username());
       case UserAdmin.SetAdministrator r ->
           Optional.of((r.remove() ? "dismiss" : "appoint") + " administrator " + r.username());
       case UserAdmin.AdminActions _, UserAdmin.FileUsage _ -> Optional.empty();

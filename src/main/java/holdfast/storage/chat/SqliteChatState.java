@@ -369,6 +369,11 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public boolean hasAdministrators() {
+    return main.query("SELECT EXISTS (SELECT 1 FROM administrator)").number() != 0;
+  }
+
+  @Override
   public void setAdministrator(long account, boolean isAdministrator) {
     main.query(
             isAdministrator

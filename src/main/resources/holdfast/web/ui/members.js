@@ -7,7 +7,7 @@ import { conversationAddress, go } from './address.js';
 import { isLocalOnly, joinLink } from './links.js';
 import { openMenu, toast } from './layers.js';
 import { attempt } from './message.js';
-import { usePages } from './panel.js';
+import { usePages, useRequest } from './panel.js';
 import { Avatar, IconButton } from './parts.js';
 import { PersonForm } from './people.js';
 import { NameButton } from './person.js';
@@ -110,6 +110,8 @@ function InviteLinks({ name, memberCount }) {
   const { items: codes, end: rest, reload } = usePages('INVITE_CODES', { room: name }, 'codes', next, memberCount);
   const [link, setLink] = useState(null);
   const [uses, setUses] = useState(10);
+  const [hello] = useRequest('HELLO', {});
+  const admits = !hello?.sso_required && !['team', 'closed'].includes(hello?.registration);
   const create = async () => {
     const code = newCode();
     try {
@@ -129,11 +131,12 @@ function InviteLinks({ name, memberCount }) {
         <label class="field"><span class="label">Invitation link</span>
           <span class="with-button"><input class="input" readonly value=${link} onFocus=${event => event.target.select()} /><button
             type="button" class="button" onClick=${copy}>Copy</button></span>
-          <span class="hint">It is shown only once. Anyone who has it can create an account and join the room.</span>
+          <span class="hint">It is shown only once. Anyone who has it can ${admits && 'create an account and '}join the room.</span>
           ${isLocalOnly() && html`<span class="notice warn">It works on this computer only. To allow other devices, the server operator must
             run “holdfast open”. Then open this page at its new address.</span>`}</label>`
       : html`
-        <p class="hint">Use a link to invite people who have no account yet. It is valid for 7 days.</p>
+        <p class="hint">${admits ? 'Use a link to invite people who have no account yet.'
+          : 'A link works only for people who have an account. Ask an administrator to admit others.'} It is valid for 7 days.</p>
         <div class="with-button">
           <select class="input" aria-label="Number of people" value=${uses}
             onChange=${event => setUses(Number(event.target.value))}>

@@ -88,7 +88,7 @@ export function Rooms() {
       await action();
     } catch (failure) {
       setError(
-        ['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code)
+        failure.code === 'ROOM_EXISTS' || (failure.code === 'FORBIDDEN' && name !== '#general')
           ? `${name} is private, or you are banned from it. A moderator can invite you.`
           : errorMessage(failure),
       );

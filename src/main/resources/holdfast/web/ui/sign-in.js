@@ -32,7 +32,7 @@ function explanation(error, name, inviteCode) {
     case 'INVITE_CODE_NEEDED':
       return inviteCode
         ? 'This invite code is not valid or has expired. Ask for a new one.'
-        : 'New accounts need an invite code here. Ask a member or the server operator.';
+        : 'New accounts need an invite code here. Ask an administrator.';
     default:
       return errorMessage(error);
   }

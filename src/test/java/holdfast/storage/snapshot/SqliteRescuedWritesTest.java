@@ -157,7 +157,7 @@ final class SqliteRescuedWritesTest {
         TERM,
         new Command.Sessions(1, List.of(new Command.SeenSession(ALICE, 0, 77, "phone", 1))),
         new Command.EndSession(1, request(ALICE), 77, 0),
-        new Command.CreateAccount(1, request(0), "carol", "hash"));
+        new Command.CreateAccount(1, request(0), "carol", "hash", false));
     long carol = loser.store.reads().accountNamed("carol").orElseThrow().id();
     loser.write(TERM, new Command.DisableAccount(1, request(0), carol, true));
     split();

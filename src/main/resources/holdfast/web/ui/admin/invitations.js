@@ -14,6 +14,10 @@ const REGISTRATIONS = {
   guests: ['Everybody, and guests', 'Guests enter without a password, and their accounts are deleted when they leave.'],
   open: ['Everybody', 'Anybody who can reach this page.'],
   invite: ['Invited people', 'They need a link from an administrator or from the owner of a room.'],
+  team: [
+    'People invited by an administrator',
+    'Links from the owners of rooms work only for people who have an account.',
+  ],
   closed: ['Nobody', 'Administrators create accounts under People. Invitation links do not allow signing up.'],
 };
 
@@ -59,7 +63,7 @@ function Links() {
       <h3>Invitation links</h3>
       <form class="with-button" onSubmit=${create}>
         <select class="input" name="uses" aria-label="Number of people">
-          ${[1, 10, 100].map(uses => html`<option key=${uses} value=${uses}>For ${count(uses, 'person', 'people')}</option>`)}
+          ${[1, 10, 100, 1000].map(uses => html`<option key=${uses} value=${uses}>For ${count(uses, 'person', 'people')}</option>`)}
         </select>
         <button class="button">Create a link</button>
       </form>
