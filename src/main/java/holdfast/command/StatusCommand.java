@@ -2,6 +2,7 @@ package holdfast.command;
 
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.Systemd;
 import holdfast.operate.UnreachableServers;
 import holdfast.util.StandardOutput;
 import java.io.IOException;
@@ -97,7 +98,9 @@ final class StatusCommand extends ConfiguredCommand {
     UnreachableServers.withOldSecret(status).ifPresent(sentences::add);
     if (status.responses().isEmpty() && causes.isEmpty()) {
       sentences.add(
-          "start the servers on their machines (`up`), or check the network connection to them");
+          "start the servers on their machines (%s), or check the network connection to them"
+              .formatted(
+                  Systemd.manages(config.file()) ? "`sudo systemctl start holdfast`" : "`up`"));
     }
     return StatusTable.of(config, status, causes, System.currentTimeMillis())
         + sentences.stream()

@@ -1,5 +1,6 @@
 package holdfast.config;
 
+import holdfast.util.FileOwner;
 import holdfast.util.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,7 +122,7 @@ final class ConfigReader {
     } catch (TextFile.NotTextException e) {
       throw new ConfigException(file + ": " + e.getMessage());
     } catch (IOException e) {
-      throw new ConfigException(file + ": cannot be read: " + e.getMessage());
+      throw new ConfigException(file + ": cannot be read: " + FileOwner.describe(e));
     }
   }
 

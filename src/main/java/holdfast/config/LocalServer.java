@@ -2,6 +2,7 @@ package holdfast.config;
 
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,8 +22,8 @@ public record LocalServer(ServerId id, Optional<String> host, Optional<Ports> po
 
   /// Parses `local.server` and `local.address`. Returns empty if neither is given.
   ///
-  /// @param mayBeOpen whether the server may listen beyond loopback
-  static Optional<LocalServer> read(Map<String, ConfigValue> all, boolean mayBeOpen)
+  /// @param missingSecret see [MemberReader#requireSecret]
+  static Optional<LocalServer> read(Map<String, ConfigValue> all, Optional<Path> missingSecret)
       throws ConfigException {
     ConfigValue number = all.get(ConfigKey.LOCAL_SERVER.key());
     ConfigValue address = all.get(ConfigKey.LOCAL_ADDRESS.key());
@@ -41,7 +42,7 @@ public record LocalServer(ServerId id, Optional<String> host, Optional<Ports> po
       return Optional.of(new LocalServer(id, Optional.empty(), Optional.empty()));
     }
     LocalServer local = at(id, address);
-    MemberReader.requireSecret(address, local.host().orElseThrow(), mayBeOpen);
+    MemberReader.requireSecret(address, local.host().orElseThrow(), missingSecret);
     return Optional.of(local);
   }
 

@@ -2,7 +2,9 @@ package holdfast.config;
 
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.util.FileOwner;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,7 +32,10 @@ public final class MemberReader {
 
   /// Returns the configured servers, ordered by ID. Without a secret, all of them must use loopback
   /// addresses.
-  static List<Member> read(Map<String, ConfigValue> all, boolean hasSecret) throws ConfigException {
+  ///
+  /// @param missingSecret see [#requireSecret]
+  static List<Member> read(Map<String, ConfigValue> all, Optional<Path> missingSecret)
+      throws ConfigException {
     List<Member> members = new ArrayList<>();
     Map<String, Integer> portsTaken = new HashMap<>();
     for (ConfigValue entry : all.values()) {
@@ -39,7 +44,7 @@ public final class MemberReader {
         continue;
       }
       Member member = member(entry, Integer.parseInt(key.group(1)));
-      requireSecret(entry, member.host(), hasSecret);
+      requireSecret(entry, member.host(), missingSecret);
       claim(entry, member, member.clientPort(), portsTaken);
       claim(entry, member, member.peerPort(), portsTaken);
       members.add(member);
@@ -49,14 +54,26 @@ public final class MemberReader {
   }
 
   /// Parses the address of a server that is not listed in the config file.
-  public static Member newMember(ConfigValue entry, ServerId id, boolean hasSecret)
+  ///
+  /// @param missingSecret see [#requireSecret]
+  public static Member newMember(ConfigValue entry, ServerId id, Optional<Path> missingSecret)
       throws ConfigException {
     Member member = member(entry, id.value()).withVote(false);
-    requireSecret(entry, member.host(), hasSecret);
+    requireSecret(entry, member.host(), missingSecret);
     if (member.clientPort() == member.peerPort()) {
       throw entry.invalid("client port and peer port are both " + member.peerPort());
     }
     return member;
+  }
+
+  /// Parses an address from the command line. If it has no ports, those of `model` are used.
+  public static Member newMember(
+      ServerId id, String address, Member model, Optional<Path> missingSecret)
+      throws ConfigException {
+    String ports =
+        hostName(address).isPresent() ? ":" + model.clientPort() + ":" + model.peerPort() : "";
+    return newMember(
+        new ConfigValue("server " + id, address + ports, "on the command line"), id, missingSecret);
   }
 
   /// Formats the address of a member as in the config file.
@@ -67,13 +84,19 @@ public final class MemberReader {
             host.contains(":") ? "[" + host + "]" : host, member.clientPort(), member.peerPort());
   }
 
-  static void requireSecret(ConfigValue entry, String host, boolean hasSecret)
+  /// Rejects a network address if there is no secret.
+  ///
+  /// @param missingSecret where the secret should be, or empty if there is a secret
+  static void requireSecret(ConfigValue entry, String host, Optional<Path> missingSecret)
       throws ConfigException {
-    if (!hasSecret && !isLoopback(host)) {
+    if (missingSecret.isPresent() && !isLoopback(host)) {
+      Path file = missingSecret.get();
+      String user = FileOwner.serverUser(file);
+      boolean isOwn =
+          user.equals(System.getProperty("user.name")) && !file.startsWith(FileOwner.PACKAGED);
       throw entry.invalid(
-          "the host is not a loopback address, so the servers need a shared secret, but there is no"
-              + " file cluster.secret next to the config file; create that file and copy it to every"
-              + " machine (openssl rand -hex 32 > cluster.secret), or use 127.0.0.1");
+          "the host is not a loopback address, so the servers need a shared secret, but %s does not exist. Copy it from a machine of the cluster, or from data.dir if the servers have run before. For a new or restored cluster, a new secret will do, the same on every machine: `head -c 33 /dev/urandom | base64 | %s -m 600 /dev/stdin %1$s`"
+              .formatted(file, isOwn ? "install" : "sudo install -o " + user));
     }
   }
 

@@ -130,6 +130,11 @@ public record ServerConfig(
             + servers.stream().map(m -> m.id().toString()).collect(Collectors.joining(", ")));
   }
 
+  /// Returns `secretFile` if no secret is configured, and otherwise empty.
+  public Optional<Path> missingSecret() {
+    return Optional.of(secretFile).filter(_ -> secret.isEmpty());
+  }
+
   /// Returns true if `server` runs on this machine. May resolve its host name.
   public boolean isLocal(Member server) {
     return local
@@ -252,7 +257,8 @@ public record ServerConfig(
               || all.containsKey(ConfigKey.CLUSTER_SECRET_FILE.key())
               || Files.exists(secretFile);
       Optional<ClusterSecret> secret = hasSecret ? secret(secretFile) : Optional.empty();
-      List<Member> servers = MemberReader.read(all, hasSecret);
+      Optional<Path> missingSecret = Optional.of(secretFile).filter(_ -> !hasSecret);
+      List<Member> servers = MemberReader.read(all, missingSecret);
       if (servers.isEmpty()) {
         throw new ConfigException(
             file
@@ -275,10 +281,10 @@ public record ServerConfig(
           secret,
           encryption(hasSecret || web.isOpen()),
           servers,
-          LocalServer.read(all, hasSecret || !needsSecret),
+          LocalServer.read(all, missingSecret.filter(_ -> needsSecret)),
           path(valueOf(ConfigKey.DATA_DIR)),
           backups(),
-          metrics(hasSecret),
+          metrics(missingSecret),
           web,
           ircPort(),
           election[0],
@@ -324,14 +330,12 @@ public record ServerConfig(
                   .orElseThrow(() -> notAllowed(entry, setting)));
     }
 
-    private Optional<HttpAddress> metrics(boolean hasSecret) throws ConfigException {
+    private Optional<HttpAddress> metrics(Optional<Path> missingSecret) throws ConfigException {
       Optional<HttpAddress> address =
           address(ConfigKey.HTTP_ADDRESS, HttpAddress.METRICS_PORT_OFFSET);
-      if (!hasSecret
-          && address.filter(given -> !MemberReader.isLoopback(given.host())).isPresent()) {
-        throw valueOf(ConfigKey.HTTP_ADDRESS)
-            .invalid(
-                "the host is not a loopback address, which is not allowed without a cluster.secret; create the secret, or use 127.0.0.1");
+      if (address.isPresent()) {
+        MemberReader.requireSecret(
+            valueOf(ConfigKey.HTTP_ADDRESS), address.get().host(), missingSecret);
       }
       return address;
     }

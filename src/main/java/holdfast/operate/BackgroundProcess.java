@@ -103,7 +103,10 @@ public final class BackgroundProcess {
       ServerConfig config, ServerId id, List<String> words, List<String> sets) throws IOException {
     Optional<String> problem = FileOwner.accessProblem(config.directory(id));
     if (problem.isPresent()) {
-      throw new IOException(problem.get());
+      throw new IOException(
+          Systemd.manages(config.file())
+              ? "systemd runs it: use " + Systemd.startCommand(config, List.of(id))
+              : problem.get());
     }
     // Install a restored data directory, if there is one waiting to be installed. Installing
     // renames the old directory, so it must happen before the log file in that directory is opened.

@@ -4,6 +4,7 @@ import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import holdfast.storage.sqlite.LockHolder;
+import holdfast.util.FileOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +18,6 @@ import org.slf4j.LoggerFactory;
 
 /// Integration with the systemd units that the package installs.
 public final class Systemd {
-  /// The package's configuration directory.
-  private static final Path PACKAGED = Path.of("/etc/holdfast");
-
   /// How long to wait for a primary before telling systemd that the server is ready anyway. The
   /// server cannot wait forever, because the other servers may be started much later.
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(20);
@@ -32,7 +30,7 @@ public final class Systemd {
 
   /// Returns true if the package's systemd unit runs the servers of `config`.
   public static boolean manages(Path config) {
-    return config.toAbsolutePath().startsWith(PACKAGED)
+    return config.toAbsolutePath().startsWith(FileOwner.PACKAGED)
         && Files.isDirectory(Path.of("/run/systemd/system"));
   }
 

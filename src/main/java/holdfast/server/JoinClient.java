@@ -3,7 +3,6 @@ package holdfast.server;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ConfigException;
 import holdfast.config.ConfigParsers;
-import holdfast.config.ConfigValue;
 import holdfast.config.LocalSecret;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
@@ -64,14 +63,11 @@ public final class JoinClient {
 
   /// Creates the `Member` for a new server from the address given on the command line.
   ///
-  /// @param address HOST:CLIENT_PORT:PEER_PORT
+  /// @param address HOST:CLIENT_PORT:PEER_PORT, or only HOST to use the first server's ports
   /// @throws ConfigException if the address is malformed, or the host is another machine and there
   ///   is no cluster secret
   public static Member at(ServerConfig config, ServerId id, String address) throws ConfigException {
-    return MemberReader.newMember(
-        new ConfigValue("server " + id, address, "on the command line"),
-        id,
-        config.secret().isPresent());
+    return MemberReader.newMember(id, address, config.servers().getFirst(), config.missingSecret());
   }
 
   /// Returns the joining member.

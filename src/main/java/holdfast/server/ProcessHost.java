@@ -136,7 +136,7 @@ final class ProcessHost implements Host {
   public void onDatabaseLost() {
     if (exit.complete(Server.REMOVED)) {
       log.error(
-          "this server must stop: it has lost its database, and no other server has a database that matches its log. Copy the newest backup{} to holdfast.db in {}. If you have already done that, the backup is older than the log: run `restore` with it. Without a backup, run `restore` with the damaged-….db file in that directory to salvage the readable data",
+          "this server must stop: it has lost its database, and no other server has a database that matches its log. Copy the newest backup{} to holdfast.db in {}, with `cp -p` so that it keeps its owner. If you have already done that, the backup is older than the log: run `restore` with it. Without a backup, run `restore` with the damaged-….db file in that directory to salvage the readable data",
           config.backups().map(schedule -> " in " + schedule.directory()).orElse(""),
           config.directory(self));
     }

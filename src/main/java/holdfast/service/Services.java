@@ -108,7 +108,7 @@ public final class Services {
             hasher,
             keys::forOperators,
             certificates,
-            config.secret().isPresent());
+            config.missingSecret());
     purge = new MessagePurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
     WebPush webPush =
         new WebPush(node.views()::tokenKey, settings.push().isService(), config.web().url());

@@ -19,13 +19,19 @@ import java.util.Optional;
 public final class FileOwner {
   private static final String ROOT = "root";
 
+  /// The user that runs the servers in the package and in the image.
+  private static final String SERVICE_USER = "holdfast";
+
+  /// The package's configuration directory.
+  public static final Path PACKAGED = Path.of("/etc/holdfast");
+
   private FileOwner() {}
 
   /// Returns an error message for an I/O failure. If access was denied, the message names the
   /// file's owner and a remedy.
   public static String describe(IOException failure) {
     if (failure instanceof AccessDeniedException denied && denied.getFile() != null) {
-      return describeDenied(Path.of(denied.getFile()).toAbsolutePath());
+      return describeDenied(Path.of(denied.getFile()).toAbsolutePath(), currentUser());
     }
     if (failure instanceof FileAlreadyExistsException existing) {
       return existing.getFile() + " already exists: choose another name";
@@ -39,33 +45,69 @@ public final class FileOwner {
         : failure.toString();
   }
 
-  private static String describeDenied(Path wanted) {
+  private static String currentUser() {
+    return System.getProperty("user.name");
+  }
+
+  /// Explains why `user` cannot access `wanted`. It suggests a new owner only for a file that root
+  /// has created for `user`. Any other file may be one that the service needs.
+  static String describeDenied(Path wanted, String user) {
     Path file = wanted;
     while (!Files.exists(file) && file.getParent() != null) {
       file = file.getParent();
     }
-    String user = System.getProperty("user.name");
     try {
       String owner = Files.getOwner(file).getName();
       if (owner.equals(user)) {
-        return "cannot access %s, although it belongs to the current user (%s): check its permissions"
-            .formatted(wanted, user);
+        return "cannot access %s, although %s belongs to the current user (%s): run `%s u+rwX %2$s`"
+            .formatted(wanted, file, user, user.equals(SERVICE_USER) ? "sudo chmod" : "chmod");
       }
-      if (!file.equals(wanted)) {
-        // Never suggest chown for an ancestor, which may be a shared directory such as /home.
-        return "cannot access %s, because %s belongs to %s and this process runs as %s: run the program as %3$s, or use a directory that belongs to %4$s"
-            .formatted(wanted, file, owner, user);
+      String problem =
+          "cannot access %s as %s, because %s belongs to %s: "
+              .formatted(wanted, user, file.equals(wanted) ? "it" : file, owner);
+      boolean isService = user.equals(SERVICE_USER);
+      if (owner.equals(ROOT) && file.getParent() != null) {
+        if (Files.getOwner(file.getParent()).getName().equals(user)) {
+          Path tree = Files.isDirectory(file) ? file : file.getParent();
+          return problem + "run `sudo chown -R %s %s`".formatted(user, tree);
+        }
+        if (isService && Files.isRegularFile(file)) {
+          return problem + "run `sudo chown %s %s`".formatted(user, file);
+        }
       }
-      Path tree = Files.isDirectory(file) ? file : file.getParent();
-      if (Files.getOwner(tree).getName().equals(user)) {
-        return "%s belongs to %s, but this process runs as %s: run chown -R %s %s"
-            .formatted(file, owner, user, user, tree);
-      }
-      return "%s belongs to %s, but this process runs as %s: run the program as %s, or change the owner with chown -R %s %s"
-          .formatted(file, owner, user, owner, user, tree);
+      return problem
+          + (isService
+              ? "use a directory that belongs to " + user
+              : "run the command with sudo, or use a directory that belongs to " + user);
     } catch (IOException e) {
       return wanted + " is not accessible to " + user;
     }
+  }
+
+  /// Returns the user who should own a file that the servers read: the owner of its directory or,
+  /// if that is root, the user who most likely runs the servers.
+  public static String serverUser(Path file) {
+    Path directory = file.toAbsolutePath().getParent();
+    try {
+      String owner = Files.getOwner(directory).getName();
+      if (!owner.equals(ROOT)) {
+        return owner;
+      }
+    } catch (IOException e) {
+      // The directory says nothing about the user.
+    }
+    return directory.startsWith(PACKAGED) ? SERVICE_USER : currentUser();
+  }
+
+  /// Returns the command that closes `file` to other users, but not to the servers.
+  static String closingCommand(Path file) throws IOException {
+    String owner = Files.getOwner(file).getName();
+    String user = serverUser(file);
+    return owner.equals(ROOT) && !user.equals(ROOT)
+        ? "sudo chown %s %s && sudo chmod o= %2$s".formatted(user, file)
+        : (owner.equals(currentUser()) && !owner.equals(SERVICE_USER) ? "" : "sudo ")
+            + "chmod o= "
+            + file;
   }
 
   /// Returns the reason why the current user must not run a server in `directory`, or empty if the
@@ -88,7 +130,7 @@ public final class FileOwner {
         .filter(Files::isRegularFile)
         .filter(file -> !Files.isReadable(file) || !Files.isWritable(file))
         .findFirst()
-        .map(FileOwner::describeDenied);
+        .map(file -> describeDenied(file.toAbsolutePath(), currentUser()));
   }
 
   /// If root owns `path`, transfers it and its content to the owner of the parent directory.

@@ -49,7 +49,9 @@ public final class TextFile {
   public static Optional<String> exposureWarning(Path file) throws IOException {
     boolean posix = FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
     return posix && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)
-        ? Optional.of(file + " contains a secret, but every user can read it: run chmod o= " + file)
+        ? Optional.of(
+            "%s contains a secret, but every user can read it: run `%s`"
+                .formatted(file, FileOwner.closingCommand(file)))
         : Optional.empty();
   }
 

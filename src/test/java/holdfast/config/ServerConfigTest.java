@@ -296,7 +296,8 @@ final class ServerConfigTest {
         "servers.properties:2: server.2=" + host,
         "loopback",
         "cluster.secret",
-        "openssl rand");
+        "restored",
+        "-m 600 /dev/stdin");
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,13 +34,37 @@ final class FileOwnerTest {
     return FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(OTHER);
   }
 
+  /// An operator forgets sudo.
   @Test
-  void accessErrorNamesTheOwnerAndTheRemedy() throws IOException {
+  void accessErrorDoesNotSuggestTakingAFileFromTheService() throws IOException {
+    Path file = Files.createFile(directory.resolve("cluster.secret"));
+    for (UserPrincipal owner : List.of(Files.getOwner(file), other())) {
+      Files.setOwner(file, owner);
+      Files.setOwner(directory, owner);
+      String message = FileOwner.describeDenied(file, "anna");
+      Facts.assertMentions(message, file.toString(), owner.getName(), "with sudo");
+      assertFalse(message.contains("chown"), message);
+    }
+  }
+
+  @Test
+  void accessErrorSuggestsGivingRootsFileToTheService() throws IOException {
+    UserPrincipal service = other();
     Path file = Files.createFile(directory.resolve("lock"));
-    Files.setOwner(file, other());
-    String message = FileOwner.describe(new AccessDeniedException(file.toString()));
     Facts.assertMentions(
-        message, file + " belongs to nobody", "root", "chown -R root " + directory);
+        FileOwner.describeDenied(file, "holdfast"), "`sudo chown holdfast " + file + "`");
+    Files.setOwner(directory, service);
+    Facts.assertMentions(
+        FileOwner.describeDenied(file, OTHER), "`sudo chown -R nobody " + directory + "`");
+  }
+
+  @Test
+  void rootsExposedSecretIsGivenToTheServiceBeforeItIsClosed() throws IOException {
+    Files.setOwner(directory, other());
+    Path file = Files.createFile(directory.resolve("cluster.secret"));
+    assertEquals(
+        "sudo chown nobody %s && sudo chmod o= %1$s".formatted(file),
+        FileOwner.closingCommand(file));
   }
 
   @Test

@@ -267,7 +267,7 @@ public sealed interface Condition {
   record FilesLost(ServerId server, int files, Path example) implements Condition {
     @Override
     public String text() {
-      return "server %s reports %d lost file%s, such as %s: no member has an intact copy. Copy each file from a backup to its original path, or delete their messages"
+      return "server %s reports %d lost file%s, such as %s: no member has an intact copy. Copy each file from a backup to its original path, with `cp -p` so that it keeps its owner, or delete their messages"
           .formatted(server, files, plural(files), example);
     }
   }

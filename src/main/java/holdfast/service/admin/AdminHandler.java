@@ -27,6 +27,7 @@ import holdfast.session.RequestGate;
 import holdfast.session.limits.RateLimits;
 import holdfast.storage.DatabaseCheck;
 import holdfast.storage.SqliteStore;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -78,8 +79,7 @@ public final class AdminHandler {
   private final Optional<CertificateOrders> certificates;
 
   /// @param certificates empty if this server does not order certificates
-  /// @param hasSecret whether a cluster secret is configured; without a secret, servers on other
-  ///   machines cannot be added
+  /// @param missingSecret see `ServerConfig.missingSecret`
   public AdminHandler(
       Node node,
       Clients clients,
@@ -88,7 +88,7 @@ public final class AdminHandler {
       PasswordHasher hasher,
       Supplier<List<OperatorKey>> keys,
       Optional<CertificateOrders> certificates,
-      boolean hasSecret) {
+      Optional<Path> missingSecret) {
     this.certificates = certificates;
     this.self = node.self();
     this.keys = keys;
@@ -98,7 +98,7 @@ public final class AdminHandler {
     this.consistency = node.consistency();
     this.views = node.views();
     this.limits = clients.limits();
-    this.members = new MemberRequests(node::changeMembers, hasSecret);
+    this.members = new MemberRequests(node::changeMembers, missingSecret);
     this.backups = new BackupRequests(store, views, operatorThread);
     this.differences = new DifferenceRequests(node, store, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);

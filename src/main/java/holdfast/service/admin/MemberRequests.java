@@ -10,7 +10,9 @@ import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,15 +28,15 @@ final class MemberRequests {
   static final Duration RESULT_TIMEOUT = Duration.ofSeconds(12);
 
   private final Function<MemberChange, CompletableFuture<ChangeResult>> requestChange;
-  private final boolean hasSecret;
+  private final Optional<Path> missingSecret;
 
   /// @param requestChange submits a change to the current primary
-  /// @param hasSecret whether there is a cluster secret; without a secret, all servers must use
-  ///   loopback addresses
+  /// @param missingSecret see `ServerConfig.missingSecret`
   MemberRequests(
-      Function<MemberChange, CompletableFuture<ChangeResult>> requestChange, boolean hasSecret) {
+      Function<MemberChange, CompletableFuture<ChangeResult>> requestChange,
+      Optional<Path> missingSecret) {
     this.requestChange = requestChange;
-    this.hasSecret = hasSecret;
+    this.missingSecret = missingSecret;
   }
 
   /// Submits a membership change, and returns OK once it is committed.
@@ -95,7 +97,7 @@ final class MemberRequests {
     String address = "%s:%d:%d".formatted(bracketed(host), clientPort, peerPort);
     try {
       MemberReader.newMember(
-          new ConfigValue("server " + id, address, "invalid address"), id, hasSecret);
+          new ConfigValue("server " + id, address, "invalid address"), id, missingSecret);
     } catch (ConfigException e) {
       throw new RequestRejectedException(ErrorCode.BAD_REQUEST, e.getMessage());
     }

@@ -98,7 +98,7 @@ final class BackupDirectory {
         OwnerOnly.createDirectory(directory);
       } catch (AccessDeniedException e) {
         throw new IOException(
-            "%s does not exist, and user %s may not create it: run `sudo install -d -o %2$s %1$s`"
+            "%s does not exist, and user %s may not create it: run `sudo install -d -m 700 -o %2$s %1$s`"
                 .formatted(directory, System.getProperty("user.name")),
             e);
       }

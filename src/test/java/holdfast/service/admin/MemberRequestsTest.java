@@ -10,6 +10,7 @@ import holdfast.node.members.ChangeResult;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ final class MemberRequestsTest {
           asked.add(change);
           return CompletableFuture.completedFuture(result);
         },
-        hasSecret);
+        hasSecret ? Optional.empty() : Optional.of(Path.of("cluster.secret")));
   }
 
   private RequestRejectedException rejection(ChangeResult result) {
