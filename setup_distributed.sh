@@ -27,7 +27,7 @@ Holdfast: a chat cluster that keeps working when servers fail.
 All commands (see `./setup_distributed.sh COMMAND --help` for details):
 
   this machine    up down restart supervise status health open chat demo server
-  the cluster     add join remove replace move transfer certificate bootstrap survivor
+  the cluster     init add join remove replace move transfer certificate bootstrap survivor
   data            backup restore check import export
   users           user registration sso
   the program     build       build without starting anything
@@ -325,6 +325,8 @@ case $verb in
     exit 0
     ;;
   package)
+    # The package gets a start-up cache of its own.
+    needs_rehearsal() { false; }
     build_if_stale
     maven "Listing the libraries ..." -Prelease validate
     find_jdk jlink
@@ -335,7 +337,7 @@ case $verb in
     rehearse
     exit 0
     ;;
-  up | open | restart | demo | bench) starts_servers=yes ;;
+  up | open | init | restart | demo | bench) starts_servers=yes ;;
   # A single server may be needed urgently, so it waits for a build only if the jar is stale, not just the cache.
   [0-9]* | server | supervise) if is_stale; then starts_servers=yes; fi ;;
 esac

@@ -7,14 +7,12 @@ import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.BackgroundProcess;
-import holdfast.operate.JavaCommand;
 import holdfast.operate.Systemd;
-import holdfast.replication.log.ServerId;
+import holdfast.replication.log.Member;
 import holdfast.server.LeftoverDirectories;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
-import holdfast.util.Disks;
 import holdfast.util.FileOwner;
 import holdfast.util.RootSafe;
 import holdfast.util.StandardOutput;
@@ -24,12 +22,10 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 
 /// The `join` command: sets up and starts a server on this machine after the cluster has added it.
@@ -42,7 +38,8 @@ import picocli.CommandLine.Parameters;
     description = "Join this machine to a cluster, using the line that `add` printed.",
     footer = {
       "",
-      "Writes the cluster's config file and secret, and starts the server.",
+      "Stops this machine's server if it has no accounts, and renames its data. Then writes the "
+          + "cluster's config file and secret, and starts the new server.",
       "The line contains the secret, and other users of this machine can see command arguments. "
           + "Omit LINE to read it from standard input instead.",
       "Exit status: 0 done, 2 the line is invalid, 3 a server must be stopped first, 4 this machine "
@@ -50,7 +47,7 @@ import picocli.CommandLine.Parameters;
       "Example: echo hf1.… | join"
     },
     mixinStandardHelpOptions = true)
-final class JoinCommand extends ConfiguredCommand {
+final class JoinCommand extends SetupCommand {
   /// The settings that are carried over from this machine's previous config file, unless the
   /// cluster's config file defines them too.
   private static final List<String> KEPT_KEYS =
@@ -68,13 +65,16 @@ final class JoinCommand extends ConfiguredCommand {
     ServerConfig before = options.loadForClient();
     Path file = RootSafe.resolve(options.file());
     boolean isMember = enrollment.isClusterOf(before);
+    Path moved = before.directory(enrollment.id());
+    // A server without data finds the others only through its config file, so outdated lines there
+    // must be replaced.
     if (isMember
         && !enrollment.isMoved()
-        && before.servers().stream().anyMatch(one -> one.id().equals(enrollment.id()))) {
+        && before.servers().stream().anyMatch(one -> one.id().equals(enrollment.id()))
+        && (DirectorySummary.hasData(moved) || enrollment.listsOnly(before.servers()))) {
       printLine("server %s is already a member".formatted(enrollment.id()));
       return start(enrollment.id(), file, before);
     }
-    Path moved = before.dataDir().resolve("server-" + enrollment.id());
     if (enrollment.isMoved() && !DirectorySummary.hasData(moved)) {
       printLine(
           "first move the data directory of server %s to %s".formatted(enrollment.id(), moved));
@@ -88,18 +88,20 @@ final class JoinCommand extends ConfiguredCommand {
             : LeftoverDirectories.directories(before.dataDir()).stream()
                 .filter(directory -> !(enrollment.isMoved() && directory.equals(moved)))
                 .toList();
-    for (Path directory : unused) {
-      Optional<String> reasonToKeep = reasonToKeep(directory);
-      if (reasonToKeep.isPresent()) {
-        printLine(reasonToKeep.get());
-        return ExitStatus.REJECTED;
-      }
+    if (isAnyInUse(unused, "nothing was changed")) {
+      return ExitStatus.REJECTED;
     }
     if (!isMember) {
       BackgroundProcess.stop(before, before.servers(), this::printLine);
     }
     for (Path directory : unused) {
       DirectorySeeder.checkStopped(directory);
+    }
+    // A user may have signed up before the server stopped.
+    String restart =
+        Systemd.startCommand(before, before.servers().stream().map(Member::id).toList());
+    if (isAnyInUse(unused, "the server was only stopped, and " + restart + " starts it again")) {
+      return ExitStatus.REJECTED;
     }
     boolean isSecretInPlace = write(enrollment, file);
     if (enrollment.isMoved()) {
@@ -114,87 +116,21 @@ final class JoinCommand extends ConfiguredCommand {
     return isSecretInPlace ? start(enrollment.id(), file, before) : ExitStatus.REJECTED;
   }
 
-  private int start(ServerId id, Path file, ServerConfig before)
-      throws ConfigException, IOException, InterruptedException {
-    ServerConfig config = options.load();
-    Optional<String> serviceUser = serviceUser(file, config, before);
-    Path existing = Disks.nearestExisting(config.dataDir());
-    // Do not create the data directory as root, but ask the operator to create it. Its path comes
-    // from the config file, which the service user can edit. That user could otherwise gain
-    // ownership of a directory from which root runs programs.
-    if (serviceUser.isPresent() && !FileOwner.ownerForRoot(existing).equals(serviceUser)) {
-      printLine(
-          "the data directory must belong to %s: run `sudo install -d -m 700 -o %1$s %s`, then run this command again"
-              .formatted(serviceUser.get(), config.dataDir()));
-      return ExitStatus.REJECTED;
-    }
-    Map<String, Path> missing = new TreeMap<>(config.otherFiles());
-    missing.values().removeIf(Files::exists);
-    if (!missing.isEmpty()) {
-      printLine(
-          "server %s was not started. Copy these files from another machine, make them readable by the server, and run this command again:"
-              .formatted(id));
-      missing.forEach((key, path) -> printLine("  %s (%s)".formatted(path, key)));
-      return ExitStatus.REJECTED;
-    }
-    if (!config.isLocal(config.server(id))) {
-      printLine("start it: " + Systemd.startCommand(config, List.of(id)));
-      printLine(config.natAdvice(id.toString()) + " first");
-      return 0;
-    }
-    if (Systemd.manages(config.file())) {
-      Systemd.start(config, id);
-      printLine("server %s is running; see `status`".formatted(id));
-      return 0;
-    }
-    String[] arguments = withOptions("up", id.toString());
-    return serviceUser.isPresent()
-        ? runAs(serviceUser.get(), arguments)
-        : HoldfastCommand.commandLine(arguments).execute(arguments);
-  }
-
-  /// Runs a command of this program as another user, and returns its exit status.
-  private int runAs(String user, String[] arguments) throws InterruptedException {
-    List<String> command = new ArrayList<>(List.of("runuser", "-u", user, "--"));
-    command.addAll(JavaCommand.with(List.of(arguments)));
-    try {
-      return new ProcessBuilder(command).inheritIO().start().waitFor();
-    } catch (IOException e) {
-      printLine(
-          "start the server as the user %s: `%s`".formatted(user, String.join(" ", arguments)));
-      return 0;
-    }
-  }
-
-  /// Returns the service user: the user who runs the servers on this machine. Returns empty unless
-  /// root runs this command on behalf of another user.
+  /// Returns the shell command that configures another machine and starts `server` there. It
+  /// assumes that Holdfast is installed there in the same way as on this machine. The secret is
+  /// piped in from the shell's built-in `echo` and not passed as an argument, because other users
+  /// can see the arguments of a process.
   ///
-  /// If there is a [#configOwner], that is the service user. The owner of the data directory is
-  /// ignored in that case, because the config owner can point `data.dir` at any user's directory,
-  /// including root's. Otherwise the service user is the owner of the new data directory or, if
-  /// that does not exist, of the previous one.
-  private static Optional<String> serviceUser(Path file, ServerConfig config, ServerConfig before)
-      throws IOException {
-    Optional<String> configOwner = configOwner(file);
-    if (configOwner.isPresent()) {
-      return configOwner;
-    }
-    for (Path directory : List.of(config.dataDir(), before.dataDir())) {
-      if (Files.isDirectory(directory)) {
-        return FileOwner.ownerForRoot(directory);
-      }
-    }
-    return Optional.empty();
-  }
-
-  /// Returns the non-root user who owns the config file's directory. If root owns the directory,
-  /// returns the non-root user who owns the file itself. Returns empty if root owns both, or if
-  /// this command does not run as root.
-  private static Optional<String> configOwner(Path file) throws IOException {
-    Optional<String> owner = FileOwner.ownerForRoot(file.getParent());
-    return owner.isPresent() || !RootSafe.isRoot()
-        ? owner
-        : Optional.of(Files.getOwner(file).getName()).filter(user -> !user.equals("root"));
+  /// @param file the content of the config file
+  /// @param isMoved see `Enrollment`
+  static String line(
+      CommandSpec spec, ServerConfig config, Member server, String file, boolean isMoved)
+      throws ConfigException {
+    Enrollment enrollment =
+        Enrollment.of(server.id(), isMoved, LocalSecret.forCommand(config), file);
+    return "echo %s | %s%s join"
+        .formatted(
+            enrollment.line(), Systemd.manages(config.file()) ? "sudo " : "", spec.root().name());
   }
 
   private String read() throws IOException, ConfigException {
@@ -210,20 +146,26 @@ final class JoinCommand extends ConfiguredCommand {
     return line;
   }
 
-  /// Returns why `directory` must not be replaced: it contains accounts, or might.
-  private static Optional<String> reasonToKeep(Path directory) {
-    String kept =
-        "nothing was changed: %s contains %s. If it is not needed, move it away and run this command"
-            + " again; otherwise set another data.dir in the config file";
-    try {
-      return DirectorySummary.inspect(directory)
-          .filter(summary -> summary.accounts() > 0)
-          .map(summary ->
-              kept.formatted(
-                  directory, "a cluster with %,d accounts".formatted(summary.accounts())));
-    } catch (StoreException e) {
-      return Optional.of(kept.formatted(directory, "a database that cannot be read"));
+  /// Returns true, and prints why, if one of `directories` contains accounts, or might.
+  private boolean isAnyInUse(List<Path> directories, String outcome) {
+    for (Path directory : directories) {
+      Optional<String> content;
+      try {
+        content =
+            DirectorySummary.inspect(directory)
+                .filter(summary -> summary.accounts() > 0)
+                .map(summary -> "a cluster with %,d accounts".formatted(summary.accounts()));
+      } catch (StoreException e) {
+        content = Optional.of("a database that cannot be read");
+      }
+      if (content.isPresent()) {
+        printLine(
+            "%s: %s contains %s. If it is not needed, stop its server, move it away and run this command again; otherwise set another data.dir in the config file"
+                .formatted(outcome, directory, content.get()));
+        return true;
+      }
     }
+    return false;
   }
 
   /// Writes the cluster's config file and secret. The secret ends up at the path given in the new

@@ -5,13 +5,13 @@ import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
 import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
-import holdfast.config.Enrollment;
 import holdfast.config.LocalSecret;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
+import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -26,11 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,7 +38,7 @@ final class MemberCommands {
 
   /// Returns the DNS names under which browsers reach `server`: first the name that all servers
   /// share, and then the server's own name.
-  private static List<String> dnsNames(ServerConfig config, ServerId server) {
+  static List<String> dnsNames(ServerConfig config, ServerId server) {
     return Stream.of(config.web().url(), config.web().urlOf(server))
         .flatMap(Optional::stream)
         .map(url -> url.replaceAll("^\\w+://|:\\d+$", ""))
@@ -59,7 +55,7 @@ final class MemberCommands {
     String advice =
         switch (change) {
           case ADD ->
-              "add the address of server %s to %s before you start it".formatted(server, names);
+              "the address of server %s must be in %s before you start it".formatted(server, names);
           case MOVE -> "change the address of server %s in %s".formatted(server, names);
           case REMOVE -> "remove the old address of server %s from %s".formatted(server, names);
         };
@@ -73,15 +69,17 @@ final class MemberCommands {
     REMOVE
   }
 
-  /// Base class of commands that assign an address to a server. They write the address to this
+  /// Base class of commands that assign an address to a server. They write the members to this
   /// machine's config file, and print the `join` command for the server's machine.
   abstract static class AddressChange extends ConfiguredCommand {
+    /// How long to wait until a server's status shows a change that has been committed.
+    private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(20);
 
     /// Prints how to start `added`.
     ///
     /// @param replaced the server that `added` replaces, if any
     void print(ServerConfig config, Member added, Optional<ServerId> replaced)
-        throws ConfigException, IOException {
+        throws ConfigException, IOException, InterruptedException {
       PrintWriter out = spec.commandLine().getOut();
       out.printf(
           "server %s is a member of the cluster, and becomes a voter once it has caught up.%n",
@@ -93,7 +91,7 @@ final class MemberCommands {
         printFilesToCopy(config);
         out.println(
             "Run this command on its machine. It contains the cluster secret, so keep it private.");
-        out.println("  " + line(config, added, file, false));
+        out.println("  " + JoinCommand.line(spec, config, added, file, false));
       } else {
         out.printf("Start it:%n  %s%n", PrintedCommand.of(spec, "up " + added.id()));
       }
@@ -109,66 +107,39 @@ final class MemberCommands {
                   "Copy %s (%s) to its machine, readable by the server.".formatted(path, key)));
     }
 
-    /// Returns the shell command that configures another machine and starts the server there. It
-    /// assumes that Holdfast is installed there in the same way as on this machine. The secret is
-    /// piped in from the shell's built-in `echo` and not passed as an argument, because other users
-    /// can see the arguments of a process.
-    ///
-    /// @param file the content of the config file
-    /// @param isMoved see `Enrollment`
-    String line(ServerConfig config, Member server, String file, boolean isMoved)
-        throws ConfigException {
-      Enrollment enrollment =
-          Enrollment.of(server.id(), isMoved, LocalSecret.forCommand(config), file);
-      return "echo %s | %s%s join"
-          .formatted(
-              enrollment.line(), Systemd.manages(config.file()) ? "sudo " : "", spec.root().name());
-    }
-
-    /// Writes the address of `added` to this machine's config file, and returns the new content.
-    /// Prints the change, or asks the operator to make it by hand if the file cannot be written.
-    ///
-    /// Entries with the same address are removed. They belong to former members, because the
-    /// cluster rejects an address that a current member uses.
+    /// Writes the cluster's members to this machine's config file, and returns the new content. The
+    /// file itself may be outdated, because a change that is made on another machine does not
+    /// update it.
     String write(ServerConfig config, Member added, Optional<ServerId> replaced)
-        throws IOException {
-      String own = "server." + added.id();
-      Set<String> old =
-          config.servers().stream()
-              .filter(one -> replaced.equals(Optional.of(one.id())) || one.collidesWith(added))
-              .map(one -> "server." + one.id())
-              .filter(key -> !key.equals(own))
-              .collect(Collectors.toCollection(TreeSet::new));
-      String text =
-          ServersFile.with(
-              ServersFile.read(config.file()),
-              key -> key.equals(own) || old.contains(key),
-              Map.of(own, MemberReader.text(added)));
-      String change =
-          "%s=%s%s"
-              .formatted(
-                  own,
-                  MemberReader.text(added),
-                  old.isEmpty() ? "" : " in place of " + String.join(", ", old));
+        throws IOException, InterruptedException {
+      List<Member> known =
+          Poll.until(
+                  VIEW_TIMEOUT,
+                  () ->
+                      ClusterStatus.queryCluster(config)
+                          .view()
+                          .map(ClusterStatus.Response::members)
+                          .filter(members -> members.stream().anyMatch(added::sameAddress)))
+              .orElseThrow(() ->
+                  new IOException(
+                      "the change was made, but no server reports it; see `status`, then run this command again"));
+      List<Member> members = new ArrayList<>(known);
+      members.removeIf(one ->
+          one.id().equals(added.id())
+              || replaced.equals(Optional.of(one.id()))
+              || one.collidesWith(added));
+      members.add(added);
+      String text = ServersFile.withServers(ServersFile.read(config.file()), members);
       try {
         ServersFile.write(config.file(), text);
-        spec.commandLine()
-            .getOut()
-            .printf("%s now has %s: copy it to all machines.%n", config.file(), change);
+        printLine(
+            "%s now lists the cluster's %d servers.".formatted(config.file(), members.size()));
       } catch (IOException e) {
-        printNotWritten(config, change, FileOwner.describe(e));
+        printError(config.file() + " was not updated: " + FileOwner.describe(e));
       } catch (ConfigException e) {
-        printNotWritten(config, change, e.getMessage());
+        printError(config.file() + " was not updated: " + e.getMessage());
       }
       return text;
-    }
-
-    private void printNotWritten(ServerConfig config, String change, String why) {
-      spec.commandLine()
-          .getErr()
-          .printf(
-              "holdfast: %s was not changed: %s. Edit the config file by hand on all machines, and write %s%n",
-              config.file(), why, change);
     }
   }
 
@@ -181,7 +152,7 @@ final class MemberCommands {
         "The new server does not vote until it is running and has caught up, so the cluster is not "
             + "affected in the meantime. Run this on any machine of the cluster; no other file needs editing.",
         "Exit status: 0 added, 4 rejected, 1 result unknown or no server answers.",
-        "Example: add 4 10.0.0.4:8091:8081"
+        "Examples: add 4 10.0.0.4        add 4 10.0.0.4:8094:8084"
       },
       mixinStandardHelpOptions = true)
   static final class Add extends AddressChange {
@@ -194,8 +165,8 @@ final class MemberCommands {
 
     @Parameters(
         index = "1",
-        paramLabel = "HOST:CLIENT_PORT:PEER_PORT",
-        description = "Address of the new server.")
+        paramLabel = "HOST[:CLIENT_PORT:PEER_PORT]",
+        description = "Address of the new server (default: the first server's ports).")
     private String address = "";
 
     @Override
@@ -234,7 +205,8 @@ final class MemberCommands {
     private static String loopbackAdvice(ServerConfig config, List<Member> onLoopback) {
       List<String> lines = new ArrayList<>();
       lines.add(
-          "not done: the existing servers are reachable only from this machine. Replace HOST with this"
+          "not done: the existing servers are reachable only from this machine. To put a single server"
+              + " on the network under a public name, use `init`. Otherwise replace HOST with this"
               + " machine's network address, and write these lines to "
               + config.file()
               + ":");
@@ -244,7 +216,11 @@ final class MemberCommands {
       if (config.secret().isEmpty()) {
         lines.add("Copy the secret next to that file:");
         lines.add(
-            "  cp -p %s %s".formatted(LocalSecret.file(config.dataDir()), config.secretFile()));
+            "  %scp -p %s %s"
+                .formatted(
+                    Systemd.manages(config.file()) ? "sudo " : "",
+                    LocalSecret.file(config.dataDir()),
+                    config.secretFile()));
       }
       lines.add("Stop and start the servers, then run this command again.");
       return String.join("\n", lines);
@@ -281,8 +257,8 @@ final class MemberCommands {
 
     @Parameters(
         index = "1",
-        paramLabel = "HOST:CLIENT_PORT:PEER_PORT",
-        description = "Address of the new server.")
+        paramLabel = "HOST[:CLIENT_PORT:PEER_PORT]",
+        description = "Address of the new server (default: the first server's ports).")
     private String address = "";
 
     @Option(
@@ -322,7 +298,7 @@ final class MemberCommands {
 
     @Parameters(
         index = "1",
-        paramLabel = "HOST:CLIENT_PORT:PEER_PORT",
+        paramLabel = "HOST[:CLIENT_PORT:PEER_PORT]",
         description = "The new address.")
     private String address = "";
 
@@ -341,7 +317,7 @@ final class MemberCommands {
         printLine(
             "Move its data directory to %s on that machine, and delete the old copy. Then run this command there. It contains the cluster secret, so keep it private."
                 .formatted(directoryElsewhere(config)));
-        printLine("  " + line(config, there, file, true));
+        printLine("  " + JoinCommand.line(spec, config, there, file, true));
       } else {
         printLine("Start it there with its data directory, and delete the old copy:");
         printLine("  " + PrintedCommand.of(spec, "up " + subject));

@@ -166,7 +166,7 @@ final class OpenCommand extends ConfiguredCommand {
 
   /// Returns why the web port is not ready, or empty if it is ready. The probe uses plain HTTP and
   /// this machine's own address, because the certificate and the public host name may not work yet.
-  private static Optional<String> probeWebPort(ServerConfig config, Member own) {
+  static Optional<String> probeWebPort(ServerConfig config, Member own) {
     HttpAddress page = config.web().address().orElseThrow();
     String host = MemberReader.isWildcard(page.host()) ? "127.0.0.1" : page.host();
     String asked =

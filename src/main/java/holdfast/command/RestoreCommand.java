@@ -1,7 +1,10 @@
 package holdfast.command;
 
 import holdfast.chat.model.StoredFile;
+import holdfast.config.ConfigException;
+import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
+import holdfast.config.ServersFile;
 import holdfast.operate.BackgroundProcess;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.NewCluster;
@@ -9,7 +12,9 @@ import holdfast.operate.OperatorLock;
 import holdfast.operate.Recovery;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
 import holdfast.replication.log.Timeline;
+import holdfast.server.LeftoverDirectories;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.log.LogFiles;
@@ -28,11 +33,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -46,7 +53,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "First stop the servers on all other machines. The servers on this machine are stopped, and receive the "
-          + "restored data. Start the others with empty data directories; they copy the data from here.",
+          + "restored data. The command prints a join command for each other machine, whose server copies the data from here.",
+      "On a new machine, run init afterwards, and add the other servers as when going live.",
       "The command shows what would be lost before it changes anything. Existing data is renamed, never deleted. The new "
           + "cluster has a new ID: servers of the old cluster cannot join it, and users must sign in again.",
       "If FILE is a corrupt database, the readable rows are salvaged, and the missing ones are listed before you confirm.",
@@ -74,6 +82,20 @@ final class RestoreCommand extends ConfiguredCommand {
       description =
           "Directory with the backup's attached files (default: FILE.files, or `files` next to FILE).")
   private Optional<Path> filesDirectory = Optional.empty();
+
+  /// Where the members of the new cluster come from.
+  enum Members {
+    DATA,
+    FILE,
+    LOCAL
+  }
+
+  @Option(
+      names = "--members",
+      paramLabel = "data|file|local",
+      description =
+          "The new cluster's servers: those known to this machine's old data, if there is any (the default), those in the config file, or only those on this machine.")
+  private Members members = Members.DATA;
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
@@ -140,14 +162,64 @@ final class RestoreCommand extends ConfiguredCommand {
           "the newest entries have timestamps in the future: they are set to the current time");
     }
     List<Member> here = LocalAddresses.localServers(config, List.of());
+    List<Member> servers = printServers(config);
     if ((printLosses(config, here, backup) || isSalvaged)
         && !yes
         && !isConfirmed("replace this data")) {
       return ExitStatus.FAILED;
     }
     BackgroundProcess.stop(config, here, this::printLine);
-    report(config, NewCluster.onThisMachine(config).create(_ -> backup, Instant.now()));
+    ServerConfig restored = configure(config, servers);
+    report(restored, NewCluster.onThisMachine(restored).create(_ -> backup, Instant.now()));
     return 0;
+  }
+
+  /// Prints and returns the servers of the new cluster. The config file may be outdated, so old
+  /// data takes precedence. Data that knows no server at this machine's configured addresses is
+  /// ignored, because it was copied from elsewhere.
+  private List<Member> printServers(ServerConfig config) throws ConfigException {
+    List<Member> here = LocalAddresses.localServers(config, List.of());
+    Optional<List<Member>> known =
+        Stream.concat(here.stream().map(own -> config.directory(own.id())), sources.stream())
+            .filter(directory -> members == Members.DATA && Files.isDirectory(directory))
+            .flatMap(directory -> LeftoverDirectories.latestMembership(directory).stream())
+            .max(Comparator.comparingLong(Membership::index))
+            .map(Membership::members)
+            .filter(all ->
+                here.stream()
+                    .anyMatch(own ->
+                        all.stream()
+                            .anyMatch(one -> one.id().equals(own.id()) && one.sameAddress(own))));
+    List<Member> servers = members == Members.LOCAL ? here : known.orElse(config.servers());
+    printLine(
+        "servers of the new cluster, from %s (--members changes that):"
+            .formatted(known.isPresent() ? "the old data" : config.file()));
+    lines(servers).forEach(line -> printLine("  " + line));
+    return servers;
+  }
+
+  private static List<String> lines(List<Member> servers) {
+    return servers.stream()
+        .sorted(Comparator.comparing(Member::id))
+        .map(one -> "server." + one.id() + "=" + MemberReader.text(one))
+        .toList();
+  }
+
+  /// Makes the config file list `servers`, because a restored server reads its members from there.
+  private ServerConfig configure(ServerConfig config, List<Member> servers)
+      throws IOException, ConfigException {
+    if (lines(servers).equals(lines(config.servers()))) {
+      return config;
+    }
+    ServersFile.write(
+        config.file(), ServersFile.withServers(ServersFile.read(config.file()), servers));
+    printLine(config.file() + " now lists these servers");
+    ServerConfig changed = options.load();
+    if (!lines(servers).equals(lines(changed.servers()))) {
+      throw new ConfigException(
+          "nothing was restored: the environment or --set defines other servers; correct that, or use --members file");
+    }
+    return changed;
   }
 
   static String summary(StateFile backup) {
@@ -195,7 +267,8 @@ final class RestoreCommand extends ConfiguredCommand {
   }
 
   private int fromDirectories(ServerConfig config) throws Exception {
-    NewCluster cluster = NewCluster.onThisMachine(config);
+    // Fails early if a server is running, and completes an interrupted restore.
+    var _ = NewCluster.onThisMachine(config);
     Recovery recovery = Recovery.analyze(sources);
     recovery.survivors().forEach(survivor -> printLine(describe(recovery, survivor)));
     if (recovery.isQuorum()) {
@@ -204,10 +277,14 @@ final class RestoreCommand extends ConfiguredCommand {
       return ExitStatus.FAILED;
     }
     printPossibleLosses(recovery, config.survivorTakeover().isPresent());
+    List<Member> servers = printServers(config);
     if (!yes && !isConfirmed("create a new cluster")) {
       return ExitStatus.FAILED;
     }
-    report(config, recovery.createCluster(config, cluster, Instant.now()));
+    ServerConfig restored = configure(config, servers);
+    report(
+        restored,
+        recovery.createCluster(restored, NewCluster.onThisMachine(restored), Instant.now()));
     return 0;
   }
 
@@ -248,7 +325,8 @@ final class RestoreCommand extends ConfiguredCommand {
   }
 
   /// Prints where the old data is, and how to start the new cluster.
-  private void report(ServerConfig config, NewCluster.Created created) throws IOException {
+  private void report(ServerConfig config, NewCluster.Created created)
+      throws IOException, ConfigException {
     created.renamed().forEach(renamed -> printLine("renamed: " + renamed));
     restoreFiles(config, created);
     Set<Path> left = new LinkedHashSet<>(created.renamed());
@@ -269,8 +347,14 @@ final class RestoreCommand extends ConfiguredCommand {
                 Systemd.startCommand(config, created.seeded().stream().map(Member::id).toList())));
     if (!created.elsewhere().isEmpty()) {
       printLine(
-          "Then start %s on the other machines with empty data directories, to copy the database from here. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
+          "Then start %s with empty data directories: on each machine, rename its directory server-N, and run its command below. The commands contain the cluster secret, so keep them private. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
               .formatted(serverList(created.elsewhere())));
+    }
+    for (Member other : created.elsewhere()) {
+      String file = ServersFile.withServers(ServersFile.read(config.file()), config.servers());
+      printLine(
+          "On %s:%n  %s"
+              .formatted(other.host(), JoinCommand.line(spec, config, other, file, false)));
     }
   }
 

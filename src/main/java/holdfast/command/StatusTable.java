@@ -6,7 +6,6 @@ import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.chat.model.Registration;
 import holdfast.client.HostPort;
-import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.UnreachableServers;
@@ -91,9 +90,6 @@ final class StatusTable {
     signUpNote(config, view.get().status()).ifPresent(lines::add);
     BackupSummary.lines(config, view.get().status(), Instant.now()).forEach(lines::add);
     warnings(view.get().status()).forEach(warning -> lines.add("warning: " + warning));
-    if (status.primary().isPresent()) {
-      outdated(config, view.get().members()).ifPresent(lines::add);
-    }
     versions(view.get().status()).ifPresent(lines::add);
     return lines;
   }
@@ -114,29 +110,6 @@ final class StatusTable {
       text.append(word);
     }
     return text.toString();
-  }
-
-  /// Returns a warning if the config file differs from the cluster's membership. The two can differ
-  /// because a server that has data uses the membership in its log, and never updates the config
-  /// file.
-  static Optional<String> outdated(ServerConfig config, List<Member> members) {
-    List<String> wrong = new ArrayList<>();
-    for (Member member : members) {
-      if (config.servers().stream()
-          .noneMatch(line -> line.id().equals(member.id()) && line.sameAddress(member))) {
-        wrong.add("server." + member.id() + "=" + MemberReader.text(member));
-      }
-    }
-    for (Member line : config.servers()) {
-      if (members.stream().noneMatch(member -> member.id().equals(line.id()))) {
-        wrong.add("no server.%s line (not a member)".formatted(line.id()));
-      }
-    }
-    return wrong.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "warning: %s is out of date: it should have %s. Correct it on all machines"
-                .formatted(config.file(), String.join(", ", wrong)));
   }
 
   /// Returns a line with the web client's URL. If the servers share one URL, the line shows it.
@@ -161,7 +134,7 @@ final class StatusTable {
         .filter(mode -> mode == Registration.OPEN || mode == Registration.GUESTS)
         .filter(_ -> config.web().url().isPresent())
         .map(mode ->
-            "note: %s, and read the public rooms; `registration invite` restricts that"
+            "note: %s, and read the public rooms; `registration team` restricts that"
                 .formatted(mode.description()));
   }
 

@@ -1,5 +1,6 @@
 package holdfast.config;
 
+import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.util.TextFile;
 import java.io.ByteArrayInputStream;
@@ -10,6 +11,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -36,6 +38,11 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
     } catch (ConfigException e) {
       return false;
     }
+  }
+
+  /// Returns true if the config file lists exactly these servers.
+  public boolean listsOnly(List<Member> servers) {
+    return file.equals(ServersFile.withServers(file, servers));
   }
 
   /// Encodes this enrollment as one line. Anyone who has the line can join the cluster and read all

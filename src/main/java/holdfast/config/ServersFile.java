@@ -1,5 +1,6 @@
 package holdfast.config;
 
+import holdfast.replication.log.Member;
 import holdfast.util.RootSafe;
 import holdfast.util.TextFile;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// Edits a config file, preserving comments and other settings. The file is maintained by the
 /// operator, so it must never change unnoticed. Use this class only in interactive commands that
@@ -63,6 +65,15 @@ public final class ServersFile {
     int place = at < 0 ? afterServers : at;
     lines.addAll(place < 0 ? lines.size() : place, added);
     return String.join("\n", lines) + "\n";
+  }
+
+  /// Returns a copy of the config text `before` that lists exactly these servers.
+  public static String withServers(String before, List<Member> servers) {
+    return with(
+        before,
+        ConfigReader.SERVER_KEY.asMatchPredicate(),
+        servers.stream()
+            .collect(Collectors.toMap(one -> "server." + one.id(), MemberReader::text)));
   }
 
   /// Returns `text` with default settings appended. For each key in `keys` that is missing from

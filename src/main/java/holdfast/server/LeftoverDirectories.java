@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -77,7 +78,7 @@ public final class LeftoverDirectories {
         && named.stream().noneMatch(LeftoverDirectories::isUsed)) {
       throw new StartException(
           StartException.REJECTED,
-          "server %s will not start an empty cluster, because %s contains the data of a server that is not listed in %s. If that config file was overwritten, copy it from another machine of the cluster. To start an empty cluster anyway, move that data away"
+          "server %s will not start an empty cluster, because %s contains the data of a server that is not listed in %s. If that config file was overwritten, copy it from another machine of the cluster, and add the line of that server if it is missing. To start an empty cluster anyway, move that data away"
               .formatted(
                   self,
                   ignored.stream().map(Path::toString).collect(Collectors.joining(", ")),
@@ -152,6 +153,13 @@ public final class LeftoverDirectories {
       free = directory.resolveSibling(name + "-" + number);
     }
     return free;
+  }
+
+  /// Returns the latest membership in the log of `directory`. Returns empty for a leftover, and if
+  /// the log cannot be read.
+  public static Optional<Membership> latestMembership(Path directory) {
+    List<Membership> all = memberships(directory);
+    return all.isEmpty() || !isUsed(directory) ? Optional.empty() : Optional.of(all.getLast());
   }
 
   /// Returns true if `directory` must not be treated as a leftover: it has accounts, its cluster

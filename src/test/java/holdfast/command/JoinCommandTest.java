@@ -11,6 +11,7 @@ import holdfast.config.ServerConfig;
 import holdfast.protocol.TestServers;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Facts;
+import holdfast.util.Processes;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -89,6 +90,19 @@ final class JoinCommandTest {
         printed.toString().contains("server 4 is already a member\nstart it: `holdfast up"),
         printed::toString);
     assertEquals(before, Files.readString(file()));
+  }
+
+  /// `restore` prints such a line.
+  @Test
+  void aMemberWithoutDataGetsTheCurrentServers() throws Exception {
+    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\n");
+    assertEquals(0, join(GIVEN.line()), printed::toString);
+    String current = GIVEN.file().replace("server.1=10.0.0.1", "server.2=10.0.0.2");
+    assertEquals(
+        0,
+        join(new Enrollment(GIVEN.id(), false, GIVEN.secret(), current).line()),
+        printed::toString);
+    assertEquals(current, Files.readString(file()));
   }
 
   @Test
@@ -236,6 +250,33 @@ final class JoinCommandTest {
     assertEquals(2, join(line.substring(0, line.length() - 9)));
     assertEquals(2, join(""));
     assertEquals(2, join("hello"));
+    assertEquals(before, Files.readString(file()));
+  }
+
+  /// A shell stands in for the server, and gets its first account while it is being stopped.
+  @Test
+  void anAccountThatIsCreatedBeforeTheServerHasStoppedIsKept() throws Exception {
+    Path data = directory.resolve("data/server-1");
+    try (TestServers servers = TestServers.start(directory, 1)) {
+      servers.newUser("late");
+    }
+    String before = Files.readString(file());
+    Path late = Files.move(data, directory.resolve("late"));
+    Files.createDirectory(data);
+    String script = "trap 'mv late/* data/server-1; exit' TERM; echo; while sleep 0.1; do :; done";
+    Process server =
+        Processes.start(
+            new ProcessBuilder("sh", "-c", script, "holdfast", "server", "1")
+                .directory(late.getParent().toFile()));
+    try {
+      assertEquals('\n', server.getInputStream().read());
+      Files.writeString(data.resolve("pid"), server.pid() + "\n");
+      assertEquals(4, join(GIVEN.line()), printed::toString);
+    } finally {
+      server.destroyForcibly();
+    }
+    Facts.assertMentions(printed.toString(), "server 1 stopped", "holdfast up", "1 accounts");
+    assertTrue(Files.exists(data.resolve("holdfast.db")));
     assertEquals(before, Files.readString(file()));
   }
 

@@ -60,6 +60,21 @@ final class MembersCommandTest {
   }
 
   @Test
+  void addTakesTheMembersFromTheClusterAndNotFromAnOutdatedFile() throws Exception {
+    try (TestServers servers = TestServers.start(directory, 3)) {
+      servers.primary();
+      Path file = directory.resolve("servers.properties");
+      String current = Files.readString(file);
+      Files.writeString(file, current.replaceAll("server\\.3=.*", "server.9=127.0.0.9:1:2"));
+      assertEquals(0, run("add", "4", "127.0.0.4"), printed::toString);
+      String lines = Files.readString(file);
+      assertTrue(lines.lines().toList().containsAll(current.lines().toList()), lines);
+      assertMentions(lines, "server.4=127.0.0.4:" + servers.port(1) + ":");
+      assertFalse(lines.contains("server.9"), lines);
+    }
+  }
+
+  @Test
   void statusReportsSecretMismatch() throws Exception {
     try (TestServers servers =
         TestServers.start(directory, 1, "cluster.secret=the secret of the servers")) {
@@ -108,6 +123,10 @@ final class MembersCommandTest {
       assertEquals(0, run("user", "claim", "anna"), printed::toString);
       assertTrue(printed.toString().startsWith("https://chat.example.org/#/claim/anna/"));
 
+      assertEquals(0, run("user", "invite"), printed::toString);
+      List<String> lines = printed.toString().lines().toList();
+      assertEquals("https://chat.example.org/#/join/" + lines.get(0), lines.get(1));
+
       assertEquals(0, run("status"), printed::toString);
       assertMentions(printed.toString(), "https://chat.example.org", "note: everybody can sign up");
       assertEquals(0, run("registration", "invite"), printed::toString);
@@ -122,7 +141,7 @@ final class MembersCommandTest {
       assertEquals(0, run("registration", "closed"), printed::toString);
       // HELLO reports the mode from the server's view, which is published after the response.
       await().until(() -> run("user", "invite") == 0 && printed.toString().contains("closed"));
-      assertMentions(printed.toString(), "holdfast registration invite");
+      assertMentions(printed.toString(), "holdfast registration team");
 
       assertEquals(0, run("registration", "invite"), printed::toString);
       await().until(() -> run("user", "invite") == 0 && !printed.toString().contains("closed"));

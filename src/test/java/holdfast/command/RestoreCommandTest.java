@@ -182,6 +182,31 @@ final class RestoreCommandTest {
   }
 
   @Test
+  void membersComeFromTheOldDataAndAreShownBeforeTheConfirmation() throws Exception {
+    String backup = directory.resolve("monday.backup").toString();
+    try (TestServers servers = TestServers.start(directory, 3)) {
+      servers.newUser("alice");
+      assertEquals(0, run(directory, "backup", backup), printed::toString);
+    }
+    Path file = directory.resolve("servers.properties");
+    String current = Files.readString(file);
+    String third =
+        current.lines().filter(line -> line.startsWith("server.3=")).findFirst().orElseThrow();
+    String outdated = current.replace(third, "server.9=127.0.0.9:1:2");
+    Files.writeString(file, outdated);
+
+    assertEquals(1, run(directory, "restore", backup, "--members=file"), printed::toString);
+    Facts.assertMentions(printed.toString(), "server.9=");
+    assertEquals(1, run(directory, "restore", backup), printed::toString);
+    Facts.assertMentions(printed.toString().split("Type yes", -1)[0], third);
+    assertEquals(outdated, Files.readString(file));
+    assertEquals(0, run(directory, "restore", backup, "--yes"), printed::toString);
+    assertEquals(
+        current.lines().sorted().toList(), Files.readString(file).lines().sorted().toList());
+    assertFalse(Files.exists(directory.resolve("data/server-9")));
+  }
+
+  @Test
   void restoreNeedsOneAttemptAndFirstWarnsAboutNewerMessages() throws Exception {
     Path machine = Files.createDirectories(directory.resolve("old"));
     String backup = directory.resolve("monday.backup").toString();

@@ -409,7 +409,7 @@ final class StatusCommandTest {
     assertEquals(0, status("--set", "web.address=0.0.0.0:8190"));
     String page = "https://" + LocalHost.networkAddress() + ":8190";
     assertTrue(out.toString().contains("\nchat in a browser: " + page + "\n"), out::toString);
-    assertMentions(unwrapped(), "out of date", "no server.2", "not a member");
+    assertFalse(unwrapped().contains("warning"), "an outdated config file needs no editing");
   }
 
   /// @param why the primary's explanation for server 2, whose process runs on this machine
