@@ -26,6 +26,8 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+          # "all" builds the last release, to upgrade from it.
+          fetch-depth: ${{ inputs.tier == 'all' && '0' || '1' }}
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -36,6 +38,8 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      # The checkout belongs to the runner's user, and the container runs as root.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run ${{ inputs.tier }}
       - if: failure()
         uses: actions/upload-artifact@v6

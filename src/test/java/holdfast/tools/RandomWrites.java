@@ -89,7 +89,8 @@ final class RandomWrites {
       DISABLE_ACCOUNT {'username':'$user'}
       ENABLE_ACCOUNT {'username':'$user'}
       END_ACCOUNT_SESSION {'username':'$user','session':$session}
-      CREATE_ACCOUNT {'username':'$new','password':'$password'}
+      CREATE_ACCOUNT {'username':'$new','password':'$password','bot':$rarely}
+      CREATE_ADMINISTRATOR {'username':'$new','password':'$password'}
       SET_REGISTRATION {'registration':'$registration'}
       ISSUE_INVITE_CODE {'invite_code':'$code','uses':$n}
       ISSUE_INVITE_CODE {'invite_code':'$code','room':'$room'}
@@ -109,6 +110,9 @@ final class RandomWrites {
       END_IMPORT {'item':$era1$n,'abandon':$rarely}
       ISSUE_CLAIM {'username':'imported$era$n','code':'$secret'}
       """;
+
+  /// The writes that the last release lacks, and that a mixed cluster therefore rejects.
+  private static final Set<String> NEW_TYPES = Set.of("CREATE_ADMINISTRATOR");
 
   /// The import requests that do not write to the log.
   private static final Set<String> IMPORT_READS =
@@ -139,16 +143,17 @@ final class RandomWrites {
       MixedVersions versions = MixedVersions.start(servers, oldJar);
       RandomWrites writes = new RandomWrites(servers, seed);
       versions.upgrade(2);
-      writes.stage("the last release is primary", 1);
-      writes.stage("this version is primary", 2);
+      writes.stage("the last release is primary", 1, NEW_TYPES);
+      writes.stage("this version is primary", 2, NEW_TYPES);
       versions.upgrade(1);
       versions.upgrade(3);
-      writes.stage("all servers are upgraded", 3);
+      writes.stage("all servers are upgraded", 3, Set.of());
       servers.passed();
     }
   }
 
-  private void stage(String description, int primary) throws Exception {
+  /// @param unavailable the types that need not succeed
+  private void stage(String description, int primary, Set<String> unavailable) throws Exception {
     MixedVersions.retry(
         "server " + primary + " is primary",
         () -> {
@@ -159,6 +164,7 @@ final class RandomWrites {
         });
     long term = servers.term(primary);
     Set<String> missing = writeTypes();
+    missing.removeAll(unavailable);
     List<String> lines = (BY_USERS + BY_OPERATORS).lines().toList();
     int sent = 0;
     int succeeded = 0;
