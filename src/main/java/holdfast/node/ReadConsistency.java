@@ -6,6 +6,7 @@ import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.node.pending.ReadIndexWaiters;
 import holdfast.session.ClientConnection;
+import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
 import holdfast.storage.RejectedReadException;
 import java.time.Duration;
@@ -36,6 +37,22 @@ public final class ReadConsistency {
   /// A read of the local database.
   public interface Query<T> {
     T run() throws RequestRejectedException, InterruptedException;
+  }
+
+  /// Runs `query` in one turn of the read queue; see `Reads.beginTurn`. Fails with NOT_LOGGED_IN if
+  /// the login ends meanwhile, so that the waiting requests of a disabled account cause no load.
+  ///
+  /// @param epoch the connection's epoch when the request began
+  public <T> T inTurn(ClientConnection connection, int epoch, Query<T> query)
+      throws RequestRejectedException, InterruptedException {
+    try (var _ = reads.beginTurn(connection.lifeCycle(), () -> connection.epoch() == epoch)) {
+      return query.run();
+    } catch (RejectedReadException e) {
+      if (connection.epoch() != epoch) {
+        throw RequestGate.notLoggedIn();
+      }
+      throw e;
+    }
   }
 
   /// Runs `query`. If it is rejected for a reason that replication lag could explain, catches up

@@ -327,13 +327,7 @@ public final class ReplicaExecutor {
   }
 
   private void onReadWaiting() {
-    // A read is waiting for the open SQL transaction to commit. If that read runs on the replica
-    // thread, commit immediately, because the thread cannot wait for itself.
-    if (Thread.currentThread().equals(thread)) {
-      loop.commitStore();
-    } else {
-      commitRequested = true;
-      tasks.wakeUp();
-    }
+    commitRequested = true;
+    tasks.wakeUp();
   }
 }

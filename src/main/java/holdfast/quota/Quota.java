@@ -6,7 +6,6 @@ import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -16,7 +15,7 @@ import java.util.function.Supplier;
 /// Thread-safe.
 ///
 /// Like Kafka's request quota (KIP-124), the quota is a rate of processing time. Work is charged
-/// after it is done, and the owner's next input or query waits until the debt is paid off. That
+/// after it is done, and the owner's next input or read waits until the debt is paid off. That
 /// limits the average. To limit how long *other* users wait, the owner can also have only a little
 /// work in each queue that all users share:
 ///
@@ -25,7 +24,7 @@ import java.util.function.Supplier;
 /// | the scheduler of virtual threads | [#beginWork] | `SLICE_NANOS` at a time |
 /// | requests | [#awaitInput] | `REQUESTS_MAX` in flight |
 /// | the log | [#beginWrite] | `OWN_WRITE_SLOTS`, and more from a small shared pool |
-/// | the read pool | [#beginQuery] | `QUERIES_MAX` |
+/// | database reads | `ReaderPool` | one at a time, in the order of [#unpaidNanos] |
 public final class Quota {
   /// Maximum number of requests in flight. It is twice the limit of one connection, so that a busy
   /// connection does not block the account's other devices.
@@ -47,9 +46,6 @@ public final class Quota {
 
   /// Interval at which a waiting write checks whether the shared pool has a slot.
   private static final long WRITE_RETRY_NANOS = MILLISECONDS.toNanos(20);
-
-  /// Maximum number of concurrent queries.
-  static final int QUERIES_MAX = 4;
 
   /// After an idle period, the processing time of this long may be used at once.
   private static final long BURST_NANOS = SECONDS.toNanos(4);
@@ -91,7 +87,6 @@ public final class Quota {
   private final Turnstile carriers = new Carriers();
   private final Requests requests = new Requests();
   private final Writes writes = new Writes();
-  private final Queries queries = new Queries();
 
   /// Ends something that was begun. Must be closed exactly once.
   public interface Scope extends AutoCloseable {
@@ -171,6 +166,20 @@ public final class Quota {
     return time.usage(System.nanoTime());
   }
 
+  /// Returns the time until all work so far is paid off, including that within the burst.
+  public long unpaidNanos() {
+    return time.unpaidNanos(System.nanoTime());
+  }
+
+  /// Returns how long new work must wait for the debt. If it must, reports the owner as throttled.
+  public long throttleNanos() {
+    long nanos = debtNanos();
+    if (nanos > 0) {
+      onThrottled();
+    }
+    return nanos;
+  }
+
   private long debtNanos() {
     return MILLISECONDS.toNanos(time.waitMs(System.nanoTime()));
   }
@@ -181,9 +190,7 @@ public final class Quota {
 
   /// Returns true if this object has the same state as a new one.
   boolean isIdle() {
-    return usage() == 0
-        && !carriers.hasWaiters()
-        && List.of(requests, writes, queries).stream().allMatch(Slots::isIdle);
+    return usage() == 0 && !carriers.hasWaiters() && requests.isIdle() && writes.isIdle();
   }
 
   // ---- virtual threads
@@ -225,29 +232,8 @@ public final class Quota {
       }
     }
 
-    /// Waits for `count` slots. Returns empty if the connection starts to close first.
-    Optional<Scope> acquire(LifeCycle connection, int count) {
-      return pass(connection, CLOSING, () -> take(count))
-          ? Optional.of(() -> take(-count))
-          : Optional.empty();
-    }
-
     synchronized boolean isIdle() {
       return taken == 0 && !hasWaiters();
-    }
-  }
-
-  /// Slots for which the owner must also pay off its debt.
-  private abstract class TimedSlots extends Slots {
-    @Override
-    boolean isPauseDue() {
-      return debtNanos() > 0;
-    }
-
-    @Override
-    boolean pause(LifeCycle connection, LifeCycle.State limit) {
-      onThrottled();
-      return connection.sleep(limit, debtNanos());
     }
   }
 
@@ -267,7 +253,17 @@ public final class Quota {
     return () -> requests.take(-1);
   }
 
-  private final class Requests extends TimedSlots {
+  private final class Requests extends Slots {
+    @Override
+    boolean isPauseDue() {
+      return debtNanos() > 0;
+    }
+
+    @Override
+    boolean pause(LifeCycle connection, LifeCycle.State limit) {
+      return connection.sleep(limit, throttleNanos());
+    }
+
     @Override
     long retryNanos() {
       if (taken < REQUESTS_MAX || owner.isEmpty()) {
@@ -290,12 +286,14 @@ public final class Quota {
   /// @param bytes the length of the command
   public Optional<Scope> beginWrite(LifeCycle connection, int bytes) {
     int count = 1 + bytes / WRITE_SLOT_BYTES + (int) (commandNanos / WRITE_SLOT_NANOS);
-    Optional<Scope> slots = writes.acquire(connection, count);
-    if (slots.isPresent() && writes.isStalled(count)) {
-      slots.get().close();
+    if (!writes.pass(connection, CLOSING, () -> writes.take(count))) {
       return Optional.empty();
     }
-    return slots;
+    if (writes.isStalled(count)) {
+      writes.take(-count);
+      return Optional.empty();
+    }
+    return Optional.of(() -> writes.take(-count));
   }
 
   private final class Writes extends Slots {
@@ -334,21 +332,6 @@ public final class Quota {
       if (change != 0 && owner.isPresent()) {
         quotas.writePool().onBorrowed(change);
       }
-    }
-  }
-
-  // ---- queries
-
-  /// Waits until a query may start. Close the scope when the query has ended. Returns empty if the
-  /// connection starts to close first.
-  public Optional<Scope> beginQuery(LifeCycle connection) {
-    return queries.acquire(connection, 1);
-  }
-
-  private final class Queries extends TimedSlots {
-    @Override
-    long retryNanos() {
-      return taken < QUERIES_MAX || owner.isEmpty() ? 0 : UNTIL_WOKEN;
     }
   }
 }

@@ -46,6 +46,11 @@ public final class TokenBucket {
     paidUntil = nowNanos + Math.min(paidUntil - nowNanos, burstNanos + waitNanosMax);
   }
 
+  /// Returns the time until the bucket is full again.
+  synchronized long unpaidNanos(long nowNanos) {
+    return Math.max(0, paidUntil - nowNanos);
+  }
+
   /// Returns how much of the burst capacity is in use, from 0 to 1.
   synchronized double usage(long nowNanos) {
     return Math.clamp((double) (paidUntil - nowNanos) / burstNanos, 0, 1);

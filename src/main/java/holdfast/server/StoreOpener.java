@@ -29,9 +29,6 @@ final class StoreOpener {
   /// limit, the in-memory index takes about 30 MB if each message is in a different conversation.
   private static final int INDEX_TAIL_MAX = 524_288;
 
-  /// Maximum number of reads queued for the read pool. Further reads fail with BUSY.
-  private static final int READS_WAITING_MAX = 1_024;
-
   /// The retained log (`log.keep` bytes) is split into at least this many files.
   private static final int LOG_FILES_MIN = 8;
 
@@ -90,7 +87,7 @@ final class StoreOpener {
     int fileBytes = (int) Math.min(sizes.logFileBytesMax(), config.logKeepBytes() / LOG_FILES_MIN);
     return SqliteStore.open(
         config.directory(self),
-        new StoreSettings(INDEX_TAIL_MAX, READS_WAITING_MAX, fileBytes)
+        new StoreSettings(INDEX_TAIL_MAX, fileBytes)
             .withClock(clock, true)
             .withWalReserved(sizes.walBytes())
             .withCommitDelay(COMMIT_INTERVAL),

@@ -272,6 +272,7 @@ final class RequestDispatcher implements ChatService {
       return;
     }
     writeHandler.unblockIfRetry(connection, write);
+    int epoch = connection.epoch();
     Login login =
         write instanceof ClientRequest.Open
             ? connection.login().orElse(Login.NONE)
@@ -285,7 +286,12 @@ final class RequestDispatcher implements ChatService {
         case ClientRequest.AccountWrite account -> accountWrites.write(responder, account, login);
         case ClientRequest.PlainWrite plain ->
             writeHandler.submit(
-                responder, plain, login, key -> commands.command(plain, login, key));
+                responder,
+                plain,
+                login,
+                key ->
+                    consistency.inTurn(
+                        connection, epoch, () -> commands.command(plain, login, key)));
       }
     } catch (RequestRejectedException e) {
       if (!e.code().retry()) {

@@ -2,16 +2,13 @@ package holdfast.session;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
-import holdfast.api.service.RequestRejectedException;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.ChatEvent;
-import holdfast.quota.Quota;
 import holdfast.storage.Reads;
 import holdfast.storage.RejectedReadException;
 import holdfast.storage.chat.MissedEvents;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -24,23 +21,17 @@ final class CatchUp {
   /// Number of events per database read.
   private static final int PAGE_EVENTS = 256;
 
-  /// Maximum number of connections that hold a page of events in memory at the same time. When many
-  /// clients reconnect at once, the remaining connections wait for a slot. Without this limit they
-  /// would fill the read pool's queue and delay other requests.
-  private static final int CONCURRENT_MAX = 8;
-
   /// The next page of events is read from the database only when fewer bytes than this are queued
   /// for the client.
   private static final long QUEUED_BYTES_MAX = 64 << 10;
 
-  /// Delay before the next attempt when the read pool is busy, or the database lags.
-  private static final long BUSY_RETRY_MS = 50;
+  /// Delay before the next attempt when the database lags.
+  private static final long RETRY_MS = 50;
 
   private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
 
   private final Reads reads;
   private final EventEncoder encoder;
-  private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
   private final Listener listener;
 
   /// Notified when a connection has been sent all of its missed events up to `position`. May be
@@ -74,9 +65,8 @@ final class CatchUp {
           return;
         }
         try (var _ = connection.quota().bind();
-            var _ = connection.beginQuery();
-            var _ = acquireSlot()) {
-          MissedEvents missed = readMissed(connection, login, position);
+            var _ = reads.beginTurn(connection.lifeCycle(), () -> connection.epoch() == epoch)) {
+          MissedEvents missed = readMissed(login, position);
           // The login may have been revoked while this thread waited for the client.
           if (connection.epoch() != epoch) {
             return;
@@ -110,14 +100,14 @@ final class CatchUp {
       if (!more) {
         if (position.equals(from)) {
           // The database has nothing newer, so the replica thread may send the client back here.
-          TimeUnit.MILLISECONDS.sleep(BUSY_RETRY_MS);
+          TimeUnit.MILLISECONDS.sleep(RETRY_MS);
         }
         listener.caughtUp(connection, epoch, position);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (RejectedReadException | RequestRejectedException e) {
-      log.debug("client {} disconnected before its catch-up began", connection.number(), e);
+    } catch (RejectedReadException e) {
+      log.debug("the catch-up of client {} was cancelled", connection.number(), e);
     } catch (RuntimeException | Error e) {
       // Close the connection: otherwise it would stay logged in without ever getting another event.
       log.error("client {}: cannot read its missed events", connection.number(), e);
@@ -127,32 +117,24 @@ final class CatchUp {
     }
   }
 
-  private Quota.Scope acquireSlot() throws InterruptedException {
-    slots.acquire();
-    return slots::release;
-  }
-
   private static void closeSlow(ClientConnection connection) {
     connection.closeWith(
         ErrorCode.SLOW_CONSUMER,
         "the client reads too slowly; reconnect and resume with the cursor");
   }
 
-  private MissedEvents readMissed(
-      ClientConnection connection, Login login, EventCursor.Position after)
+  private MissedEvents readMissed(Login login, EventCursor.Position after)
       throws InterruptedException {
-    return retryWhileBusy(
-        connection,
-        () -> {
-          // The position `after` may refer to a command that is applied but not yet committed to
-          // SQLite. Wait for the SQL commit, so that the read sees that command.
-          reads.awaitAnnounced();
-          long appliedId = reads.appliedId();
-          // A full disk may have rolled the database back. The later events are then in memory.
-          return after.id() > appliedId
-              ? new MissedEvents.Page(List.of(), after.id(), after.part(), /* more= */ false)
-              : reads.missed(login.account(), after.id(), after.part(), appliedId, PAGE_EVENTS);
-        });
+    return retryAfterRollback(() -> {
+      // The position `after` may refer to a command that is applied but not yet committed to
+      // SQLite. Wait for the SQL commit, so that the read sees that command.
+      reads.awaitAnnounced();
+      long appliedId = reads.appliedId();
+      // A full disk may have rolled the database back. The later events are then in memory.
+      return after.id() > appliedId
+          ? new MissedEvents.Page(List.of(), after.id(), after.part(), /* more= */ false)
+          : reads.missed(login.account(), after.id(), after.part(), appliedId, PAGE_EVENTS);
+    });
   }
 
   /// Queues the page's events until the client's queue is full. Returns the position from which the
@@ -162,8 +144,7 @@ final class CatchUp {
       throws InterruptedException {
     EventCursor.Position sent = before;
     for (ChatEvent event : page.events()) {
-      Optional<SharedEvent> shown =
-          retryWhileBusy(connection, () -> encoder.event(event, login.account()));
+      Optional<SharedEvent> shown = retryAfterRollback(() -> encoder.event(event, login.account()));
       long startNanos = System.nanoTime();
       boolean isQueued = shown.isEmpty() || connection.offer(shown.get());
       connection.quota().chargeSince(startNanos);
@@ -179,18 +160,16 @@ final class CatchUp {
     return new EventCursor.Position(page.lastId(), page.lastPart());
   }
 
-  /// Retries `work` while the read pool is busy. Throws RejectedReadException once the connection
-  /// is closed.
-  private static <T> T retryWhileBusy(ClientConnection connection, Supplier<T> work)
-      throws InterruptedException {
+  /// Retries `work` if a full disk has rolled back the commands that it was waiting for.
+  private static <T> T retryAfterRollback(Supplier<T> work) throws InterruptedException {
     while (true) {
       try {
         return work.get();
       } catch (RejectedReadException e) {
-        if (connection.isClosed()) {
+        if (!e.isBehind()) {
           throw e;
         }
-        TimeUnit.MILLISECONDS.sleep(BUSY_RETRY_MS);
+        TimeUnit.MILLISECONDS.sleep(RETRY_MS);
       }
     }
   }

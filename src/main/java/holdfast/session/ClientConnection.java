@@ -7,6 +7,7 @@ import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
+import holdfast.quota.LifeCycle;
 import holdfast.quota.Quota;
 import holdfast.session.limits.RateLimits;
 import java.time.Duration;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /// queue of frames. Thread-safe. The replica thread keeps its own state of the connection in a
 /// [LocalClient].
 public final class ClientConnection {
-  /// Maximum number of concurrent reads per connection. Further reads wait.
+  /// Maximum number of reads whose responses may be added to the client's queue before its length
+  /// is checked again. Without it, pipelined reads would overflow the queue of a fast client.
   private static final int CONCURRENT_READS_MAX = 8;
 
   /// A read starts only when fewer bytes than this are queued for the client.
@@ -120,6 +122,10 @@ public final class ClientConnection {
   /// See `ClientChannel.remote`.
   public String remote() {
     return channel.remote();
+  }
+
+  public LifeCycle lifeCycle() {
+    return channel.lifeCycle();
   }
 
   public boolean isClosed() {
@@ -239,13 +245,6 @@ public final class ClientConnection {
     return quota().beginWork(channel.lifeCycle());
   }
 
-  /// Waits until the calling thread's quota allows a query; see `Quota.beginQuery`.
-  public Quota.Scope beginQuery() throws RequestRejectedException {
-    return currentQuota()
-        .beginQuery(channel.lifeCycle())
-        .orElseThrow(RequestRejectedException::closed);
-  }
-
   /// Waits until the calling thread's quota allows a write; see `Quota.beginWrite`.
   public Optional<Quota.Scope> awaitWriteSlot(int bytes) {
     return currentQuota().beginWrite(channel.lifeCycle(), bytes);
@@ -253,7 +252,9 @@ public final class ClientConnection {
 
   /// Waits until the calling thread's quota has processing time left.
   public void awaitQuota() throws RequestRejectedException {
-    beginQuery().close();
+    if (!currentQuota().awaitInput(lifeCycle(), LifeCycle.State.CLOSING, 0)) {
+      throw RequestRejectedException.closed();
+    }
   }
 
   private Quota currentQuota() {

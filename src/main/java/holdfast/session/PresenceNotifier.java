@@ -142,7 +142,7 @@ final class PresenceNotifier {
       }
       profiles.forEach(account -> found.add(profileOf(account)));
     } catch (RejectedReadException e) {
-      log.debug("read pool busy: some presence notifications are dropped");
+      log.debug("a read was rejected: some presence notifications are dropped");
     } finally {
       deliver.accept(found);
     }

@@ -85,8 +85,7 @@ public final class Responder {
   public static RequestRejectedException rejectionOf(RejectedReadException e) {
     return e.isBehind()
         ? new RequestRejectedException(ErrorCode.BEHIND, e.getMessage() + "; ask another server")
-        : new RequestRejectedException(
-            ErrorCode.BUSY, "too many reads at once; try again in a moment");
+        : new RequestRejectedException(ErrorCode.BUSY, e.getMessage() + "; try again");
   }
 
   /// Handles the request after the connection's earlier requests. It runs on the calling thread

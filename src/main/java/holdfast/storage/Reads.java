@@ -1,6 +1,7 @@
 package holdfast.storage;
 
 import holdfast.chat.ChatEvent;
+import holdfast.chat.Mentions;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
@@ -15,6 +16,8 @@ import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.SsoPolicy;
 import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
+import holdfast.quota.LifeCycle;
+import holdfast.quota.Quota;
 import holdfast.storage.chat.AdminReads;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ConversationReads;
@@ -57,11 +60,13 @@ import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Reads applied and committed data. Any thread may call it: a small thread pool does the work
-/// while the caller, usually a virtual thread, waits.
+/// Reads applied and committed data. Any thread but the replica thread may call it: a small thread
+/// pool does the work while the caller, usually a virtual thread, waits. That [ReaderPool] is the
+/// one place where reads are rationed. It cannot interrupt a read, so each must be short.
 ///
 /// A read sees at least all commands up to the `appliedId` at the time it started. It also sees all
 /// *announced* commands: those whose outcome may already have been sent to a client, although the
@@ -91,6 +96,7 @@ public final class Reads {
   /// it.
   private volatile Runnable requestCommit = () -> {};
 
+  private volatile Optional<Thread> replicaThread = Optional.empty();
   private volatile Consumer<DiskFailedException> onFailure = _ -> {};
 
   Reads(
@@ -115,9 +121,37 @@ public final class Reads {
   }
 
   /// Sets the callback with which a waiting read requests the commit of the open transaction. The
-  /// callback must not block.
+  /// callback must not block. Call this on the replica thread, which must not read from then on.
   public void onWaiting(Runnable requestCommit) {
     this.requestCommit = requestCommit;
+    replicaThread = Optional.of(Thread.currentThread());
+  }
+
+  /// Groups the calling thread's reads into a turn, until the scope is closed. Use a turn to keep
+  /// results in memory while reading more. Only its first read waits for the caller's quota, and
+  /// for one of the few open turns to end. So do not wait for a client or another server in a turn.
+  ///
+  /// @param connection the reads are rejected once it starts to close
+  /// @param isWanted the reads are rejected once it returns false; must not block
+  public Quota.Scope beginTurn(LifeCycle connection, BooleanSupplier isWanted) {
+    return pool.beginTurn(connection, isWanted);
+  }
+
+  /// Waits until the calling thread's turn is open, as its first read would.
+  public void awaitTurn() {
+    var _ = onReader(_ -> true);
+  }
+
+  /// Ends the calling thread's turn before its scope is closed.
+  public void endTurn() {
+    pool.endTurn();
+  }
+
+  /// The replica thread would wait for its own commit, or for the reads of clients.
+  private void checkThread() {
+    Check.that(
+        !replicaThread.equals(Optional.of(Thread.currentThread())),
+        "the replica thread must read through ChatState, not through Reads");
   }
 
   /// Records that all commands up to `id` have been applied in the open SQL transaction. Clients
@@ -156,6 +190,7 @@ public final class Reads {
   /// Runs `work` on a reader thread, and reports disk failures to the `onFailure` listener. If the
   /// failure is only an invalid value in one row, this read fails but the listener is not notified.
   private <T> T onReader(Function<Connections, T> work) {
+    checkThread();
     try {
       return pool.read(work);
     } catch (DiskFailedException e) {
@@ -181,6 +216,7 @@ public final class Reads {
   /// @throws RejectedReadException if their transaction was rolled back. The read could then miss
   ///   writes that clients have already been told about
   public void awaitAnnounced() {
+    checkThread();
     long wanted = announcedId;
     if (appliedId >= wanted) {
       return;
@@ -454,6 +490,16 @@ public final class Reads {
   public ThreadReads.Context threadContext(Message parent, int repliesMax, int membersMax) {
     return indexed(
         (main, rows) -> new ThreadReads(main, rows).context(parent, repliesMax, membersMax));
+  }
+
+  /// Returns the accounts that `text` mentions. The worst text takes milliseconds, so each text is
+  /// a read of its own. Does not wait for announced commands.
+  public List<Long> mentionedIn(String text) {
+    return onReader(reader ->
+        Mentions.namesInProse(text).stream()
+            .flatMap(name -> new ChatRows(reader.main).accountNamed(name).stream())
+            .map(Account::id)
+            .toList());
   }
 
   /// See `ThreadReads.listeners`.

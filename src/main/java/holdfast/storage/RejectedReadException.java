@@ -1,7 +1,7 @@
 package holdfast.storage;
 
-/// Thrown when a read cannot run now, but may succeed if retried. The possible causes are that too
-/// many reads are waiting, the store is closing, the caller was interrupted, or the disk is too
+/// Thrown when a read cannot run now, but may succeed if retried. The possible causes are that the
+/// store is closing, the caller was interrupted, its turn is no longer wanted, or the disk is too
 /// full to commit the writes that the read depends on.
 public final class RejectedReadException extends RuntimeException {
   private static final long serialVersionUID = 1L;

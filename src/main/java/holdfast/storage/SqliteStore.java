@@ -185,7 +185,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     for (int i = 0; i < ReaderPool.THREADS; i++) {
       readers.add(register(Connections.open(data)));
     }
-    ReaderPool pool = register(new ReaderPool(readers, settings.readsWaitingMax()));
+    ReaderPool pool = register(new ReaderPool(readers));
     reads =
         new Reads(pool, index, settings, clusterId().orElse(""), appliedId(), state.timelines());
     Sqlite searched = register(Sqlite.openQueryOnly(data.main(), SEARCH_CACHE_KIB));

@@ -9,8 +9,6 @@ import java.time.InstantSource;
 ///
 /// @param indexTailMax the maximum size of the conversation index's in-memory part, as measured by
 ///   `Memtable.weight`. The open transaction may temporarily exceed it
-/// @param readsWaitingMax the number of reads that may wait for a reader thread; further reads are
-///   rejected
 /// @param walBytesReserved the size to preallocate for the database's write-ahead log, or 0 for no
 ///   preallocation. Preallocation helps because an fsync of a growing file delays all other fsyncs
 ///   on the disk
@@ -20,7 +18,6 @@ import java.time.InstantSource;
 ///   whether missed events are found by scanning or by index lookups
 public record StoreSettings(
     int indexTailMax,
-    int readsWaitingMax,
     LogFiles.Settings log,
     long walBytesReserved,
     long commitDelayNanos,
@@ -30,16 +27,14 @@ public record StoreSettings(
 
   public StoreSettings {
     Check.that(indexTailMax >= 4, "indexTailMax %d is below 4", indexTailMax);
-    Check.that(readsWaitingMax >= 1, "readsWaitingMax %d is below 1", readsWaitingMax);
     Check.that(commitDelayNanos >= 0, "commitDelayNanos %d is negative", commitDelayNanos);
     Check.that(rowsPerConversation >= 0, "rowsPerConversation %d is negative", rowsPerConversation);
   }
 
   /// Creates settings that commit every transaction immediately, which suits a low write rate.
-  public StoreSettings(int indexTailMax, int readsWaitingMax, int logFileBytes) {
+  public StoreSettings(int indexTailMax, int logFileBytes) {
     this(
         indexTailMax,
-        readsWaitingMax,
         new LogFiles.Settings(logFileBytes, InstantSource.system(), true),
         0,
         0,
@@ -47,7 +42,7 @@ public record StoreSettings(
   }
 
   public static StoreSettings defaults() {
-    return new StoreSettings(65_536, 1_024, LOG_FILE_BYTES);
+    return new StoreSettings(65_536, LOG_FILE_BYTES);
   }
 
   /// Returns a copy that preallocates the write-ahead log.
@@ -75,6 +70,6 @@ public record StoreSettings(
   }
 
   private StoreSettings with(LogFiles.Settings files, long wal, long delay, int rows) {
-    return new StoreSettings(indexTailMax, readsWaitingMax, files, wal, delay, rows);
+    return new StoreSettings(indexTailMax, files, wal, delay, rows);
   }
 }

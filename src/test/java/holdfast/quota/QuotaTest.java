@@ -7,12 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -52,7 +50,7 @@ final class QuotaTest {
       for (int i = 0; i < 2 * Quota.REQUESTS_MAX; i++) {
         assertTrue(exempt.awaitInput(connection, CLOSING, 0));
         exempt.beginRequest();
-        assertTrue(exempt.beginQuery(connection).isPresent());
+        assertEquals(0, exempt.throttleNanos());
         assertTrue(exempt.beginWrite(connection, 0).isPresent());
       }
     }
@@ -66,38 +64,6 @@ final class QuotaTest {
     FutureTask<Boolean> input = waiting(() -> quota.awaitInput(connection, CLOSING, 0));
     requests.getFirst().close();
     assertTrue(input.get());
-  }
-
-  @Test
-  void waitingQueriesStartInOrderAndSkipClosedConnections() throws Exception {
-    List<Quota.Scope> running =
-        Stream.generate(() -> quota.beginQuery(connection).orElseThrow())
-            .limit(Quota.QUERIES_MAX)
-            .toList();
-    List<Integer> started = new CopyOnWriteArrayList<>();
-    List<LifeCycle> connections = new ArrayList<>();
-    List<FutureTask<Boolean>> results = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
-      int number = i;
-      LifeCycle own = new LifeCycle();
-      connections.add(own);
-      results.add(
-          waiting(() -> {
-            Optional<Quota.Scope> query = quota.beginQuery(own);
-            query.ifPresent(scope -> {
-              started.add(number);
-              scope.close();
-            });
-            return query.isPresent();
-          }));
-    }
-    for (int closed : List.of(0, 2)) {
-      connections.get(closed).advanceTo(CLOSING);
-      assertFalse(results.get(closed).get());
-    }
-    running.getFirst().close();
-    assertTrue(results.getLast().get());
-    assertEquals(List.of(1, 3), started);
   }
 
   /// Records progress for a time in the future, so that the cluster never counts as stalled.

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests resumption from a real database. A connection that catches up either becomes live or is
 /// closed with an error. It never stays signed in without receiving events.
 final class CatchUpTest {
-  private static final int MORE_THAN_SLOTS = 20;
   private static final int READER_THREADS = 2;
   private static final Pattern TEXT = Pattern.compile("\"text\":\"([^\"]*)\"");
   private static final List<String> MISSED = List.of("from ann", "from carol");
@@ -56,8 +55,6 @@ final class CatchUpTest {
         new ConnectionBudget(1 << 20, 1 << 20).open("");
     private final List<String> texts = new CopyOnWriteArrayList<>();
     private final CompletableFuture<String> lastFrame = new CompletableFuture<>();
-    private final CompletableFuture<Void> closeSeen = new CompletableFuture<>();
-    private final Semaphore closedChecks = new Semaphore(0);
 
     /// Decides whether to accept an offered frame, given the number of the offer from 1.
     private IntPredicate accepts = _ -> true;
@@ -66,12 +63,6 @@ final class CatchUpTest {
 
     /// Runs while the catch-up waits for the client to read.
     private Runnable whileWaiting = () -> {};
-
-    /// Waits until a read has been rejected. The catch-up checks whether the connection is closed
-    /// once before its first page, and then after each rejected read.
-    void awaitRejectedRead() throws InterruptedException {
-      closedChecks.acquire(2);
-    }
 
     @Override
     public boolean send(byte[] frame) {
@@ -84,12 +75,7 @@ final class CatchUpTest {
 
     @Override
     public boolean isClosed() {
-      boolean isClosed = lastFrame.isDone();
-      closedChecks.release();
-      if (isClosed) {
-        closeSeen.complete(null);
-      }
-      return isClosed;
+      return lastFrame.isDone();
     }
 
     @Override
@@ -105,6 +91,7 @@ final class CatchUpTest {
     @Override
     public void close() {
       lastFrame.complete("");
+      lifeCycle().advanceTo(LifeCycle.State.CLOSED);
     }
 
     @Override
@@ -148,8 +135,7 @@ final class CatchUpTest {
   /// Bob has seen one message, and has missed two from different senders.
   @BeforeEach
   void missTwoMessages() {
-    int readsWaitingMax = 1;
-    fixture = new StoreFixture(directory, new StoreSettings(64, readsWaitingMax, 64 << 10));
+    fixture = new StoreFixture(directory, new StoreSettings(64, 64 << 10));
     fixture.write(TestCommands.bootstrap(1, "3fa9c0120123456789abcdef01234567", new byte[32]));
     fixture.store.announceApplied(); // gives readers the cluster id
     long ann = register("ann");
@@ -204,24 +190,33 @@ final class CatchUpTest {
     return connection;
   }
 
-  /// Occupies the reader threads and their queue until `readersReleased` completes.
+  /// Occupies the reader threads until `readersReleased` completes.
   private void saturateReadPool() {
     Semaphore running = new Semaphore(0);
     Runnable read =
-        () ->
-            fixture
-                .reads()
-                .admin(_ -> {
+        () -> {
+          // One quota occupies only one thread.
+          try (var _ = new FakeChannel().quota().bind()) {
+            fixture.reads().admin(_ -> {
                   running.release();
                   return Optional.ofNullable(readersReleased.join());
                 });
+          }
+        };
     for (int i = 0; i < READER_THREADS; i++) {
       Thread.ofPlatform().daemon().start(read);
       running.acquireUninterruptibly();
     }
-    Thread queued = Thread.ofPlatform().daemon().start(read);
-    // This thread waits only once its read is queued.
-    await().until(() -> queued.getState() == Thread.State.WAITING);
+  }
+
+  /// Resumes, and returns the catch-up's thread once its first read waits in the queue.
+  private Thread resumeAndWait(FakeChannel on) throws Exception {
+    CompletableFuture<Thread> started = new CompletableFuture<>();
+    on.whileWaiting = () -> started.complete(Thread.currentThread());
+    resume(on);
+    Thread thread = started.get();
+    await().until(() -> thread.getState() == Thread.State.WAITING);
+    return thread;
   }
 
   /// Waits for the position that was reached, or for the frame that closed the connection.
@@ -247,40 +242,20 @@ final class CatchUpTest {
   }
 
   @Test
-  void readIsRetriedWhileThePoolIsBusy() throws Exception {
+  void catchUpWaitsWhileThePoolIsBusy() throws Exception {
     saturateReadPool();
-    resume(channel);
-    channel.awaitRejectedRead();
-    readersReleased.complete(null);
-    assertLiveWithEachMessageOnce();
-  }
-
-  /// The pool becomes busy after the page is read, and before the second sender's name is.
-  @Test
-  void nameLookupIsRetriedWhileThePoolIsBusy() throws Exception {
-    channel.accepts =
-        offer -> {
-          if (offer == 1) {
-            saturateReadPool();
-          }
-          return true;
-        };
-    resume(channel);
-    channel.awaitRejectedRead();
+    resumeAndWait(channel);
     readersReleased.complete(null);
     assertLiveWithEachMessageOnce();
   }
 
   @Test
-  void closedConnectionsReleaseTheirSlots() throws Exception {
+  void waitingCatchUpEndsWithItsConnection() throws Exception {
     saturateReadPool();
-    for (int i = 0; i < MORE_THAN_SLOTS; i++) {
-      FakeChannel other = new FakeChannel();
-      resume(other);
-      other.awaitRejectedRead();
-      other.close();
-      other.closeSeen.get();
-    }
+    FakeChannel other = new FakeChannel();
+    Thread thread = resumeAndWait(other);
+    other.close();
+    thread.join();
     readersReleased.complete(null);
     resume(channel);
     assertLiveWithEachMessageOnce();

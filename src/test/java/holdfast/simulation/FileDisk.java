@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 /// survive.
 final class FileDisk extends Disk {
   private static final StoreSettings SETTINGS =
-      new StoreSettings(1_000_000, 16, 6 << 10)
+      new StoreSettings(1_000_000, 6 << 10)
           .withCommitDelay(Duration.ofHours(1))
           .withClock(InstantSource.fixed(Instant.EPOCH), false);
   private static final Path TEMPORARY =

@@ -53,7 +53,7 @@ final class ConcurrentReadsTest {
   @Test
   void readsSeeEverythingAppliedBeforeThem() throws Exception {
     AtomicBoolean written = new AtomicBoolean();
-    try (SqliteStore store = StoreFixture.open(temp, new StoreSettings(64, 100, 0))) {
+    try (SqliteStore store = StoreFixture.open(temp, new StoreSettings(64, 0))) {
       List<FutureTask<Long>> readers = new ArrayList<>();
       for (int i = 0; i < READERS; i++) {
         int offset = i;

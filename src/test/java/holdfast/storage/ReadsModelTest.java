@@ -76,7 +76,7 @@ final class ReadsModelTest {
       model = new ChatModel();
       // A low limit causes constant merges, and a high one causes none.
       StoreSettings settings =
-          new StoreSettings(seed % 2 == 0 ? 16 : 400, 10, 0)
+          new StoreSettings(seed % 2 == 0 ? 16 : 400, 0)
               .withRowsPerConversation(LOOKUP_COSTS.get((int) seed % LOOKUP_COSTS.size()));
       try (StoreFixture opened = new StoreFixture(directory.resolve("seed" + seed), settings)) {
         fixture = opened;

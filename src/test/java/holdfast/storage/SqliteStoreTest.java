@@ -479,6 +479,13 @@ final class SqliteStoreTest {
   }
 
   @Test
+  void theReplicaThreadMayNotReadEvenIfNothingIsUncommitted() {
+    store.reads().onWaiting(() -> {});
+    assertThrows(Check.InvariantException.class, () -> store.reads().lastSeq(TALK));
+    assertThrows(Check.InvariantException.class, () -> store.reads().mentionedIn("@ann"));
+  }
+
+  @Test
   void aRollbackRestoresEverything() {
     apply(
         2,

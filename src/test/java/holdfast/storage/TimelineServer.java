@@ -53,7 +53,7 @@ public final class TimelineServer implements AutoCloseable {
   /// Opens the store with settings that give each step its own log file.
   private void open() {
     try {
-      store = SqliteStore.open(directory, new StoreSettings(64, 10, 0), CODEC, CODEC);
+      store = SqliteStore.open(directory, new StoreSettings(64, 0), CODEC, CODEC);
     } catch (StoreException e) {
       fail("cannot open the store", e);
     }

@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -41,14 +40,6 @@ import java.util.stream.Collectors;
 /// rejected, however, a read index is confirmed and the credentials are checked again, because this
 /// server may lag. Thread-safe; blocks the calling virtual thread.
 public final class LoginHandler {
-  /// Maximum number of logins that use the database or the replica thread at the same time. Further
-  /// logins wait for a slot. This keeps the requests of connected clients fast when all clients of
-  /// a failed server reconnect at once.
-  private static final int CONCURRENT_MAX = 16;
-
-  /// How long a login waits for a slot before it fails with BUSY.
-  private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(4);
-
   /// Maximum delay between the end of a connection and the update of the account's `last_seen`. A
   /// disconnected client misses any announcement made during this delay, although that announcement
   /// is older than `last_seen`. LOGIN therefore also returns the announcements from this period
@@ -77,7 +68,6 @@ public final class LoginHandler {
   private final LoginThrottle throttle;
   private final RegistrationGate registrations;
   private final PasswordVerifier passwords;
-  private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
   private final long tokenLifetimeMs;
   private final ResultCounts results = new ResultCounts();
 
@@ -184,10 +174,12 @@ public final class LoginHandler {
     if (!isNamed) {
       throw badCredentials();
     }
-    // The rest is the account's work. Otherwise it could evade its quota by reconnecting.
+    // The rest is the account's work. Otherwise it could evade its quota by reconnecting. The turn
+    // also limits how many logins wait for the replica thread.
     try (var _ = quotas.ofAccount(account.id()).bind();
-        var _ = responder.connection().beginQuery()) {
-      if (!inSlot(() -> logIn(responder, request, cursor, account))) {
+        var _ = reads.beginTurn(responder.connection().lifeCycle(), () -> true)) {
+      reads.awaitTurn();
+      if (!logIn(responder, request, cursor, account)) {
         throw badCredentials();
       }
     }
@@ -202,24 +194,6 @@ public final class LoginHandler {
         ? new ClientRequest.Login(
             request.header(), Optional.empty(), Optional.empty(), password, request.cursor())
         : request;
-  }
-
-  /// A step of a login that does local work but does not wait for the cluster.
-  private interface Part<T> {
-    T run() throws RequestRejectedException, InterruptedException;
-  }
-
-  private <T> T inSlot(Part<T> part) throws RequestRejectedException, InterruptedException {
-    if (!slots.tryAcquire(SLOT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-      throw new RequestRejectedException(
-          ErrorCode.BUSY,
-          "too many logins at once; try again in a few seconds, or use another server");
-    }
-    try {
-      return part.run();
-    } finally {
-      slots.release();
-    }
   }
 
   /// Logs the connection in to an authenticated account, and queues the OK. Returns false if the
@@ -399,13 +373,9 @@ public final class LoginHandler {
   /// Throws if the user must link the account or choose a password before signing in.
   /// `SessionRegistry.logIn` checks the suspension again, in log order.
   private void checkUsable(Account account) throws RequestRejectedException, InterruptedException {
-    Part<Boolean> isSuspended = () -> reads.ssoPolicy().suspends(account);
-    if (inSlot(isSuspended)) {
-      // This server may not yet have applied the command that ended the suspension.
-      consistency.confirmAbsence();
-      if (inSlot(isSuspended)) {
-        throw new RequestRejectedException(ErrorCode.FORBIDDEN, SsoPolicy.SUSPENDED);
-      }
+    // This server may not yet have applied the command that ended the suspension.
+    if (consistency.confirmed(() -> reads.ssoPolicy().suspends(account), suspends -> suspends)) {
+      throw new RequestRejectedException(ErrorCode.FORBIDDEN, SsoPolicy.SUSPENDED);
     }
     if (account.isReset()) {
       throw new RequestRejectedException(
@@ -421,7 +391,7 @@ public final class LoginHandler {
       ClientRequest.Login request, Optional<Account> known, String origin)
       throws RequestRejectedException, InterruptedException {
     if (request.token().isPresent()) {
-      return inSlot(() -> byToken(request.token().get()));
+      return byToken(request.token().get());
     }
     String password = request.password().orElse("");
     if (known.isEmpty()) {

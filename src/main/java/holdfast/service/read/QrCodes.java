@@ -14,9 +14,11 @@ import java.util.stream.IntStream;
 final class QrCodes {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /// Each caller has a turn of the read queue, so this limit is not reached.
+  private static final int QUEUED_MAX = 32;
+
   /// A long text takes tens of milliseconds, which is too long for a virtual thread.
-  private final WorkerPool encoder =
-      new WorkerPool("qr-codes", 1, ReadHandler.ReadSlots.RUNNING_MAX, TIMEOUT);
+  private final WorkerPool encoder = new WorkerPool("qr-codes", 1, QUEUED_MAX, TIMEOUT);
 
   /// Blocks until the text is encoded.
   ///

@@ -22,6 +22,7 @@ import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
+import holdfast.quota.Quota;
 import holdfast.service.request.NameResolver;
 import holdfast.session.ClientConnection;
 import holdfast.session.EventEncoder;
@@ -233,7 +234,7 @@ public final class Queries {
     }
     Set<Long> addressees = new LinkedHashSet<>();
     if (conversation.isRoom()) {
-      Mentions.namesInProse(message.text()).stream()
+      Quota.charged(() -> Mentions.namesInProse(message.text())).get().stream()
           .filter(name -> !NameSyntax.mentionsAll(name))
           .forEach(name -> nameCache.accountId(name).ifPresent(addressees::add));
       message.replyTo().flatMap(reads::message).map(Message::sender).ifPresent(addressees::add);

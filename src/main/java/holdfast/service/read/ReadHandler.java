@@ -1,7 +1,6 @@
 package holdfast.service.read;
 
 import holdfast.api.ClientRequest;
-import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.RequestHeader.ReadLevel;
@@ -18,13 +17,12 @@ import holdfast.session.Login;
 import holdfast.session.RequestGate;
 import holdfast.session.Responder;
 import holdfast.session.limits.RateLimits;
-import holdfast.transport.budget.FairQueue;
+import holdfast.storage.Reads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,41 +43,8 @@ public final class ReadHandler {
   private final LoginHandler loginHandler;
   private final Queries queries;
   private final WebPush webPush;
-  private final LongPredicate isGuest;
+  private final Reads reads;
   private final QrCodes qrCodes = new QrCodes();
-  private final ReadSlots slots = new ReadSlots();
-
-  /// Limits the number of concurrent reads, each of which may hold a page in memory. Waiting reads
-  /// are served round-robin by account. All guests from one address count as one account, because
-  /// guest accounts are free to create. Thread-safe.
-  static final class ReadSlots {
-    static final int RUNNING_MAX = 16;
-
-    /// Maximum number of waiting reads. When the queue is full, the account with the most waiting
-    /// reads has one of them rejected.
-    static final int WAITING_MAX = 8_192;
-
-    // Guarded by this object's lock.
-    private final FairQueue<CompletableFuture<Boolean>> waiting = new FairQueue<>(WAITING_MAX);
-    private int running;
-
-    /// Requests a slot. The future completes with true when the read may run, after which the
-    /// caller must call `release`. It completes with false if the read is rejected.
-    synchronized CompletableFuture<Boolean> acquire(String reader) {
-      CompletableFuture<Boolean> granted = new CompletableFuture<>();
-      if (running < RUNNING_MAX) {
-        running++;
-        granted.complete(true);
-      } else {
-        waiting.add(reader, granted).ifPresent(rejected -> rejected.complete(false));
-      }
-      return granted;
-    }
-
-    synchronized void release() {
-      waiting.poll().ifPresentOrElse(next -> next.complete(true), () -> running--);
-    }
-  }
 
   public ReadHandler(
       Node node, Clients clients, LoginHandler loginHandler, NameResolver names, WebPush webPush) {
@@ -90,7 +55,7 @@ public final class ReadHandler {
     this.queries =
         new Queries(node.reads(), clients.names(), names, clients.presence(), PageBudget.ofFrame());
     this.webPush = webPush;
-    this.isGuest = clients.names()::isGuest;
+    this.reads = node.reads();
   }
 
   /// Serves a read on its own virtual thread, so that a slow read does not delay later requests.
@@ -123,7 +88,7 @@ public final class ReadHandler {
     awaitWrites(writesBefore);
     ClientConnection connection = responder.connection();
     try (var _ = connection.beginRead()) {
-      OkPayload result = query(connection, request, login);
+      OkPayload result = query(connection, request, login, epoch);
       // Reject the read if its login has ended. A client can delay its reads for minutes by not
       // reading the responses. If the login was revoked during that time, the result may contain
       // messages that were sent after the revocation.
@@ -144,17 +109,18 @@ public final class ReadHandler {
     }
   }
 
-  private OkPayload query(ClientConnection connection, ClientRequest.Read request, Login login)
+  private OkPayload query(
+      ClientConnection connection, ClientRequest.Read request, Login login, int epoch)
       throws RequestRejectedException, InterruptedException {
     awaitState(request.header());
     consistency.awaitVisible(connection);
     return switch (request) {
       case ClientRequest.AccountRead read ->
-          inSlot(connection, login, () -> queries.handle(read, login));
+          consistency.inTurn(connection, epoch, () -> queries.handle(read, login));
       case ClientRequest.Push _ ->
-          inSlot(
+          consistency.inTurn(
               connection,
-              login,
+              epoch,
               () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login)));
       case ClientRequest.Ticket ticket -> {
         PasswordVerifier.Confirmation owner =
@@ -163,32 +129,22 @@ public final class ReadHandler {
         yield new OkPayload.Ticket(loginHandler.tickets().issue(login));
       }
       case ClientRequest.QrCode code ->
-          inSlot(connection, login, () -> qrCodes.of(code.text(), connection.origin()));
+          consistency.inTurn(
+              connection,
+              epoch,
+              () -> {
+                reads.awaitTurn();
+                return qrCodes.of(code.text(), connection.origin());
+              });
       case ClientRequest.MessageRead read ->
-          consistency.confirmed(() -> inSlot(connection, login, () -> queries.handle(read, login)));
+          consistency.confirmed(
+              () -> consistency.inTurn(connection, epoch, () -> queries.handle(read, login)));
       case ClientRequest.RoomRead read ->
-          consistency.confirmed(() -> inSlot(connection, login, () -> queries.handle(read, login)));
+          consistency.confirmed(
+              () -> consistency.inTurn(connection, epoch, () -> queries.handle(read, login)));
       case ClientRequest.Sync sync ->
-          inSlot(connection, login, () -> queries.handle(connection, sync, login));
+          consistency.inTurn(connection, epoch, () -> queries.handle(connection, sync, login));
     };
-  }
-
-  /// Runs a query once the account's quota allows it, and a slot is free. The query must not wait
-  /// for anything except the read pool or the QR encoder.
-  private <T> T inSlot(ClientConnection connection, Login login, ReadConsistency.Query<T> query)
-      throws RequestRejectedException, InterruptedException {
-    String reader =
-        isGuest.test(login.account()) ? connection.origin() : Long.toString(login.account());
-    try (var _ = connection.beginQuery()) {
-      if (!slots.acquire(reader).join()) {
-        throw new RequestRejectedException(ErrorCode.BUSY, "too many reads are waiting; try again");
-      }
-      try {
-        return query.run();
-      } finally {
-        slots.release();
-      }
-    }
   }
 
   /// Waits until the local database satisfies `min_index` and the read level.

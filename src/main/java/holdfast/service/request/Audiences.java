@@ -81,7 +81,7 @@ public final class Audiences {
     Set<Long> mentioned = new LinkedHashSet<>();
     if (views.mayLog(Command.VERSION_1_2)) {
       involved.addAll(thread.subscribers());
-      thread.mentioned().forEach(name -> names.accountId(name).ifPresent(mentioned::add));
+      thread.texts().forEach(text -> mentioned.addAll(reads.mentionedIn(text)));
     }
     Set<Long> listeners =
         reads.threadListeners(

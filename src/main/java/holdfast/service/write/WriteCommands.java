@@ -157,16 +157,17 @@ public final class WriteCommands {
       conversation = names.conversationOfMessage(send.to(), login);
       parent = Optional.of(names.messageAt(conversation, send.replyTo().get()));
     }
-    List<Attachment> attachments =
-        send.files().isEmpty() ? List.of() : files.attach(login.account(), send.files());
     Optional<Audience> audience =
         conversation.isRoom()
             ? audiences.ofMessage(send.text(), send.notice() ? Optional.empty() : parent)
             : Optional.empty();
+    Optional<Long> replyTo = parent.map(Message::id);
+    reads.endTurn(); // Attaching files waits for other servers.
+    List<Attachment> attachments =
+        send.files().isEmpty() ? List.of() : files.attach(login.account(), send.files());
     boolean broadcast = send.broadcast() && conversation.isRoom();
     MessageContent content = new MessageContent(send.text(), send.notice(), attachments, broadcast);
-    return new Command.Send(
-        UNSTAMPED, key, conversation, content, parent.map(Message::id), audience);
+    return new Command.Send(UNSTAMPED, key, conversation, content, replyTo, audience);
   }
 
   private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)

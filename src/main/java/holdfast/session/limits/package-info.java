@@ -11,9 +11,8 @@
 /// | TLS handshakes | `HandshakeSlots` | round-robin by address |
 /// | reads at the web port | `ReadScheduler` | round-robin by address |
 /// | password hashing | `PasswordHasher` | round-robin by address; rejects the busiest |
-/// | database reads | `ReadHandler.ReadSlots` | round-robin by account; rejects the busiest |
+/// | database reads | `ReaderPool` | the quota that has used least goes first |
 /// | file I/O, webhooks, QR codes | `WorkerPool` | round-robin by owner; rejects the busiest |
-/// | logins, missed events | `LoginHandler`, `CatchUp` | round-robin by connection |
 /// | the replica thread's input | `TaskQueue` | FIFO; `Quota` bounds each account |
 /// | uncommitted writes | `PendingWrites` | FIFO; `Quota` bounds each account |
 /// | disk space | `DiskBudget` | accounts over their own budget get only half the shared budget |

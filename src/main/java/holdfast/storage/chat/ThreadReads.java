@@ -51,10 +51,10 @@ public final class ThreadReads {
   /// The state of a room's thread that decides who is notified of the next reply.
   ///
   /// @param participants the senders of the parent and of the root, and the most recent repliers
-  /// @param mentioned the names mentioned in the root, and then in the newest replies, newest first
+  /// @param texts the texts that may have mentions: the root's, then the replies', newest first
   /// @param subscribers the members who want all messages of the room, and have not muted it
   public record Context(
-      Message root, List<Long> participants, List<String> mentioned, List<Long> subscribers) {}
+      Message root, List<Long> participants, List<String> texts, List<Long> subscribers) {}
 
   /// A page of a thread.
   ///
@@ -136,7 +136,7 @@ public final class ThreadReads {
 
   /// Returns the state of the thread that a reply to `parent` continues.
   ///
-  /// @param repliesMax how many of the newest replies to search for mentions
+  /// @param repliesMax how many of the newest replies to return the texts of
   /// @param membersMax the largest room whose subscribers are returned
   public Context context(Message parent, int repliesMax, int membersMax) {
     Message root = root(parent).orElse(parent);
@@ -150,15 +150,13 @@ public final class ThreadReads {
             .before(root.conversation(), root.seq(), NO_ACCOUNT, Long.MAX_VALUE, repliesMax)
             .stream()
             .flatMap(seq -> reply(root, seq).stream());
-    // Searching these texts can take tens of milliseconds, which is too long for a virtual thread.
-    List<String> mentioned =
+    List<String> texts =
         Stream.concat(Stream.of(root), newest)
             .filter(message -> !message.deleted() && Mentions.mayBeIn(message.text()))
-            .flatMap(message -> Mentions.namesInProse(message.text()).stream())
-            .distinct()
+            .map(Message::text)
             .toList();
     return new Context(
-        root, participants, mentioned, subscribers(root.conversation().roomId(), membersMax));
+        root, participants, texts, subscribers(root.conversation().roomId(), membersMax));
   }
 
   private List<Long> subscribers(long room, int membersMax) {

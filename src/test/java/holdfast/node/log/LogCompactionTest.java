@@ -43,7 +43,7 @@ final class LogCompactionTest {
   @BeforeEach
   void open() throws Exception {
     CommandCodec codec = new CommandCodec();
-    store = SqliteStore.open(temp.resolve("data"), new StoreSettings(64, 10, 0), codec, codec);
+    store = SqliteStore.open(temp.resolve("data"), new StoreSettings(64, 0), codec, codec);
     StoreFixture.save(store, new HardState(1, Optional.of(SELF)));
     for (int index = 1; index <= 10; index++) {
       apply(index, START + index * LogCompaction.AGE_MS_MAX / 10);

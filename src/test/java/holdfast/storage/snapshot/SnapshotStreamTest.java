@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SnapshotStreamTest {
   private static final int SEEDS = Cases.of(8);
   private static final int COMMANDS = 1_000;
-  private static final StoreSettings SETTINGS = new StoreSettings(32, 10, 32 << 10);
+  private static final StoreSettings SETTINGS = new StoreSettings(32, 32 << 10);
 
   @TempDir Path temp;
 

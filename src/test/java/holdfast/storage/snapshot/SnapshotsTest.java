@@ -50,8 +50,7 @@ final class SnapshotsTest {
   /// Returns a store that has applied `commands` random commands, which are also applied to
   /// `model`.
   private StoreFixture source(int commands) {
-    StoreFixture fixture =
-        new StoreFixture(temp.resolve("source"), new StoreSettings(32, 10, 1 << 20));
+    StoreFixture fixture = new StoreFixture(temp.resolve("source"), new StoreSettings(32, 1 << 20));
     writeSome(fixture, commands);
     return fixture;
   }
@@ -144,7 +143,7 @@ final class SnapshotsTest {
   void theIndexesOfTheOldStateAreDropped() throws Exception {
     ChatModel own = new ChatModel();
     RandomChat ownChat = new RandomChat(new SplittableRandom(12), own);
-    StoreSettings settings = new StoreSettings(32, 10, 0).withClock(InstantSource.system(), false);
+    StoreSettings settings = new StoreSettings(32, 0).withClock(InstantSource.system(), false);
     Path search = temp.resolve("receiver/search.db");
     try (StoreFixture source = source(400);
         StoreFixture receiver = new StoreFixture(temp.resolve("receiver"), settings);
@@ -242,7 +241,7 @@ final class SnapshotsTest {
   void aSnapshotOlderThanTheLogIsIgnored() throws Exception {
     try (StoreFixture source = source(50)) {
       try (SqliteStore receiver =
-          StoreFixture.open(temp.resolve("receiver"), new StoreSettings(64, 10, 0))) {
+          StoreFixture.open(temp.resolve("receiver"), new StoreSettings(64, 0))) {
         append(receiver, entries(1, 55, StoreFixture.TERM));
         append(receiver, entries(56, 60, StoreFixture.TERM));
         receiver.begin();

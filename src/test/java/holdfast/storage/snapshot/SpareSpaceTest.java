@@ -30,7 +30,7 @@ final class SpareSpaceTest {
   @TempDir Path temp;
 
   private StoreFixture source() {
-    StoreFixture fixture = new StoreFixture(temp, new StoreSettings(32, 10, 1 << 20));
+    StoreFixture fixture = new StoreFixture(temp, new StoreSettings(32, 1 << 20));
     RandomChat chat = new RandomChat(new SplittableRandom(11), new ChatModel());
     for (int i = 0; i < 40; i++) {
       fixture.write(Stream.generate(chat::next).limit(100).toList());

@@ -58,7 +58,7 @@ final class CrashTest {
     public static void main(String[] arguments) throws Exception {
       // Small enough to create many log files.
       StoreSettings settings =
-          new StoreSettings(64, 10, 12 << 10).withCommitDelay(Duration.ofMillis(2));
+          new StoreSettings(64, 12 << 10).withCommitDelay(Duration.ofMillis(2));
       SqliteStore store =
           SqliteStore.open(
               Path.of(arguments[0]), settings, StoreFixture.MEMBERSHIPS, StoreFixture.WRITES);
@@ -200,7 +200,7 @@ final class CrashTest {
     // Prevent checkpoints: a checkpoint would first fsync the part that this test truncates.
     try (SqliteStore store =
         StoreFixture.open(
-            data, new StoreSettings(16, 10, 16 << 10).withClock(InstantSource.system(), false))) {
+            data, new StoreSettings(16, 16 << 10).withClock(InstantSource.system(), false))) {
       walBytesAfter.add(Files.size(data.resolve("holdfast.db-wal")));
       for (long n = 1; n <= TRANSACTIONS; n++) {
         store.begin();
@@ -248,7 +248,7 @@ final class CrashTest {
     ChatModel model = new ChatModel();
     RandomChat chat = new RandomChat(random, model);
     try (StoreFixture fixture =
-        new StoreFixture(temp.resolve("data"), new StoreSettings(32, 10, 1 << 20))) {
+        new StoreFixture(temp.resolve("data"), new StoreSettings(32, 1 << 20))) {
       for (int i = 0; i < 300; i++) {
         Command command = chat.next();
         assertEquals(model.apply(command), fixture.write(command));

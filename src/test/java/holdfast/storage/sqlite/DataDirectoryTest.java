@@ -173,7 +173,7 @@ final class DataDirectoryTest {
   }
 
   private void writeThreeFiles(boolean compacts) {
-    try (StoreFixture fixture = new StoreFixture(data(), new StoreSettings(64, 10, 0))) {
+    try (StoreFixture fixture = new StoreFixture(data(), new StoreSettings(64, 0))) {
       fixture.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
       fixture.write(new Command.Noop());
       fixture.write(new Command.Noop());
@@ -317,7 +317,7 @@ final class DataDirectoryTest {
 
   @Test
   void aBackupReplacesTheDatabaseIfTheLogReachesBackToIt() throws Exception {
-    try (StoreFixture fixture = new StoreFixture(data(), new StoreSettings(64, 10, 0))) {
+    try (StoreFixture fixture = new StoreFixture(data(), new StoreSettings(64, 0))) {
       fixture.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
       for (int index = 1; index <= 3; index++) {
         fixture.store.snapshots().copyTo(temp.resolve("backup-" + index));

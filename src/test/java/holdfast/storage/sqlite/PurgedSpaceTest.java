@@ -41,7 +41,7 @@ final class PurgedSpaceTest {
 
   @BeforeEach
   void open() {
-    fixture = new StoreFixture(temp.resolve("data"), new StoreSettings(400, 10, 0));
+    fixture = new StoreFixture(temp.resolve("data"), new StoreSettings(400, 0));
     RequestKey key = new RequestKey(0, Optional.of("alice"), "r", Digest.of(new byte[0]));
     fixture.write(TestCommands.register(time, key, "hash"));
   }

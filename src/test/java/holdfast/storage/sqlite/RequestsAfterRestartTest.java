@@ -34,7 +34,7 @@ final class RequestsAfterRestartTest {
       ChatModel model = new ChatModel();
       RandomChat chat = new RandomChat(random, model);
       keys.clear();
-      StoreSettings settings = new StoreSettings(40, 10, 0);
+      StoreSettings settings = new StoreSettings(40, 0);
       try (StoreFixture fixture = new StoreFixture(temp.resolve("seed" + seed), settings)) {
         for (int start = 1; start <= STARTS; start++) {
           write(fixture, model, chat, 40 + random.nextInt(200), random);
