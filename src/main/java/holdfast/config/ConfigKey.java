@@ -48,6 +48,7 @@ enum ConfigKey {
   REQUEST_TIMEOUT("request.timeout", Kind.DURATION, "5s", 100, 60_000),
   IDLE_TIMEOUT("idle.timeout", Kind.DURATION, "10m", 1_000, 86_400_000),
   QUOTA_TIME("quota.time", Kind.DURATION, "500ms", 10, 60_000),
+  QUOTA_BYTES("quota.bytes", Kind.SIZE, "1MiB", 64 << 10, 256 << 20),
   CONNECTIONS_MAX("connections.max", Kind.COUNT, "16384", 1, 1 << 20);
 
   /// The format of a value.

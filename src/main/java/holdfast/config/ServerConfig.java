@@ -56,6 +56,7 @@ import org.slf4j.LoggerFactory;
 /// @param connectionsMax the maximum number of connections on the client port
 /// @param idleTimeout the time after which an idle client connection is closed
 /// @param quotaTime the processing time that one account may use per second
+/// @param quotaBytes the bytes that one account may write per second
 /// @param jsonLog whether log lines are JSON objects
 public record ServerConfig(
     Path file,
@@ -82,6 +83,7 @@ public record ServerConfig(
     int connectionsMax,
     Duration idleTimeout,
     Duration quotaTime,
+    long quotaBytes,
     boolean jsonLog) {
   /// The primary's heartbeat interval.
   public static final Duration HEARTBEAT = Duration.ofMillis(100);
@@ -299,6 +301,7 @@ public record ServerConfig(
           count(ConfigKey.CONNECTIONS_MAX),
           duration(ConfigKey.IDLE_TIMEOUT),
           duration(ConfigKey.QUOTA_TIME),
+          size(ConfigKey.QUOTA_BYTES),
           isOneOf(ConfigKey.LOG_FORMAT, "json", "text"));
     }
 

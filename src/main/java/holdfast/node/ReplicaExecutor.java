@@ -14,6 +14,7 @@ import holdfast.session.ClientConnection;
 import holdfast.session.Clients;
 import holdfast.session.LocalClient;
 import holdfast.session.PendingWrite;
+import holdfast.session.RequestGate;
 import holdfast.session.SessionRegistry;
 import holdfast.session.WriteReply;
 import holdfast.storage.Reads;
@@ -133,6 +134,7 @@ public final class ReplicaExecutor {
     RequestKey key = command.request();
     byte[] body = CommandCodec.body(command);
     long elapsedNanos = System.nanoTime() - startNanos;
+    int epoch = connection.epoch();
     try {
       Quota.Scope slot = connection.awaitWriteSlot(body.length).orElseThrow(this::stalled);
       long arrivedNanos = System.nanoTime() - elapsedNanos;
@@ -156,6 +158,10 @@ public final class ReplicaExecutor {
                     new PendingWrite(key, body, ack, isRetryable, tracked, arrivedNanos));
           };
       try {
+        if (key.login().isPresent() && connection.epoch() != epoch) {
+          // The login ended during the wait. Its writes would only fill the log with rejections.
+          throw RequestGate.notLoggedIn();
+        }
         tasks.offer(task, body.length);
       } catch (RequestRejectedException e) {
         slot.close();
@@ -302,7 +308,10 @@ public final class ReplicaExecutor {
   /// Alternates between waiting for a task or timer and running a pass, until the queue is closed.
   private void runLoop(Reads reads) {
     sessions.bindToCurrentThread();
-    reads.onWaiting(this::onReadWaiting);
+    reads.onWaiting(() -> {
+      commitRequested = true;
+      tasks.wakeUp();
+    });
     ReplicaHeartbeat heartbeat = driver.views().heartbeat();
     while (tasks.isOpen()) {
       heartbeat.passed();
@@ -324,10 +333,5 @@ public final class ReplicaExecutor {
     // End the remaining requests, so that their threads exit.
     tasks.runRemaining();
     driver.pendingWrites().failAll(RequestRejectedException.shuttingDown());
-  }
-
-  private void onReadWaiting() {
-    commitRequested = true;
-    tasks.wakeUp();
   }
 }

@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import holdfast.util.MonotonicClock;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -25,6 +26,9 @@ import java.util.function.Supplier;
 /// | requests | [#awaitInput] | `REQUESTS_MAX` in flight |
 /// | the log | [#beginWrite] | `OWN_WRITE_SLOTS`, and more from a small shared pool |
 /// | database reads | `ReaderPool` | one at a time, in the order of [#unpaidNanos] |
+///
+/// The bytes of the owner's commands have a rate of their own, which its writes wait for. Every
+/// server charges the commands that it applies, so that rate holds for the whole cluster.
 public final class Quota {
   /// Maximum number of requests in flight. It is twice the limit of one connection, so that a busy
   /// connection does not block the account's other devices.
@@ -40,6 +44,14 @@ public final class Quota {
 
   /// The weight (1/n) of the newest command in that average.
   private static final int AVERAGE_DIVISOR = 8;
+
+  /// A command of up to this length does not count towards the rate of bytes: it is a message of a
+  /// few sentences, and the processing time limits those.
+  static final int SHORT_COMMAND_BYTES = 512;
+
+  /// After an idle period, the bytes of this long may be written at once. The writes that are not
+  /// applied yet come on top of that.
+  private static final long BYTES_BURST_NANOS = MILLISECONDS.toNanos(500);
 
   /// An owner is reported as throttled once its writes have waited for slots for this long.
   private static final long WRITES_THROTTLED_NANOS = SECONDS.toNanos(4);
@@ -73,10 +85,14 @@ public final class Quota {
   private static final ThreadLocal<Quota> BOUND = new ThreadLocal<>();
 
   private final Quotas quotas;
+  private final MonotonicClock clock;
   private final Optional<Supplier<Quotas.Owner>> owner;
 
   /// Counts microseconds.
   private final TokenBucket time;
+
+  /// Counts bytes.
+  private final TokenBucket written;
 
   /// The moving average of the time taken to apply a command.
   private volatile long commandNanos;
@@ -98,9 +114,13 @@ public final class Quota {
   Quota(Quotas quotas, Optional<Supplier<Quotas.Owner>> owner) {
     this.quotas = quotas;
     this.owner = owner;
-    this.time =
-        new TokenBucket(
-            quotas.microsecondNanos(), BURST_NANOS / quotas.microsecondNanos(), System.nanoTime());
+    this.clock = quotas.clock;
+    this.time = bucket(quotas.microsecondNanos, BURST_NANOS);
+    this.written = bucket(quotas.byteNanos, BYTES_BURST_NANOS);
+  }
+
+  private TokenBucket bucket(long intervalNanos, long burstNanos) {
+    return new TokenBucket(intervalNanos, burstNanos / intervalNanos, clock.nanos());
   }
 
   // ---- processing time
@@ -111,18 +131,25 @@ public final class Quota {
     return Optional.ofNullable(BOUND.get());
   }
 
+  /// Work that returns a `T` or throws an `E`, and does not wait for anything.
+  public interface Work<T, E extends Exception> {
+    T run() throws E;
+  }
+
   /// Returns `work`, but timed and charged to the [#current] quota, on whichever thread it runs
   /// later. The work must not wait for anything.
   public static <T> Supplier<T> charged(Supplier<T> work) {
-    Optional<Quota> payer = current();
-    return () -> {
-      long startNanos = System.nanoTime();
-      try {
-        return work.get();
-      } finally {
-        payer.ifPresent(quota -> quota.chargeSince(startNanos));
-      }
-    };
+    return current().<Supplier<T>>map(payer -> () -> payer.timed(work::get)).orElse(work);
+  }
+
+  /// Runs `work` now, and charges its time.
+  public <T, E extends Exception> T timed(Work<T, E> work) throws E {
+    long startNanos = clock.nanos();
+    try {
+      return work.run();
+    } finally {
+      chargeSince(startNanos);
+    }
   }
 
   /// Makes this the calling thread's [#current] quota, until the scope is closed.
@@ -132,10 +159,10 @@ public final class Quota {
     return () -> BOUND.set(previous);
   }
 
-  /// Charges the work that began at `startNanos` (`System.nanoTime`) and ends now. The work must
-  /// not have waited for anything.
+  /// Charges the work that began at `startNanos`, on the clock of [Quotas], and ends now. The work
+  /// must not have waited for anything.
   public void chargeSince(long startNanos) {
-    long now = System.nanoTime();
+    long now = clock.nanos();
     charge(now - startNanos, now);
   }
 
@@ -143,45 +170,49 @@ public final class Quota {
   public void chargeFrame(int bytes) {
     long nanos = FRAME_NANOS + BYTE_NANOS * bytes;
     sliceNanos.addAndGet(nanos);
-    charge(nanos, System.nanoTime());
+    charge(nanos, clock.nanos());
   }
 
-  void charge(long nanos, long nowNanos) {
+  private void charge(long nanos, long nowNanos) {
     if (owner.isPresent()) {
       time.add(Quotas.micros(Math.min(nanos, CHARGE_NANOS_MAX)), nowNanos, DELAY_NANOS_MAX);
     }
   }
 
   /// Charges an applied command. Only one thread may call this.
-  void onApplied(long nanos, long nowNanos) {
+  void onApplied(long nanos, int bytes, long nowNanos) {
     charge(nanos, nowNanos);
+    if (bytes > SHORT_COMMAND_BYTES && owner.isPresent()) {
+      written.add(bytes, nowNanos, DELAY_NANOS_MAX);
+    }
     long average = commandNanos;
     commandNanos =
         average
             + (Math.min(nanos, 2 * OWN_WRITE_SLOTS * WRITE_SLOT_NANOS) - average) / AVERAGE_DIVISOR;
   }
 
-  /// Returns how much of the burst is used up, from 0 to 1.
+  /// Returns how much of the burst of time or of bytes is used up, from 0 to 1.
   public double usage() {
-    return time.usage(System.nanoTime());
+    long now = clock.nanos();
+    return Math.max(time.usage(now), written.usage(now));
   }
 
   /// Returns the time until all work so far is paid off, including that within the burst.
   public long unpaidNanos() {
-    return time.unpaidNanos(System.nanoTime());
+    return time.unpaidNanos(clock.nanos());
   }
 
   /// Returns how long new work must wait for the debt. If it must, reports the owner as throttled.
   public long throttleNanos() {
-    long nanos = debtNanos();
-    if (nanos > 0) {
-      onThrottled();
-    }
-    return nanos;
+    return throttleNanos(time);
   }
 
-  private long debtNanos() {
-    return MILLISECONDS.toNanos(time.waitMs(System.nanoTime()));
+  private long throttleNanos(TokenBucket bucket) {
+    long waitMs = bucket.waitMs(clock.nanos());
+    if (waitMs > 0) {
+      onThrottled();
+    }
+    return MILLISECONDS.toNanos(waitMs);
   }
 
   private void onThrottled() {
@@ -199,8 +230,8 @@ public final class Quota {
   /// each piece of work on a virtual thread, and close the scope afterwards. The work may block.
   public Scope beginWork(LifeCycle connection) {
     carriers.pass(connection, CLOSED);
-    long startNanos = System.nanoTime();
-    return () -> sliceNanos.addAndGet(Math.min(System.nanoTime() - startNanos, WORK_NANOS_MAX));
+    long startNanos = clock.nanos();
+    return () -> sliceNanos.addAndGet(Math.min(clock.nanos() - startNanos, WORK_NANOS_MAX));
   }
 
   private final class Carriers extends Turnstile {
@@ -211,7 +242,7 @@ public final class Quota {
 
     @Override
     boolean pause(LifeCycle connection, LifeCycle.State limit) {
-      if (!quotas.yielding().pass(connection, limit)) {
+      if (!quotas.yielding.pass(connection, limit)) {
         return false;
       }
       sliceNanos.set(0);
@@ -220,9 +251,22 @@ public final class Quota {
   }
 
   /// A turnstile that counts the slots of those who have passed it.
-  private abstract static class Slots extends Turnstile {
+  private abstract class Slots extends Turnstile {
     /// Guarded by `this`.
     int taken;
+
+    /// Returns the bucket whose debt must be paid off first.
+    abstract TokenBucket debt();
+
+    @Override
+    boolean isPauseDue() {
+      return debt().waitMs(clock.nanos()) > 0;
+    }
+
+    @Override
+    boolean pause(LifeCycle connection, LifeCycle.State limit) {
+      return connection.sleep(limit, throttleNanos(debt()));
+    }
 
     /// Takes slots without waiting, or frees them if `count` is negative.
     synchronized void take(int count) {
@@ -255,13 +299,8 @@ public final class Quota {
 
   private final class Requests extends Slots {
     @Override
-    boolean isPauseDue() {
-      return debtNanos() > 0;
-    }
-
-    @Override
-    boolean pause(LifeCycle connection, LifeCycle.State limit) {
-      return connection.sleep(limit, throttleNanos());
+    TokenBucket debt() {
+      return time;
     }
 
     @Override
@@ -301,13 +340,18 @@ public final class Quota {
     private long freeNanos;
 
     @Override
+    TokenBucket debt() {
+      return written;
+    }
+
+    @Override
     long retryNanos() {
-      long now = System.nanoTime();
+      long now = clock.nanos();
       if (taken < OWN_WRITE_SLOTS || owner.isEmpty()) {
         freeNanos = hasWaiters() ? freeNanos : now;
         return 0;
       }
-      if (quotas.writePool().hasSlot(now) || quotas.writePool().isStalled(now)) {
+      if (quotas.writePool().hasSlot() || quotas.writePool().isStalled()) {
         return 0;
       }
       if (now - freeNanos > WRITES_THROTTLED_NANOS) {
@@ -321,7 +365,7 @@ public final class Quota {
     synchronized boolean isStalled(int count) {
       return taken - count >= OWN_WRITE_SLOTS
           && owner.isPresent()
-          && quotas.writePool().isStalled(System.nanoTime());
+          && quotas.writePool().isStalled();
     }
 
     @Override

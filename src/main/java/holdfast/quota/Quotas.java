@@ -3,6 +3,7 @@ package holdfast.quota;
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
 
 import holdfast.util.LogThrottle;
+import holdfast.util.MonotonicClock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,15 +26,22 @@ public final class Quotas {
 
   private static final Logger log = LoggerFactory.getLogger(Quotas.class);
 
-  private final long microsecondNanos;
+  final MonotonicClock clock;
+  final Yielding yielding = new Yielding();
+
+  /// The time in which an owner earns one microsecond of processing time.
+  final long microsecondNanos;
+
+  /// The time in which an owner earns one byte.
+  final long byteNanos;
+
   private final LongFunction<String> accountNames;
   private final Map<Long, Quota> accounts = new ConcurrentHashMap<>();
   private final Map<String, Quota> addresses = new ConcurrentHashMap<>();
   private final Map<String, Quota> newConnections = new ConcurrentHashMap<>();
   private final List<Map<?, Quota>> tables = List.of(accounts, addresses, newConnections);
   private final Quota operators;
-  private final WritePool writePool = new WritePool();
-  private final Yielding yielding = new Yielding();
+  private final WritePool writePool;
 
   private final LogThrottle throttledLog = new LogThrottle(LOG_INTERVAL, 1, REPORTED_MAX);
 
@@ -47,8 +55,16 @@ public final class Quotas {
   public record Owner(String account, String address) {}
 
   /// @param timePerSecond the processing time that each owner may use per second
+  /// @param bytesPerSecond the bytes of commands that each owner may write per second
   /// @param accountNames returns the name of the account with an id; must not block
-  public Quotas(Duration timePerSecond, LongFunction<String> accountNames) {
+  public Quotas(
+      Duration timePerSecond,
+      long bytesPerSecond,
+      MonotonicClock clock,
+      LongFunction<String> accountNames) {
+    this.clock = clock;
+    this.writePool = new WritePool(clock);
+    this.byteNanos = TokenBucket.perSecond(bytesPerSecond);
     this.microsecondNanos = Duration.ofSeconds(1).dividedBy(timePerSecond.dividedBy(1_000));
     this.accountNames = accountNames;
     this.operators = new Quota(this, Optional.empty());
@@ -76,12 +92,14 @@ public final class Quotas {
     return newConnections.computeIfAbsent(origin, _ -> new Quota(this, Optional.empty()));
   }
 
-  /// Charges the time that this server took to apply a command and to queue its events.
+  /// Charges the time that this server took to apply a command and to queue its events, and the
+  /// command's length.
   ///
   /// @param account see `ofAccount`
-  public void onApplied(long account, long nanos, long nowNanos) {
+  public void onApplied(long account, long nanos, int bytes) {
+    long nowNanos = clock.nanos();
     writePool.onApplied(nanos, nowNanos);
-    ofAccount(account).onApplied(nanos, nowNanos);
+    ofAccount(account).onApplied(nanos, bytes, nowNanos);
   }
 
   /// Removes the quotas that are not in use. Call this about once a second. A thread that has just
@@ -114,18 +132,11 @@ public final class Quotas {
     }
     String name =
         owner.account().isEmpty() ? "address " + owner.address() : "account " + owner.account();
-    if (throttledLog.next(name, System.nanoTime()).isPresent()) {
-      log.warn("{} has exceeded its quota: its requests are slowed down (see quota.time)", name);
+    if (throttledLog.next(name, clock.nanos()).isPresent()) {
+      log.warn(
+          "{} has exceeded its quota: its requests are slowed down (see quota.time and quota.bytes)",
+          name);
     }
-  }
-
-  /// Returns the time in which an owner earns one microsecond of processing time.
-  long microsecondNanos() {
-    return microsecondNanos;
-  }
-
-  Yielding yielding() {
-    return yielding;
   }
 
   public WritePool writePool() {

@@ -53,7 +53,7 @@ public final class TokenBucket {
 
   /// Returns how much of the burst capacity is in use, from 0 to 1.
   synchronized double usage(long nowNanos) {
-    return Math.clamp((double) (paidUntil - nowNanos) / burstNanos, 0, 1);
+    return Math.clamp((double) unpaidNanos(nowNanos) / burstNanos, 0, 1);
   }
 
   /// Returns the milliseconds until an event would be admitted, or 0 if it would be admitted now.

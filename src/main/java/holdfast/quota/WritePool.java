@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import holdfast.util.MonotonicClock;
+
 /// The slots for unapplied writes that accounts can borrow beyond their own; see
 /// `Quota.beginWrite`. A write that waits to be applied delays all later ones, so the pool is
 /// small. It grows only for writes that wait for something else: distant servers or slow disks.
@@ -26,17 +28,21 @@ public final class WritePool {
   /// long. `PendingWrites` holds a write for the same time.
   static final long STALL_NANOS = SECONDS.toNanos(3);
 
-  private final TokenBucket applying =
-      new TokenBucket(MICROSECONDS.toNanos(2), BACKLOG_MICROS, System.nanoTime());
+  private final MonotonicClock clock;
+  private final TokenBucket applying;
 
   // Guarded by `this`.
   private int borrowed;
   private long distanceSlots;
 
   /// When a command was last applied, or the pool last had a free slot.
-  private long progressNanos = System.nanoTime();
+  private long progressNanos;
 
-  WritePool() {}
+  WritePool(MonotonicClock clock) {
+    this.clock = clock;
+    progressNanos = clock.nanos();
+    applying = new TokenBucket(MICROSECONDS.toNanos(2), BACKLOG_MICROS, progressNanos);
+  }
 
   /// Sets the round-trip time from the primary to the other servers, including their fsync. A
   /// forwarded write takes two round trips.
@@ -50,21 +56,26 @@ public final class WritePool {
     progressNanos = nowNanos;
   }
 
+  /// Returns the number of slots that are borrowed.
+  public synchronized int borrowed() {
+    return borrowed;
+  }
+
   /// Returns whether another write may borrow slots.
-  synchronized boolean hasSlot(long nowNanos) {
+  synchronized boolean hasSlot() {
     return borrowed < SLOTS_MIN
-        || (borrowed < SLOTS_MIN + distanceSlots && applying.waitMs(nowNanos) == 0);
+        || (borrowed < SLOTS_MIN + distanceSlots && applying.waitMs(clock.nanos()) == 0);
   }
 
   /// Returns whether waiting for a slot is pointless, because the cluster commits nothing.
-  synchronized boolean isStalled(long nowNanos) {
-    return borrowed >= SLOTS_MIN && nowNanos - progressNanos >= STALL_NANOS;
+  synchronized boolean isStalled() {
+    return borrowed >= SLOTS_MIN && clock.nanos() - progressNanos >= STALL_NANOS;
   }
 
   /// Records that `count` slots were borrowed, or returned if it is negative.
   synchronized void onBorrowed(int count) {
     if (borrowed < SLOTS_MIN) {
-      progressNanos = System.nanoTime();
+      progressNanos = clock.nanos();
     }
     borrowed += count;
   }

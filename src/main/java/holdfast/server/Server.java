@@ -148,7 +148,8 @@ public final class Server implements AutoCloseable {
             () -> views().time(),
             () -> views().current().diskFreeMin(),
             config.tokenLifetime(),
-            config.quotaTime());
+            config.quotaTime(),
+            config.quotaBytes());
     gateways = new Gateways(config, own, clients, dependencies.heapBytes());
     peers = new LinkedPeers(config, own);
     backups = new ScheduledBackups(self, config.backups(), config.clusterName(), clock);
@@ -198,6 +199,7 @@ public final class Server implements AutoCloseable {
     held.put("reservations", (long) limit.budget().connections());
     held.put("connections", (long) clients.connections().size());
     held.put("quotas", (long) clients.quotas().size());
+    held.put("write slots", (long) clients.quotas().writePool().borrowed());
     held.putAll(
         node.executor()
             .call((driver, sessions) ->

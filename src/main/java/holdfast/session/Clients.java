@@ -7,6 +7,7 @@ import holdfast.session.limits.DiskBudget;
 import holdfast.session.limits.RateLimits;
 import holdfast.storage.SqliteStore;
 import holdfast.util.ClusterTime;
+import holdfast.util.MonotonicClock;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -28,18 +29,25 @@ public final class Clients {
   /// @param diskFree free bytes on the fullest disk of any server, or 0 if unknown
   /// @param tokenLifetime the setting `token.lifetime`
   /// @param quotaTime the setting `quota.time`
+  /// @param quotaBytes the setting `quota.bytes`
   public Clients(
       SqliteStore store,
       ClusterTime time,
       LongSupplier diskFree,
       Duration tokenLifetime,
-      Duration quotaTime) {
+      Duration quotaTime,
+      long quotaBytes) {
     this.time = time;
     this.tokenLifetime = tokenLifetime;
     this.gate = new RequestGate(store.hasState());
     this.names = new NameCache(store.reads());
     this.diskBudget = new DiskBudget(time, diskFree);
-    this.quotas = new Quotas(quotaTime, id -> names.cachedAccountName(id).orElse("?" + id));
+    this.quotas =
+        new Quotas(
+            quotaTime,
+            quotaBytes,
+            MonotonicClock.SYSTEM,
+            id -> names.cachedAccountName(id).orElse("?" + id));
   }
 
   /// Registers a new connection and creates its rate limiters.

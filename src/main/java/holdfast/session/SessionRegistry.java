@@ -294,8 +294,7 @@ public final class SessionRegistry implements LocalClients {
       unapplied.onApplied(write.request());
     }
     publisher.shedLoad().forEach(this::startCatchUp);
-    long now = System.nanoTime();
-    quotas.onApplied(payer, entry.nanos() + now - startNanos, now);
+    quotas.onApplied(payer, entry.nanos() + System.nanoTime() - startNanos, entry.bytes());
   }
 
   @Override

@@ -24,7 +24,8 @@ final class DailyBackupIT {
   @Test
   void laggingServerCatchesUpBeforeItMakesTheBackup() throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+        ServerProcesses.createWithProxies(
+            3, ServerProcesses.LONG_ELECTION_TIMEOUT, ServerProcesses.FAST_WRITES)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       servers.awaitVoters(servers.all(), servers.all());
@@ -33,7 +34,11 @@ final class DailyBackupIT {
       sendMessages(servers.clientPort(primary));
 
       Path backups = Files.createDirectories(servers.workDirectory().resolve("backups"));
-      servers.configure(lagging, ServerProcesses.LONG_ELECTION_TIMEOUT, "backup.dir=" + backups);
+      servers.configure(
+          lagging,
+          ServerProcesses.LONG_ELECTION_TIMEOUT,
+          ServerProcesses.FAST_WRITES,
+          "backup.dir=" + backups);
       servers.throttle(lagging, BYTES_PER_SECOND);
       servers.start(lagging);
       ServerProcesses.await("the backup", () -> !completeBackups(backups).isEmpty());

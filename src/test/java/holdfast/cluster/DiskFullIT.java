@@ -60,7 +60,8 @@ final class DiskFullIT {
   /// permitted.
   private static void onDisks(int count, String size, Scenario scenario) throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.create(count, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+        ServerProcesses.create(
+            count, ServerProcesses.LONG_ELECTION_TIMEOUT, ServerProcesses.FAST_WRITES)) {
       boolean mounted = true;
       for (int number : servers.all()) {
         Files.createDirectories(servers.directory(number));

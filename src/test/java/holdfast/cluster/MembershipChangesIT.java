@@ -36,7 +36,11 @@ final class MembershipChangesIT {
   void fiveServersBecomeSevenAndFiveAgainUnderLoad() throws Exception {
     try (ServerProcesses servers =
         ServerProcesses.createWithSpares(
-            5, 9, "log.keep=64MiB", ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+            5,
+            9,
+            "log.keep=64MiB",
+            ServerProcesses.LONG_ELECTION_TIMEOUT,
+            ServerProcesses.FAST_WRITES)) {
       servers.startAll();
       fill(servers.clientPort(servers.awaitPrimary()), FILL_MIB);
       List<Integer> members = new ArrayList<>(List.of(1, 2, 3, 4, 5));
@@ -84,7 +88,8 @@ final class MembershipChangesIT {
   /// longer than the send window.
   @Test
   void joiningServerAcceptsAPrimaryThatIsNotInTheFirstMemberships() throws Exception {
-    try (ServerProcesses servers = ServerProcesses.createWithSpares(3, 5)) {
+    try (ServerProcesses servers =
+        ServerProcesses.createWithSpares(3, 5, ServerProcesses.FAST_WRITES)) {
       servers.startAll();
       servers.awaitPrimary();
       List<Integer> members = new ArrayList<>(List.of(1, 2, 3));

@@ -38,6 +38,9 @@ public final class ServerProcesses implements AutoCloseable {
   /// measure failover.
   public static final String LONG_ELECTION_TIMEOUT = "election.timeout=1500ms-3000ms";
 
+  /// For tests that fill a log or a disk from one account.
+  static final String FAST_WRITES = "quota.bytes=256MiB";
+
   /// Returned instead of an exit status if the process is still running.
   static final int STILL_RUNNING = -1;
 

@@ -30,7 +30,10 @@ final class SlowLinksIT {
   void longMessagesOnSlowLinksCauseNoElection() throws Exception {
     try (ServerProcesses servers =
         ServerProcesses.createWithProxies(
-            3, ServerProcesses.LONG_ELECTION_TIMEOUT, "request.timeout=30s")) {
+            3,
+            ServerProcesses.LONG_ELECTION_TIMEOUT,
+            ServerProcesses.FAST_WRITES,
+            "request.timeout=30s")) {
       throttleLinks(servers);
       servers.startAll();
       int primary = servers.awaitPrimary();

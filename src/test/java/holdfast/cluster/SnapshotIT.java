@@ -166,7 +166,8 @@ final class SnapshotIT {
   @Test
   void laggingBackupCatchesUpBySnapshotUnderLoad() throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.create(3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+        ServerProcesses.create(
+            3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT, ServerProcesses.FAST_WRITES)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
@@ -192,7 +193,8 @@ final class SnapshotIT {
   @Test
   void receiverThatIsKilledRepeatedlyStillInstallsTheSnapshot() throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.create(3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+        ServerProcesses.create(
+            3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT, ServerProcesses.FAST_WRITES)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
@@ -226,7 +228,8 @@ final class SnapshotIT {
   @Test
   void nextPrimaryContinuesTheSnapshotOfAKilledSender() throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.create(3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+        ServerProcesses.create(
+            3, KEEP, ServerProcesses.LONG_ELECTION_TIMEOUT, ServerProcesses.FAST_WRITES)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {
@@ -256,7 +259,8 @@ final class SnapshotIT {
   @Test
   void serverWithDifferentTablesGetsASnapshot() throws Exception {
     try (ServerProcesses servers =
-        ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+        ServerProcesses.create(
+            3, ServerProcesses.LONG_ELECTION_TIMEOUT, ServerProcesses.FAST_WRITES)) {
       servers.startAll();
       int primary = servers.awaitPrimary();
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts())) {

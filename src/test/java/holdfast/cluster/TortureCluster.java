@@ -78,6 +78,7 @@ public final class TortureCluster implements AutoCloseable {
             SERVER_IDS,
             // The log is not compacted while a member is not a voter, so it needs more space.
             takeoverEnabled ? "log.keep=16MiB" : "log.keep=1MiB",
+            ServerProcesses.FAST_WRITES,
             "survivor.takeover=" + (takeoverEnabled ? "6s" : "off"));
     Optional<FaultShim> faults = servers.withFaultsIfPossible();
     if (faults.isEmpty()) {

@@ -38,6 +38,7 @@ final class SettingsPageTest {
           ConfigKey.REQUEST_TIMEOUT,
           ConfigKey.IDLE_TIMEOUT,
           ConfigKey.QUOTA_TIME,
+          ConfigKey.QUOTA_BYTES,
           ConfigKey.CONNECTIONS_MAX);
 
   @Test

@@ -13,6 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -171,6 +174,34 @@ final class AccountQuotaTest {
       }
     }
     assertEquals(before, throttled(servers, 2, label));
+  }
+
+  @Test
+  void bytesAreLimitedOverAllServersTogetherAndNoWriteIsRejected(@TempDir Path directory)
+      throws Exception {
+    int messagesEach = 32;
+    try (TestServers three = TestServers.start(directory, 3, "quota.bytes=1MiB");
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      TestUser bot = three.newUser("bot");
+      String message =
+          "{'to':'@%s','text':'%s'}".formatted(three.newUser("away").name(), "😀".repeat(8_192));
+      List<Callable<Integer>> writers = new ArrayList<>();
+      for (int number = 1; number <= 3; number++) {
+        RawClient client = three.as(bot, number);
+        writers.add(() -> {
+          try (client) {
+            return pipeline(client, messagesEach, "SEND", message);
+          }
+        });
+      }
+      long startNanos = System.nanoTime();
+      for (Future<Integer> written : threads.invokeAll(writers)) {
+        written.get();
+      }
+      // 3 MiB, less a burst of at most 1 MiB. A busy machine can only make this take longer.
+      Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
+      assertTrue(took.compareTo(Duration.ofSeconds(2)) >= 0, took::toString);
+    }
   }
 
   @Test

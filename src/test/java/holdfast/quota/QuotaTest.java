@@ -13,13 +13,19 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class QuotaTest {
   private static final long LONG_COMMAND_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-  private final Quotas quotas = new Quotas(Duration.ofMillis(10), id -> "user" + id);
+  private static final int MIB = 1 << 20;
+
+  /// Advances only when a test says so.
+  private final AtomicLong now = new AtomicLong(-1);
+
+  private final Quotas quotas = new Quotas(Duration.ofMillis(10), MIB, now::get, id -> "user" + id);
   private final Quota quota = quotas.ofAccount(1);
   private final LifeCycle connection = new LifeCycle();
 
@@ -35,7 +41,7 @@ final class QuotaTest {
 
   @Test
   void debtDelaysOnlyItsOwnerUntilTheConnectionCloses() throws Exception {
-    quotas.onApplied(1, LONG_COMMAND_NANOS, System.nanoTime());
+    quotas.onApplied(1, LONG_COMMAND_NANOS, 0);
     FutureTask<Boolean> input = waiting(() -> quota.awaitInput(connection, CLOSING, 0));
     assertTrue(quotas.ofAccount(2).awaitInput(connection, CLOSING, 0));
     await().until(() -> quotas.throttled().containsKey(new Quotas.Owner("user1", "")));
@@ -46,7 +52,7 @@ final class QuotaTest {
   @Test
   void operatorsAndNewConnectionsNeverWait() {
     for (Quota exempt : List.of(quotas.ofAccount(0), quotas.ofNewConnections("proxy"))) {
-      exempt.charge(LONG_COMMAND_NANOS, System.nanoTime());
+      exempt.onApplied(LONG_COMMAND_NANOS, 4 * MIB, now.get());
       for (int i = 0; i < 2 * Quota.REQUESTS_MAX; i++) {
         assertTrue(exempt.awaitInput(connection, CLOSING, 0));
         exempt.beginRequest();
@@ -66,45 +72,36 @@ final class QuotaTest {
     assertTrue(input.get());
   }
 
-  /// Records progress for a time in the future, so that the cluster never counts as stalled.
-  private void neverStall() {
-    quotas.onApplied(2, 0, System.nanoTime() + TimeUnit.HOURS.toNanos(1));
-  }
-
   @Test
   void accountThatHasBorrowedThePoolWaitsButOthersKeepTheirOwnSlots() throws Exception {
     int slots = Quota.OWN_WRITE_SLOTS + WritePool.SLOTS_MIN;
     Quota.Scope large = quota.beginWrite(connection, slots * Quota.WRITE_SLOT_BYTES).orElseThrow();
-    neverStall();
     FutureTask<Optional<Quota.Scope>> next = waiting(() -> quota.beginWrite(connection, 0));
     for (int i = 0; i < Quota.OWN_WRITE_SLOTS; i++) {
       assertTrue(quotas.ofAccount(3).beginWrite(connection, 0).isPresent());
     }
     large.close();
     assertTrue(next.get().isPresent());
+    assertEquals(0, quotas.writePool().borrowed());
   }
 
   @Test
   void poolGrowsWithTheDistanceUnlessApplyingIsTheBottleneck() {
     WritePool pool = quotas.writePool();
-    long now = System.nanoTime();
-    pool.onApplied(0, now);
     pool.onBorrowed(WritePool.SLOTS_MIN + 100);
-    assertFalse(pool.hasSlot(now));
+    assertFalse(pool.hasSlot());
     pool.setRoundTrip(TimeUnit.MILLISECONDS.toNanos(80));
-    assertTrue(pool.hasSlot(now));
-    pool.onApplied(LONG_COMMAND_NANOS, now);
-    assertFalse(pool.hasSlot(now));
+    assertTrue(pool.hasSlot());
+    pool.onApplied(LONG_COMMAND_NANOS, now.get());
+    assertFalse(pool.hasSlot());
   }
 
   @Test
   void writesBeyondTheSlotsAreRejectedOnceNothingIsApplied() {
     WritePool pool = quotas.writePool();
     var _ = quota.beginWrite(connection, Quota.REQUESTS_MAX * Quota.WRITE_SLOT_BYTES).orElseThrow();
-    long now = System.nanoTime();
-    pool.onApplied(0, now);
-    assertFalse(pool.isStalled(now));
-    pool.onApplied(0, now - WritePool.STALL_NANOS);
+    assertFalse(pool.isStalled());
+    now.addAndGet(WritePool.STALL_NANOS);
     assertTrue(quota.beginWrite(connection, 0).isEmpty());
     assertTrue(quotas.ofAccount(3).beginWrite(connection, 0).isPresent());
   }
@@ -112,33 +109,62 @@ final class QuotaTest {
   @Test
   void idleTimeDoesNotCountTowardsAStall() {
     WritePool pool = quotas.writePool();
-    long now = System.nanoTime();
-    pool.onApplied(0, now - WritePool.STALL_NANOS);
+    now.addAndGet(WritePool.STALL_NANOS);
     var _ = quota.beginWrite(connection, Quota.REQUESTS_MAX * Quota.WRITE_SLOT_BYTES).orElseThrow();
-    assertFalse(pool.isStalled(now));
+    assertFalse(pool.isStalled());
   }
 
   @Test
   void writesOfAnAccountWithSlowCommandsTakeMoreSlots() {
     for (int i = 0; i < 100; i++) {
-      quotas.onApplied(1, 10 * Quota.WRITE_SLOT_NANOS, System.nanoTime());
+      quotas.onApplied(1, 10 * Quota.WRITE_SLOT_NANOS, 0);
     }
-    neverStall();
     for (int i = 0; i < 4; i++) {
       var _ = quota.beginWrite(connection, 0).orElseThrow();
     }
-    assertFalse(quotas.writePool().hasSlot(System.nanoTime()));
+    assertFalse(quotas.writePool().hasSlot());
+  }
+
+  @Test
+  void writesWaitUntilTheAppliedBytesArePaidOffAndAreNotRejected() throws Exception {
+    quotas.onApplied(1, 0, MIB / 4);
+    quota.beginWrite(connection, 0).orElseThrow().close();
+    assertEquals(List.of(0L), List.copyOf(quotas.throttled().values()));
+    quotas.onApplied(1, 0, 10 * MIB);
+    FutureTask<Optional<Quota.Scope>> write = waiting(() -> quota.beginWrite(connection, 0));
+    assertTrue(quotas.ofAccount(2).beginWrite(new LifeCycle(), 0).isPresent());
+    assertTrue(quota.awaitInput(connection, CLOSING, 0), "only writes wait");
+    assertEquals(1, quotas.throttled().get(new Quotas.Owner("user1", "")));
+    connection.advanceTo(CLOSING);
+    assertTrue(write.get().isEmpty());
+
+    // 10.25 MiB are paid off after as many seconds, of which the burst covers a half.
+    now.addAndGet(TimeUnit.MILLISECONDS.toNanos(9_700));
+    assertTrue(quota.beginWrite(new LifeCycle(), 0).isPresent());
+    assertEquals(2, quotas.throttled().get(new Quotas.Owner("user1", "")));
+    now.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
+    assertTrue(quota.beginWrite(new LifeCycle(), 0).isPresent());
+    assertEquals(2, quotas.throttled().get(new Quotas.Owner("user1", "")));
+  }
+
+  @Test
+  void shortCommandsDoNotCountTowardsTheBytes() {
+    for (int i = 0; i < 10_000; i++) {
+      quotas.onApplied(1, 0, Quota.SHORT_COMMAND_BYTES);
+    }
+    assertEquals(0, quota.usage());
   }
 
   @Test
   void quotaIsRemovedOnlyWhenItHoldsNothing() {
     Quota.Scope request = quota.beginRequest();
-    quotas.onApplied(2, LONG_COMMAND_NANOS, System.nanoTime());
+    quotas.onApplied(2, LONG_COMMAND_NANOS, 0);
+    quotas.onApplied(3, 0, MIB);
     quotas.ofAddress("home");
     quotas.removeIdle();
-    assertEquals(2, quotas.size());
+    assertEquals(3, quotas.size());
     request.close();
     quotas.removeIdle();
-    assertEquals(1, quotas.size());
+    assertEquals(2, quotas.size());
   }
 }

@@ -13,6 +13,7 @@ import holdfast.quota.Quotas;
 import holdfast.storage.Reads.Connections;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.MonotonicClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -41,7 +42,8 @@ final class ReaderPoolTest {
   private final CountDownLatch release = new CountDownLatch(1);
   private final CountDownLatch running = new CountDownLatch(1);
   private final CompletableFuture<Void> turnsEnd = new CompletableFuture<>();
-  private final Quotas quotas = new Quotas(Duration.ofMillis(10), id -> "user" + id);
+  private final Quotas quotas =
+      new Quotas(Duration.ofMillis(10), 1 << 20, MonotonicClock.SYSTEM, id -> "user" + id);
 
   /// The accounts whose reads have run, in that order.
   private final List<Integer> served = new CopyOnWriteArrayList<>();
@@ -124,7 +126,7 @@ final class ReaderPoolTest {
 
   /// Puts an account into debt for the longest time.
   private void overspend(int account) {
-    quotas.onApplied(account, 400 * MS, System.nanoTime());
+    quotas.onApplied(account, 400 * MS, 0);
   }
 
   private static void assertRejected(FutureTask<?> read) {
@@ -159,7 +161,7 @@ final class ReaderPoolTest {
   void theQuotaThatHasUsedLessGoesFirst() throws Exception {
     open();
     blockReader();
-    quotas.onApplied(1, 39 * MS, System.nanoTime());
+    quotas.onApplied(1, 39 * MS, 0);
     FutureTask<Boolean> heavy = waiting(1);
     waiting(2);
     release.countDown();

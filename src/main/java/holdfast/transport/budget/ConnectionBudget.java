@@ -4,6 +4,7 @@ import holdfast.api.service.ClientChannel;
 import holdfast.quota.LifeCycle;
 import holdfast.quota.Quota;
 import holdfast.quota.Quotas;
+import holdfast.util.MonotonicClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -133,7 +134,10 @@ public final class ConnectionBudget {
 
   /// Creates the budget of a port that no account uses.
   public ConnectionBudget(long bytesMax, long unauthenticatedBytesMax) {
-    this(bytesMax, unauthenticatedBytesMax, new Quotas(Duration.ofSeconds(1), Long::toString));
+    this(
+        bytesMax,
+        unauthenticatedBytesMax,
+        new Quotas(Duration.ofSeconds(1), 1 << 20, MonotonicClock.SYSTEM, Long::toString));
   }
 
   /// @param unauthenticatedBytesMax the part of `bytesMax` that unauthenticated clients may use
