@@ -109,10 +109,6 @@ public final class LoginHandler {
     return registrations;
   }
 
-  LoginThrottle throttle() {
-    return throttle;
-  }
-
   /// Issues a token for a new login session, and records `begin` as the time of the sign-in.
   String newToken(Account account, long begin) throws RequestRejectedException {
     return tokens.issue(

@@ -64,9 +64,7 @@ final class LoginThrottle {
     PASSWORD_FROM_UNKNOWN_ADDRESSES(20, "failed logins for this name"),
     /// Wrong invite codes from one address. The limit is high because codes have at least 54 random
     /// bits, and a whole classroom may share one address.
-    INVITE_CODE(100, "wrong invite codes from your address"),
-    /// Failed single sign-ons from one address.
-    SSO(30, "failed single sign-ons from your address");
+    INVITE_CODE(100, "wrong invite codes from your address");
 
     private final int failuresMax;
     private final String description;
@@ -198,11 +196,6 @@ final class LoginThrottle {
   /// limit would let an attacker lock everyone out.
   Attempt beginCode(String origin) throws RequestRejectedException, InterruptedException {
     return begin(List.of(new Source(Kind.INVITE_CODE, "", origin)));
-  }
-
-  /// Begins an attempt with a single sign-on authorization code. Failures are counted per address.
-  Attempt beginSso(String origin) throws RequestRejectedException, InterruptedException {
-    return begin(List.of(new Source(Kind.SSO, "", origin)));
   }
 
   private Attempt begin(List<Source> sources)

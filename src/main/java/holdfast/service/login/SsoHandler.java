@@ -82,7 +82,7 @@ public final class SsoHandler {
     // not use up the code.
     Optional<Account> toLink =
         request.link() ? Optional.of(accountToLink(connection, request)) : Optional.empty();
-    Person person = redeem(request, connection.origin());
+    Person person = provider().redeem(request, connection.origin());
     if (toLink.isPresent()) {
       link(connection, request, toLink.get(), person.identity());
     }
@@ -110,21 +110,6 @@ public final class SsoHandler {
     // Backdate the start time by at most twice `RECENT_MS`. That is enough to keep an old sign-in
     // from counting as recent, even on a server whose cluster time lags slightly.
     return Math.clamp(person.authenticatedAt().orElse(now), now - 2 * Login.RECENT_MS, now);
-  }
-
-  /// Redeems the authorization code. Every failure counts against the client's address, because
-  /// each attempt costs a request to the provider.
-  private Person redeem(ClientRequest.SsoToken request, String origin)
-      throws RequestRejectedException, InterruptedException {
-    OidcProvider configured = provider();
-    try (LoginThrottle.Attempt attempt = logins.throttle().beginSso(origin)) {
-      try {
-        return configured.redeem(request);
-      } catch (RequestRejectedException e) {
-        attempt.failed();
-        throw e;
-      }
-    }
   }
 
   /// Returns the account to link to the provider's identity, after checking the account's password.

@@ -28,8 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,13 +47,14 @@ public final class OidcProvider implements Workers.Work {
   /// Interval between polls while the provider is failing.
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
 
-  /// Maximum number of authorization codes that this server redeems at the same time. Further
-  /// sign-ins wait for up to `SLOT_TIMEOUT`.
-  private static final int CONCURRENT_MAX = 32;
+  /// Maximum number of authorization codes that this server redeems at the same time.
+  private static final int CONCURRENT_MAX = 8;
 
-  private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(2);
+  /// Maximum number of further sign-ins that wait.
+  private static final int WAITING_MAX = 1_024;
 
-  private static final Duration SECRET_READ_TIMEOUT = Duration.ofSeconds(5);
+  /// Time allowed for a sign-in, including its wait.
+  private static final Duration REDEEM_TIMEOUT = Duration.ofSeconds(30);
 
   /// The `max_age` parameter that makes the provider ask for credentials again. It is not 0,
   /// because some providers ignore that value.
@@ -77,9 +76,8 @@ public final class OidcProvider implements Workers.Work {
   private final ProviderHttp http = new ProviderHttp();
   private final Discovery discovery;
   private final IdTokenVerifier idTokens;
-  private final Semaphore slots = new Semaphore(CONCURRENT_MAX, true);
-  private final WorkerPool secretReader =
-      new WorkerPool("oidc-secret", 1, CONCURRENT_MAX, SECRET_READ_TIMEOUT);
+  private final WorkerPool redeemers =
+      new WorkerPool("single-sign-on", CONCURRENT_MAX, WAITING_MAX, REDEEM_TIMEOUT);
   private final LogThrottle failureLog = new LogThrottle(LOG_INTERVAL);
   private final LogThrottle rejectionLog = new LogThrottle(LOG_INTERVAL, REJECTIONS_LOGGED_MAX, 1);
 
@@ -136,16 +134,20 @@ public final class OidcProvider implements Workers.Work {
     return endpoint + (endpoint.getRawQuery() == null ? "?" : "&") + encode(query);
   }
 
-  /// Redeems an authorization code, and returns the user to whom it was issued.
+  /// Redeems an authorization code, and returns the user to whom it was issued. Failures are not
+  /// counted, because a whole team may share the address of an attacker. Attempts wait instead,
+  /// round-robin by address.
   ///
+  /// @param origin the client's address; see `Origin`
   /// @throws RequestRejectedException BAD_CREDENTIALS for an invalid code or ID token, FORBIDDEN if
   ///   `oidc.allow` excludes the user, PROVIDER_FAILED, or BUSY
-  public Person redeem(ClientRequest.SsoToken request)
+  public Person redeem(ClientRequest.SsoToken request, String origin)
       throws RequestRejectedException, InterruptedException {
-    if (!slots.tryAcquire(SLOT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-      throw new RequestRejectedException(
-          ErrorCode.BUSY, "too many sign-ins at once; try again in a moment");
-    }
+    return redeemers.call(origin, () -> redeem(request));
+  }
+
+  private Person redeem(ClientRequest.SsoToken request)
+      throws RequestRejectedException, InterruptedException {
     try {
       Metadata metadata = discovery.metadata(METADATA_LIFETIME);
       Tokens tokens = exchange(metadata.token(), request);
@@ -159,8 +161,6 @@ public final class OidcProvider implements Workers.Work {
       logRejection("invalid ID token: " + e.getMessage());
       throw new RequestRejectedException(
           ErrorCode.BAD_CREDENTIALS, "the provider's ID token is invalid: " + e.getMessage());
-    } finally {
-      slots.release();
     }
   }
 
@@ -202,19 +202,16 @@ public final class OidcProvider implements Workers.Work {
 
   /// Returns the `Authorization` header with the client secret (RFC 6749, §2.3.1), or empty if no
   /// secret is configured.
-  private Optional<String> clientAuthorization() throws ProviderException, InterruptedException {
+  private Optional<String> clientAuthorization() throws ProviderException {
     if (config.secretFile().isEmpty()) {
       return Optional.empty();
     }
     try {
-      String secret =
-          secretReader.call(host(), () -> TextFile.read(config.secretFile().get())).strip();
+      String secret = TextFile.read(config.secretFile().get()).strip();
       byte[] pair = (encode(config.clientId()) + ":" + encode(secret)).getBytes(UTF_8);
       return Optional.of("Basic " + Base64.getEncoder().encodeToString(pair));
     } catch (IOException e) {
       throw new ProviderException("oidc.secret.file cannot be read: " + FileOwner.describe(e));
-    } catch (RequestRejectedException e) {
-      throw new ProviderException("oidc.secret.file cannot be read: " + e.getMessage());
     }
   }
 

@@ -155,7 +155,6 @@ final class LoginThrottleTest {
     }
     assertRejected("elsewhere");
     logIn("alice", HOME);
-    throttle.beginSso(HOME).close();
     throttle.beginCode(HOME).close();
     guess("alice", 5, HOME);
     assertRejected(HOME);
