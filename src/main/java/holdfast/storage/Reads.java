@@ -442,9 +442,7 @@ public final class Reads {
       OptionalLong before,
       OptionalLong after,
       int limit) {
-    Check.that(
-        before.isEmpty() || after.isEmpty(),
-        "a history query must not specify both `before` and `after`");
+    Check.that(before.isEmpty() || after.isEmpty(), "a page has both `before` and `after`");
     checkLimit(limit);
     return indexed((main, rows) ->
         new ConversationReads(main, rows).history(account, conversation, before, after, limit));
@@ -459,9 +457,7 @@ public final class Reads {
       OptionalLong before,
       OptionalLong after,
       int limit) {
-    Check.that(
-        before.isEmpty() || after.isEmpty(),
-        "a main view query must not specify both `before` and `after`");
+    Check.that(before.isEmpty() || after.isEmpty(), "a page has both `before` and `after`");
     checkLimit(limit);
     return indexed((main, rows) ->
         new ConversationReads(main, rows).mainView(account, conversation, before, after, limit));

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /// Writes the frames of one connection. Frames wait in a queue that is bounded in bytes. `flush`
 /// starts a task that writes them with blocking calls and ends when the queue is empty, so a sender
@@ -78,7 +79,7 @@ public final class FrameWriter implements AutoCloseable {
 
     /// Returns a sink that writes the frames to a socket unchanged.
     static Sink of(SecuredSocket socket) {
-      return new SocketSink(socket);
+      return new SocketSink(socket, Optional::empty);
     }
   }
 
@@ -383,10 +384,16 @@ public final class FrameWriter implements AutoCloseable {
     return size;
   }
 
-  private record SocketSink(SecuredSocket socket) implements Sink {
+  /// @param handler writes the frames, once the connection has a handler
+  record SocketSink(SecuredSocket socket, Supplier<Optional<LineHandler>> handler) implements Sink {
     @Override
     public void write(List<byte[]> frames) throws IOException {
-      socket.out().write(frames.size() == 1 ? frames.getFirst() : joined(frames));
+      byte[] all = frames.size() == 1 ? frames.getFirst() : joined(frames);
+      if (handler.get().isPresent()) {
+        handler.get().get().write(all, socket.out());
+      } else {
+        socket.out().write(all);
+      }
     }
 
     private static byte[] joined(List<byte[]> frames) {

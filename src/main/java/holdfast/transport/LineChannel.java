@@ -51,6 +51,9 @@ final class LineChannel implements ClientChannel {
   /// The time by which the connection must be closed. Empty until the connection starts to close.
   private volatile OptionalLong closeAtNanos = OptionalLong.empty();
 
+  /// Empty until `serve` is called.
+  private volatile Optional<LineHandler> served = Optional.empty();
+
   LineChannel(
       SecuredSocket socket,
       ConnectionBudget.Reservation reservation,
@@ -61,7 +64,7 @@ final class LineChannel implements ClientChannel {
     this.input = new MeteredInput(socket, reservation, lineBytesMax, settings.idleMax());
     this.writer =
         FrameWriter.forClient(
-            FrameWriter.Sink.of(socket),
+            new FrameWriter.SocketSink(socket, () -> served),
             settings.queueBytesMax(),
             task -> WRITERS.newThread(task).start(),
             reservation);
@@ -75,6 +78,7 @@ final class LineChannel implements ClientChannel {
   ///
   /// @param isPlainRejected whether the client uses plain text although TLS is required
   void serve(LineHandler handler, boolean isPlainRejected) {
+    served = Optional.of(handler);
     try {
       reservation.onEvict(() -> Thread.startVirtualThread(() -> evict(handler)));
       reservation.addOverhead(handler.overheadBytes());

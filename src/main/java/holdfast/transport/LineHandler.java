@@ -1,7 +1,10 @@
 package holdfast.transport;
 
-/// Handles the input of one connection. All methods except `onEvicted` are called on the
-/// connection's thread. While a call blocks, nothing more is read.
+import java.io.IOException;
+import java.io.OutputStream;
+
+/// Handles the input of one connection. All methods except `onEvicted` and `write` are called on
+/// the connection's thread. While a call blocks, nothing more is read.
 public interface LineHandler {
   /// Handles a line. Not called once the channel is closing.
   void onLine(byte[] line);
@@ -17,6 +20,12 @@ public interface LineHandler {
   /// close the channel.
   default void onPlainRejected() {
     onTooLarge();
+  }
+
+  /// Writes whole frames to the socket, on the connection's writing thread. A handler may adapt
+  /// frames here that it shares with other connections, but must not change or copy the array.
+  default void write(byte[] frames, OutputStream out) throws IOException {
+    out.write(frames);
   }
 
   /// Called when the connection is evicted to free memory. Returns the last frame to send.

@@ -47,6 +47,31 @@ class IrcExtensionsTest {
   }
 
   @Test
+  void clientsThatShareAMessageOfManyLinesGetTheirOwnTagsAndAlert() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    String bob = servers.newUser("bob").name();
+    String room = "#" + bob;
+    String from = source(alice.name()) + "PRIVMSG " + room + " :";
+    try (RawClient writer = servers.as(alice, 1);
+        IrcSocket plain = IrcSocket.signIn(irc, bob, "")) {
+      plain.send("JOIN " + room);
+      plain.all();
+      writer.ok("JOIN_ROOM", "{'room':'%s'}".formatted(room));
+      plain.until(" JOIN ");
+      try (IrcSocket tagged = IrcSocket.signIn(irc, bob, "account-tag")) {
+        tagged.all();
+        writer.ok("SEND", "{'to':'%s','text':'@all\\nb\\nc\\nd\\ne'}".formatted(room));
+        for (String text : List.of("@all", "b", "c", "d", "e")) {
+          plain.expect(from + text);
+          tagged.expect("@account=" + alice.name() + " " + from + text);
+        }
+        plain.expect(from + "(@" + bob + ")");
+        tagged.expect(from + "(@" + bob + ")");
+      }
+    }
+  }
+
+  @Test
   void responsesCarryTheLabelOfTheirCommand() throws Exception {
     String alice = servers.newUser("alice").name();
     String room = "#" + alice;

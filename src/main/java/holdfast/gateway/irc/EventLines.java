@@ -11,80 +11,82 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /// The format in which events and messages are sent to an IRC client. Clients whose `EventLines`
-/// are equal receive the same bytes, so an event is encoded only once for all of them.
+/// are equal share the same bytes, so an event is encoded only once for all of them. Those bytes
+/// have all tags: `ServerLine.write` removes some, on each connection's own thread.
 ///
 /// @param nick the receiver's nick, or an empty string if the lines do not depend on it
+/// @param isMultiline whether a text of several lines is sent as a batch
+/// @param showsReplies whether the client can show the message that another replies to
+/// @param hasExtendedJoin whether JOIN has an account and a real name
 /// @param session the session that signs file links, or empty if the lines contain no links
 record EventLines(
     IrcConnection.Shared shared,
     String nick,
-    Set<Capability> capabilities,
+    boolean isMultiline,
+    boolean showsReplies,
+    boolean hasExtendedJoin,
     Optional<ChatSession> session)
     implements SharedEvent.Format {
-  /// The capabilities that affect these lines. Clients that differ only in other capabilities share
-  /// an encoding.
-  static final Set<Capability> CAPABILITIES =
-      Set.of(
-          Capability.ACCOUNT_TAG,
-          Capability.AWAY_NOTIFY,
-          Capability.BATCH,
-          Capability.CHATHISTORY,
-          Capability.EXTENDED_JOIN,
-          Capability.MESSAGE_TAGS,
-          Capability.MULTILINE,
-          Capability.SERVER_TIME);
-
-  /// Maximum length of a room message that is formatted separately for different receivers. A
-  /// longer message is encoded only once for all receivers, and its receiver-specific parts are
-  /// sent after it as separate lines.
+  /// Maximum length of a message that is formatted separately for different receivers. A longer
+  /// message is shared by all receivers, and its receiver-specific parts are sent after it as
+  /// separate lines.
   private static final int PERSONAL_CHARS_MAX = 400;
+
+  private static final int PERSONAL_LINES_MAX = 4;
 
   /// Returns the format that is specific to `client`.
   static EventLines of(IrcClient client) {
     return new EventLines(
-        client.shared(), client.nick(), client.eventCapabilities(), Optional.of(client.session()));
+        client.shared(),
+        client.nick(),
+        client.has(Capability.MULTILINE) && client.has(Capability.BATCH),
+        client.has(Capability.CHATHISTORY),
+        client.has(Capability.EXTENDED_JOIN),
+        Optional.of(client.session()));
   }
 
-  /// Returns the format that all clients with the same capabilities share.
+  /// Returns the format of events other than messages, which does not depend on the receiver.
   EventLines forAllClients() {
-    return new EventLines(shared, "", capabilities, Optional.empty());
+    return new EventLines(shared, "", false, false, hasExtendedJoin, Optional.empty());
   }
 
-  /// Returns the format in which to encode `message` for this client. The format is chosen so that
-  /// as many clients as possible can reuse the same encoded bytes:
-  ///
-  /// - A long room message is encoded once for all clients; see `personalLines`.
-  /// - Any other message with files is encoded per session, because file links are signed per
-  ///   session.
-  /// - A direct message, or a message that notifies the receiver, is encoded per nick.
-  /// - All remaining messages are encoded once for all clients.
+  /// Returns the format in which to encode `message` for this client. All receivers of a long
+  /// message in a room share at most four formats; see `personalFor`. A direct message, or a short
+  /// one that notifies the receiver, also depends on the nick. A short message with files depends
+  /// on the session, which signs their links.
   EventLines sharedFor(ServerEvent.Message message) {
-    if (isLong(message)) {
-      return forAllClients();
-    }
-    if (!message.files().isEmpty()) {
-      return this;
-    }
-    return message.conversation().startsWith("#") && !message.isFor(nick)
-        ? forAllClients()
-        : new EventLines(shared, nick, capabilities, Optional.empty());
+    boolean isShort = !isLong(message);
+    boolean hasNick = !message.conversation().startsWith("#") || (isShort && message.isFor(nick));
+    return new EventLines(
+        shared,
+        hasNick ? nick : "",
+        isMultiline,
+        showsReplies && message.replyTo().isPresent(),
+        false,
+        session.filter(_ -> isShort && !message.files().isEmpty()));
+  }
+
+  /// Returns the format of this receiver's `personalLines`, or empty if it gets none.
+  Optional<EventLines> personalFor(ServerEvent.Message message) {
+    Optional<ChatSession> signer = session.filter(_ -> !message.files().isEmpty());
+    return (signer.isPresent() || message.isFor(nick)) && isLong(message)
+        ? Optional.of(new EventLines(shared, nick, false, false, false, signer))
+        : Optional.empty();
   }
 
   private static boolean isLong(ServerEvent.Message message) {
-    return message.conversation().startsWith("#") && message.text().length() > PERSONAL_CHARS_MAX;
+    String text = message.text();
+    return text.length() > PERSONAL_CHARS_MAX
+        || (text.indexOf('\n') >= 0 && text.lines().skip(PERSONAL_LINES_MAX).findAny().isPresent());
   }
 
-  /// Returns the extra lines that this receiver gets after a long room message, which is encoded
-  /// identically for all receivers. The lines contain the file links and, if the message should
-  /// alert the receiver, the receiver's nick.
+  /// Returns the extra lines that this receiver gets after a long message, which it shares with
+  /// other receivers. The lines contain the file links and, if the message should alert the
+  /// receiver, the receiver's nick.
   List<ServerLine> personalLines(ServerEvent.Message message) {
-    if (!isLong(message) || (message.files().isEmpty() && !message.isFor(nick))) {
-      return List.of();
-    }
     List<String> texts = links(message.files());
     if (message.isFor(nick)) {
       texts.add("(@" + nick + ")");
@@ -98,7 +100,7 @@ record EventLines(
 
   @Override
   public byte[] encode(ServerEvent event) {
-    return ServerLine.encode(lines(event), capabilities);
+    return ServerLine.encode(lines(event));
   }
 
   /// Returns the lines of an event. Returns an empty list for event types that `EventStream`
@@ -117,15 +119,13 @@ record EventLines(
                   m.replyTo(),
                   m.guest(),
                   m.notice(),
-                  !nick.isEmpty() && m.isFor(nick)));
+                  !nick.isEmpty() && m.isFor(nick) && !isLong(m)));
       case ServerEvent.Room room -> room(room);
       case ServerEvent.Announcement a ->
           plain("@" + server, server, "NOTICE", a.text()).stream()
               .map(line -> new ServerLine(timeTag(a.time()), server, "NOTICE", line.params()))
               .toList();
-      case ServerEvent.Presence p
-          when capabilities.contains(Capability.AWAY_NOTIFY) && !p.username().equals(nick) ->
-          List.of(away(p));
+      case ServerEvent.Presence p -> List.of(away(p));
       case ServerEvent _ -> List.of();
     };
   }
@@ -202,7 +202,7 @@ record EventLines(
         isGuest ? Map.of() : Map.of("account", name),
         shared.source(name),
         "JOIN",
-        capabilities.contains(Capability.EXTENDED_JOIN)
+        hasExtendedJoin
             ? List.of(room, isGuest ? "*" : name, shared.profiles().of(name).realName())
             : List.of(room));
   }
@@ -277,7 +277,7 @@ record EventLines(
     List<ServerLine> plain =
         plain(conversation, message.sender(), message.notice() ? "NOTICE" : "PRIVMSG", text);
     List<ServerLine> lines = new ArrayList<>();
-    if (plain.size() > 1 && isMultiline()) {
+    if (plain.size() > 1 && isMultiline) {
       String source = shared.source(message.sender());
       String target = target(conversation, message.sender());
       lines.add(new ServerLine(source, "BATCH", "+" + id, "draft/multiline", target).tagged(tags));
@@ -299,7 +299,7 @@ record EventLines(
   private String addressed(Message message, String other) {
     String text = message.text();
     boolean isClear =
-        capabilities.contains(Capability.CHATHISTORY)
+        showsReplies
             || !message.conversation().startsWith("#")
             || other.equals(message.sender())
             || text.startsWith("/")
@@ -315,16 +315,12 @@ record EventLines(
         .find();
   }
 
-  private boolean isMultiline() {
-    return capabilities.contains(Capability.MULTILINE) && capabilities.contains(Capability.BATCH);
-  }
-
   /// Returns the untagged lines for a text that `sender` wrote in a conversation.
   List<ServerLine> plain(String conversation, String sender, String command, String text) {
     String source = shared.source(sender);
     String target = target(conversation, sender);
     int frame = (":" + source + " " + command + " " + target + " :").getBytes(UTF_8).length;
-    return ServerLine.wrap(text, ClientLine.BYTES_MAX - frame, isMultiline()).stream()
+    return ServerLine.wrap(text, ClientLine.BYTES_MAX - frame, isMultiline).stream()
         .map(part -> new ServerLine(source, command, target, part))
         .toList();
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /// Decides which events an IRC client sees, and formats them as lines. When a client reconnects,
 /// only the messages that it missed are replayed. Other missed events are skipped, because the
@@ -34,6 +35,15 @@ final class EventStream {
   /// The cursor of the last event that happened before the client received its list of rooms.
   /// Events up to this cursor are the events that the client missed while it was offline.
   private volatile String missedUntil = "";
+
+  /// A long message followed by its personal lines. It is a format, so that the connections of an
+  /// account share one copy. `shared` is compared by identity.
+  private record WithPersonalLines(byte[] shared, EventLines own) implements SharedEvent.Format {
+    @Override
+    public byte[] encode(ServerEvent event) {
+      return join(shared, ServerLine.encode(own.personalLines((ServerEvent.Message) event)));
+    }
+  }
 
   EventStream(IrcClient client) {
     this.client = client;
@@ -66,7 +76,12 @@ final class EventStream {
       case ServerEvent.Message message -> message(event, message);
       case ServerEvent.Room room -> isMissed(room.cursor()) ? NOTHING : room(event, room);
       case ServerEvent.Presence presence -> presence(event, presence);
-      case ServerEvent.Announcement _ -> event.encode(EventLines.of(client));
+      case ServerEvent.Announcement announcement -> {
+        client.sendUnsolicited(
+            announcement.text().length(),
+            reply -> EventLines.of(client).lines(announcement).forEach(reply::line));
+        yield NOTHING;
+      }
       case ServerEvent.MessageEdited edited -> isMissed(edited.cursor()) ? NOTHING : edited(edited);
       case ServerEvent.MessageDeleted deleted ->
           isMissed(deleted.cursor()) ? NOTHING : show(deleted.cursor(), deleted(deleted));
@@ -75,13 +90,12 @@ final class EventStream {
       case ServerEvent.Read read -> read(read);
       case ServerEvent.Typing typing ->
           client.has(Capability.MESSAGE_TAGS)
-              ? encode(tagmsg(typing.conversation(), typing.username()).with("+typing", "active"))
+              ? tagmsg(typing.conversation(), typing.username()).with("+typing", "active").encode()
               : NOTHING;
       case ServerEvent.Profile(String username, Optional<String> name, _) ->
           client.has(Capability.SETNAME)
-              ? encode(
-                  new ServerLine(
-                      client.shared().source(username), "SETNAME", name.orElse(username)))
+              ? new ServerLine(client.shared().source(username), "SETNAME", name.orElse(username))
+                  .encode()
               : NOTHING;
       case ServerEvent.Cluster _ -> {
         primaryWatch.checkSoon();
@@ -95,18 +109,16 @@ final class EventStream {
     return !missedUntil.isEmpty() && !EventCursor.isAfter(cursor, missedUntil);
   }
 
-  private byte[] encode(ServerLine line) {
-    return line.encode(client.capabilities());
-  }
-
   private byte[] presence(SharedEvent event, ServerEvent.Presence presence) {
     String name = presence.username();
     if (!client.monitored().contains(name)) {
-      return event.encode(EventLines.of(client).forAllClients());
+      return client.has(Capability.AWAY_NOTIFY)
+          ? event.encode(EventLines.of(client).forAllClients())
+          : NOTHING;
     }
     Numeric numeric = presence.online() ? Numeric.MONITOR_ONLINE : Numeric.MONITOR_OFFLINE;
     String shown = presence.online() ? client.shared().source(name) : name;
-    return encode(new ServerLine(client.server(), numeric.code(), client.nick(), shown));
+    return new ServerLine(client.server(), numeric.code(), client.nick(), shown).encode();
   }
 
   private byte[] message(SharedEvent event, ServerEvent.Message message) {
@@ -115,9 +127,9 @@ final class EventStream {
     }
     EventLines format = EventLines.of(client);
     byte[] lines = show(event, message.cursor(), format.sharedFor(message));
-    List<ServerLine> personal = format.personalLines(message);
-    if (!personal.isEmpty()) {
-      lines = join(lines, show(message.cursor(), personal));
+    Optional<EventLines> personal = format.personalFor(message);
+    if (personal.isPresent()) {
+      lines = event.encode(new WithPersonalLines(lines, personal.get()));
     }
     if (client.has(Capability.CHATHISTORY)) {
       // A client with CHATHISTORY tracks its own position in the event stream. It needs no PING to
@@ -130,7 +142,7 @@ final class EventStream {
       currentReply.get().after(ping.get());
       return lines;
     }
-    return ping.isEmpty() ? lines : join(lines, encode(ping.get()));
+    return ping.isEmpty() ? lines : join(lines, ping.get().encode());
   }
 
   /// Returns the encoded lines of an event. If the event belongs to a labeled reply, adds the lines
@@ -158,7 +170,7 @@ final class EventStream {
   private byte[] show(String cursor, List<ServerLine> lines) {
     Optional<Reply> currentReply = client.replyFor(cursor);
     currentReply.ifPresent(reply -> lines.forEach(reply::line));
-    return currentReply.isPresent() ? NOTHING : client.encode(lines);
+    return currentReply.isPresent() ? NOTHING : ServerLine.encode(lines);
   }
 
   /// Returns whether the client has already displayed this message. A client without `echo-message`
@@ -227,7 +239,7 @@ final class EventStream {
     }
     byte[] lines = show(event, room.cursor(), EventLines.of(client).forAllClients());
     String source = client.shared().source(room.username());
-    return away.map(why -> join(lines, encode(new ServerLine(source, "AWAY", why)))).orElse(lines);
+    return away.map(why -> join(lines, new ServerLine(source, "AWAY", why).encode())).orElse(lines);
   }
 
   private static byte[] join(byte[] first, byte[] second) {
@@ -291,10 +303,16 @@ final class EventStream {
             event.reason().isEmpty()
                 ? new ServerLine(source, "REDACT", target, id)
                 : new ServerLine(source, "REDACT", target, id, event.reason().get());
-    return event.seqs().stream()
-        .flatMap(seq ->
-            withId(event.cursor(), event.conversation(), seq, reasonLength(event), redact).stream())
-        .toList();
+    LongFunction<List<ServerLine>> lines =
+        seq -> withId(event.cursor(), event.conversation(), seq, reasonLength(event), redact);
+    if (event.seqs().size() == 1) {
+      return lines.apply(event.seqs().getFirst());
+    }
+    // Dozens of lines for each client would take the replica thread too long.
+    client.sendUnsolicited(
+        reasonLength(event),
+        reply -> event.seqs().forEach(seq -> lines.apply(seq).forEach(reply::line)));
+    return List.of();
   }
 
   private static int reasonLength(ServerEvent.MessageDeleted event) {

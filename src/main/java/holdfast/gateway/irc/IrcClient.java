@@ -17,7 +17,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,7 +69,6 @@ final class IrcClient {
   private final ReentrantLock commandLock = new ReentrantLock(true);
 
   private volatile Set<Capability> capabilities = Set.of();
-  private volatile Set<Capability> eventCapabilities = Set.of();
   private volatile String nick = "*";
   private volatile Optional<SignedIn> account = Optional.empty();
   private volatile boolean isRegistered;
@@ -159,15 +157,6 @@ final class IrcClient {
 
   void setCapabilities(Set<Capability> requested) {
     capabilities = Set.copyOf(requested);
-    eventCapabilities =
-        requested.stream()
-            .filter(EventLines.CAPABILITIES::contains)
-            .collect(Collectors.toUnmodifiableSet());
-  }
-
-  /// Returns the client's capabilities that affect how events are encoded.
-  Set<Capability> eventCapabilities() {
-    return eventCapabilities;
   }
 
   boolean has(Capability capability) {
@@ -379,10 +368,6 @@ final class IrcClient {
 
   // ---- lines
 
-  byte[] encode(List<ServerLine> lines) {
-    return ServerLine.encode(lines, capabilities);
-  }
-
   /// Sends an unsolicited line now.
   void send(ServerLine line) {
     queue(List.of(line), true);
@@ -396,7 +381,7 @@ final class IrcClient {
     if (lines.isEmpty() || channel.isClosed()) {
       return;
     }
-    byte[] frame = encode(lines);
+    byte[] frame = ServerLine.encode(lines);
     if (!isUnsolicited) {
       channel.quota().chargeFrame(frame.length);
     }

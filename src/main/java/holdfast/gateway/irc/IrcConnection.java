@@ -11,6 +11,8 @@ import holdfast.api.service.Response;
 import holdfast.api.service.SharedEvent;
 import holdfast.transport.LineHandler;
 import holdfast.wire.ErrorMessages;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -91,7 +93,7 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
 
   /// Encodes the ERROR line that ends a connection.
   public static byte[] error(Response.Rejected reason) {
-    return ServerLine.closing(ErrorMessages.of(reason)).encode(Set.of());
+    return ServerLine.closing(ErrorMessages.of(reason)).encode();
   }
 
   // ---- input
@@ -234,8 +236,13 @@ public final class IrcConnection implements LineHandler, ClientProtocol {
   }
 
   @Override
+  public void write(byte[] frames, OutputStream out) throws IOException {
+    ServerLine.write(frames, client.capabilities(), out);
+  }
+
+  @Override
   public byte[] probe(SharedEvent cluster) {
-    return PING.encode(Set.of());
+    return PING.encode();
   }
 
   /// Encodes a server notice as an ERROR line, and closes the connection shortly afterwards. IRC

@@ -197,9 +197,7 @@ final class Reply {
   /// Sends the lines collected so far and an ERROR with the reason, then closes the connection.
   void end(String why) {
     queuePart();
-    client
-        .channel()
-        .closeAfterFlush(client.encode(List.of(ServerLine.closing(why))), LAST_LINE_TIMEOUT);
+    client.channel().closeAfterFlush(ServerLine.closing(why).encode(), LAST_LINE_TIMEOUT);
   }
 
   /// Removes the collected lines, and returns them with their label.

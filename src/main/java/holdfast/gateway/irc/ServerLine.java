@@ -2,7 +2,10 @@ package holdfast.gateway.irc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -30,6 +33,9 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
       Set.of(
           "PRIVMSG", "NOTICE", "TOPIC", "KICK", "ERROR", "PING", "PONG", "CAP", "302", "303", "322",
           "332", "353", "372", "730", "731", "732");
+
+  /// The buffer of `write`. It is small, because a client that does not read keeps it in use.
+  private static final int WRITE_BUFFER_BYTES = 4 << 10;
 
   ServerLine {
     // Preserve the order of the tags, so that it is the same for all clients.
@@ -64,21 +70,19 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
     return new ServerLine(others, source, command, params);
   }
 
-  static byte[] encode(List<ServerLine> lines, Set<Capability> capabilities) {
+  static byte[] encode(List<ServerLine> lines) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    lines.forEach(line -> all.writeBytes(line.encode(capabilities)));
+    lines.forEach(line -> all.writeBytes(line.encode()));
     return all.toByteArray();
   }
 
-  /// Encodes the line for a client with these capabilities.
-  byte[] encode(Set<Capability> capabilities) {
+  /// Encodes the line with all its tags; see `write`.
+  byte[] encode() {
     StringBuilder line = new StringBuilder();
     tags.forEach((name, value) -> {
-      if (isFor(name, capabilities)) {
-        line.append(line.isEmpty() ? '@' : ';').append(name);
-        if (!value.isEmpty()) {
-          line.append('=').append(escape(value));
-        }
+      line.append(line.isEmpty() ? '@' : ';').append(name);
+      if (!value.isEmpty()) {
+        line.append('=').append(escape(value));
       }
     });
     if (!line.isEmpty()) {
@@ -88,18 +92,8 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
   }
 
   private static String escape(String value) {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; i < value.length(); i++) {
-      switch (value.charAt(i)) {
-        case ';' -> text.append("\\:");
-        case ' ' -> text.append("\\s");
-        case '\\' -> text.append("\\\\");
-        case '\r' -> text.append("\\r");
-        case '\n' -> text.append("\\n");
-        default -> text.append(value.charAt(i));
-      }
-    }
-    return text.toString();
+    String text = value.replace("\\", "\\\\").replace(";", "\\:").replace(" ", "\\s");
+    return text.replace("\r", "\\r").replace("\n", "\\n");
   }
 
   private String body() {
@@ -129,6 +123,38 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
   private static String inner(String param) {
     String word = param.replace(' ', '_');
     return word.isEmpty() ? "*" : word.startsWith(":") ? "_" + word.substring(1) : word;
+  }
+
+  /// Writes encoded lines without the tags that a client with these capabilities has not requested.
+  /// Removing tags only here lets clients share an event's bytes.
+  static void write(byte[] lines, Set<Capability> capabilities, OutputStream socket)
+      throws IOException {
+    OutputStream out = new BufferedOutputStream(socket, WRITE_BUFFER_BYTES);
+    for (int at = 0; at < lines.length; ) {
+      char separator = '@';
+      for (boolean hasTag = lines[at] == '@'; hasTag; hasTag = lines[at++] == ';') {
+        int from = lines[at] == '@' ? at + 1 : at;
+        at = indexOf(lines, from, ';', ' ');
+        String name = new String(lines, from, indexOf(lines, from, '=', lines[at]) - from, UTF_8);
+        if (isFor(name, capabilities)) {
+          out.write(separator);
+          out.write(lines, from, at - from);
+          separator = ';';
+        }
+      }
+      int from = separator == '@' ? at : at - 1;
+      at = indexOf(lines, at, '\n', '\n') + 1;
+      out.write(lines, from, at - from);
+    }
+    out.flush();
+  }
+
+  private static int indexOf(byte[] lines, int from, int one, int other) {
+    int at = from;
+    while (lines[at] != one && lines[at] != other) {
+      at++;
+    }
+    return at;
   }
 
   private static boolean isFor(String tag, Set<Capability> capabilities) {

@@ -1,9 +1,13 @@
 package holdfast.gateway.irc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,26 @@ class LineFormatTest {
         Optional.of(ClientLine.Fault.NOT_UTF_8), ClientLine.fault(new byte[] {'a', (byte) 0xC3}));
   }
 
+  @Test
+  void tagsAreRemovedFromEveryLineAndNeverFromItsText() throws IOException {
+    ServerLine plain = new ServerLine("a!a@h", "PRIVMSG", "#r", "@x;y=z é ".repeat(40));
+    ServerLine timed = plain.with("time", "1");
+    List<ServerLine> all = new ArrayList<>();
+    List<ServerLine> expected = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      all.addAll(
+          List.of(
+              timed.with("account", "a; b=c"),
+              plain,
+              plain.with("+typing", ""),
+              plain.with("msgid", "2").with("time", "1")));
+      expected.addAll(List.of(timed, plain, plain, timed));
+    }
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    ServerLine.write(ServerLine.encode(all), EnumSet.of(Capability.SERVER_TIME), written);
+    assertEquals(new String(ServerLine.encode(expected), UTF_8), written.toString(UTF_8));
+  }
+
   private static Optional<ClientLine.Fault> fault(String line) {
     return ClientLine.fault(line.getBytes(UTF_8));
   }
@@ -47,7 +71,9 @@ class LineFormatTest {
   }
 
   private static String encode(ServerLine line, Capability capability) {
-    return new String(line.encode(EnumSet.of(capability)), UTF_8);
+    ByteArrayOutputStream written = new ByteArrayOutputStream();
+    assertDoesNotThrow(() -> ServerLine.write(line.encode(), EnumSet.of(capability), written));
+    return written.toString(UTF_8);
   }
 
   @Test
