@@ -163,16 +163,12 @@ public final class SearchFile implements AutoCloseable {
     sqlite.inTransaction(work);
   }
 
-  /// Runs a checkpoint if the write-ahead log is long, and returns whether it did. No other
-  /// connection writes to this file, so the checkpoint can reach the end of the log, and SQLite can
-  /// reset it.
-  boolean checkpointIfLong() {
-    Sqlite.WalState wal = sqlite.checkpoint(Sqlite.CheckpointMode.NOOP);
-    boolean isLong = wal.pages() > WAL_PAGES_MAX;
-    if (isLong) {
+  /// Runs a checkpoint if the write-ahead log is long. No other connection writes to this file, so
+  /// the checkpoint can reach the end of the log, and SQLite can reset it.
+  void checkpointIfLong() {
+    if (sqlite.checkpoint(Sqlite.CheckpointMode.NOOP).pages() > WAL_PAGES_MAX) {
       sqlite.checkpoint(Sqlite.CheckpointMode.PASSIVE);
     }
-    return isLong;
   }
 
   /// Deletes the index at `file` if `failure` reports it as corrupt, so that the next startup

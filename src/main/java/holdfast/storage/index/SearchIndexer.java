@@ -5,11 +5,13 @@ import holdfast.chat.model.ConversationId;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.FilesColumn;
+import holdfast.storage.sqlite.Pacer;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.Threads;
 import holdfast.util.LogThrottle;
-import holdfast.util.MonotonicClock;
 import holdfast.util.ProcessEnd;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Adds messages to the full-text index in the background. It reads them from the main database in
-/// small batches, and pauses in between (see `BackgroundThrottle`). Searches scan the messages that
-/// are not indexed yet, so a backlog only makes them slower. A full disk suspends indexing; any
-/// other disk failure stops it until the next restart.
+/// small batches, and pauses in between (see `PACE`). Searches scan the messages that are not
+/// indexed yet, so a backlog only makes them slower. A full disk suspends indexing; any other disk
+/// failure stops it until the next restart.
 ///
 /// After a power failure, the index may list messages that the main database has lost. That is
 /// harmless: searches ignore index entries without a message, and the cluster has committed those
@@ -46,6 +48,15 @@ public final class SearchIndexer implements AutoCloseable {
   /// keep up with the words added in each step.
   private static final int MERGES_MAX = 256;
 
+  /// The indexer uses half of a core on an idle server, and 2.5 % on a busy one. It works for only
+  /// 0.2 ms at a time, because a thread that wakes up to handle a write could otherwise wait up to
+  /// 3 ms until Linux preempts it.
+  private static final Pacer.Settings PACE =
+      new Pacer.Settings(TimeUnit.MICROSECONDS.toNanos(200), 1, 40);
+
+  /// The server counts as busy for a second after each this many commands.
+  private static final int BUSY_COMMANDS = 100;
+
   /// The polling interval while there is nothing to do.
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -58,8 +69,12 @@ public final class SearchIndexer implements AutoCloseable {
   private final LogThrottle diskFullLog = new LogThrottle(DISK_FULL_LOG_INTERVAL);
   private final Sqlite main;
   private final SearchFile index;
-  private final BackgroundThrottle throttle;
+  private final Pacer pacer;
+  private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
   private final Thread thread;
+
+  /// The thread's CPU time at the last call of `pauseIfDue`.
+  private long cpuNanos;
 
   /// Whether there may be segments to merge.
   private boolean unmerged = true;
@@ -81,7 +96,7 @@ public final class SearchIndexer implements AutoCloseable {
   public SearchIndexer(Sqlite main, SearchFile index, LongSupplier newestId) {
     this.main = main;
     this.index = index;
-    throttle = new BackgroundThrottle(newestId, MonotonicClock.SYSTEM, LockSupport::parkNanos);
+    pacer = new Pacer(() -> newestId.getAsLong() / BUSY_COMMANDS, PACE, System.nanoTime());
     thread = ProcessEnd.criticalThread("search-index").daemon().unstarted(this::run);
   }
 
@@ -105,8 +120,8 @@ public final class SearchIndexer implements AutoCloseable {
   private long stepUnlessFull() {
     try {
       step();
-      long pause = throttle.pauseNanos();
-      return unmerged || isBehind() ? pause : Math.max(pause, IDLE_NANOS);
+      pauseIfDue();
+      return unmerged || isBehind() ? 0 : IDLE_NANOS;
     } catch (DiskFullException e) {
       diskFullLog
           .next(System.nanoTime())
@@ -117,6 +132,14 @@ public final class SearchIndexer implements AutoCloseable {
                   more));
       return IDLE_NANOS;
     }
+  }
+
+  /// Pauses in proportion to the CPU time used. That includes wake-ups and checkpoints, but not the
+  /// time spent waiting for the disk or for a CPU.
+  private void pauseIfDue() {
+    long before = cpuNanos;
+    cpuNanos = threads.getCurrentThreadCpuTime();
+    LockSupport.parkNanos(pacer.pauseNanos(cpuNanos - before, System.nanoTime()));
   }
 
   /// Stops the thread after its current transaction.
@@ -135,26 +158,17 @@ public final class SearchIndexer implements AutoCloseable {
   /// Each step merges only a limited amount, because finishing a merge of large segments takes
   /// minutes.
   private void step() {
-    throttle.begin();
     for (int i = 0; i < MERGES_MAX && unmerged && !thread.isInterrupted(); i++) {
       unmerged = index.mergeSegments();
-      checkpoint();
-      throttle.pauseIfDue();
+      index.checkpointIfLong();
+      pauseIfDue();
     }
     long from = index.searchedId();
     Batch first = read(from);
     if (first.upTo() > from) {
       index.inTransaction(() -> put(first));
       unmerged = true;
-      checkpoint();
-    }
-  }
-
-  /// Runs a checkpoint if one is due. Its time does not count as work, because it mostly waits for
-  /// the disk.
-  private void checkpoint() {
-    if (index.checkpointIfLong()) {
-      throttle.begin();
+      index.checkpointIfLong();
     }
   }
 
@@ -181,7 +195,7 @@ public final class SearchIndexer implements AutoCloseable {
         .rows()
         .forEach((id, row) -> {
           index.putWords(id, row.map(SearchIndexer::documentOf).orElse(""));
-          throttle.pauseIfDue();
+          pauseIfDue();
         });
     return found.rows().size();
   }

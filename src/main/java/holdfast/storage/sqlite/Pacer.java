@@ -3,16 +3,16 @@ package holdfast.storage.sqlite;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Throttles a job that reads a whole database, such as a snapshot or a check. While clients are
-/// writing, the job pauses between its steps to leave them disk and CPU time. On an idle server it
-/// runs at full speed. Not thread-safe.
+/// Throttles a background job that reads much of the database: a snapshot, a check, or the search
+/// indexer. While clients are writing, the job pauses between its steps to leave them disk and CPU
+/// time. Not thread-safe.
 public final class Pacer {
   /// A server counts as idle after this long without a commit.
   static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// The minimum working time between two pauses. Without this minimum, a snapshot sender would
-  /// pause after every small part, and its send window would never fill. The window grows only when
-  /// it is full, so it would stay small.
+  /// The usual working time between two pauses. Without this minimum, a snapshot sender would pause
+  /// after every small part, and its send window would never fill. The window grows only when it is
+  /// full, so it would stay small.
   static final long WORK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
 
   /// The maximum length of a pause. A limit is needed because a pause is proportional to the
@@ -21,21 +21,30 @@ public final class Pacer {
   static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
   private final LongSupplier dataVersion;
-  private final int pauseFactor;
+  private final Settings settings;
   private long seenVersion;
   private long idleFromNanos;
   private long workNanos;
 
+  /// The length of a pause is that of the work before it, times a factor.
+  ///
+  /// @param workNanosMin the minimum working time between two pauses
+  public record Settings(long workNanosMin, int idleFactor, int busyFactor) {}
+
+  /// Creates the pacer of a job that runs at full speed on an idle server.
+  ///
   /// @param sqlite the job's connection
-  /// @param pauseFactor the length of a pause, as a multiple of the work before it
-  public Pacer(Sqlite sqlite, int pauseFactor) {
-    this(() -> sqlite.query("PRAGMA data_version").number(), pauseFactor, System.nanoTime());
+  public Pacer(Sqlite sqlite, int busyFactor) {
+    this(
+        () -> sqlite.query("PRAGMA data_version").number(),
+        new Settings(WORK_NANOS_MIN, 0, busyFactor),
+        System.nanoTime());
   }
 
-  /// @param dataVersion returns a value that changes whenever another connection commits
-  Pacer(LongSupplier dataVersion, int pauseFactor, long nowNanos) {
+  /// @param dataVersion returns a value that changes while clients are writing
+  public Pacer(LongSupplier dataVersion, Settings settings, long nowNanos) {
     this.dataVersion = dataVersion;
-    this.pauseFactor = pauseFactor;
+    this.settings = settings;
     seenVersion = dataVersion.getAsLong();
     idleFromNanos = nowNanos;
   }
@@ -47,22 +56,23 @@ public final class Pacer {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    TimeUnit.NANOSECONDS.sleep(pauseNanos(startNanos, System.nanoTime()));
+    TimeUnit.NANOSECONDS.sleep(pauseNanos(System.nanoTime() - startNanos, System.nanoTime()));
   }
 
   /// Records a step, and returns how long to pause after it.
-  long pauseNanos(long startNanos, long nowNanos) {
-    workNanos += nowNanos - startNanos;
-    if (workNanos < WORK_NANOS_MIN) {
+  public long pauseNanos(long stepNanos, long nowNanos) {
+    workNanos += stepNanos;
+    if (workNanos < settings.workNanosMin()) {
       return 0;
     }
-    long pause = Math.min(pauseFactor * workNanos, PAUSE_NANOS_MAX);
-    workNanos = 0;
     long version = dataVersion.getAsLong();
     if (version != seenVersion) {
       seenVersion = version;
       idleFromNanos = nowNanos + IDLE_NANOS;
     }
-    return nowNanos - idleFromNanos < 0 ? pause : 0;
+    int factor = nowNanos - idleFromNanos < 0 ? settings.busyFactor() : settings.idleFactor();
+    long pause = Math.min(factor * workNanos, PAUSE_NANOS_MAX);
+    workNanos = 0;
+    return pause;
   }
 }

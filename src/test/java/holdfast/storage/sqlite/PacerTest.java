@@ -15,11 +15,12 @@ final class PacerTest {
 
   private long commits;
   private long nowNanos;
-  private final Pacer pacer = new Pacer(() -> commits, FACTOR, 0);
+  private final Pacer pacer =
+      new Pacer(() -> commits, new Pacer.Settings(Pacer.WORK_NANOS_MIN, 0, FACTOR), 0);
 
   private long pauseAfter(long workNanos) {
     nowNanos += workNanos;
-    return pacer.pauseNanos(nowNanos - workNanos, nowNanos);
+    return pacer.pauseNanos(workNanos, nowNanos);
   }
 
   @Test
@@ -30,6 +31,14 @@ final class PacerTest {
     assertEquals(FACTOR * STEP_NANOS, pauseAfter(STEP_NANOS));
     nowNanos += Pacer.IDLE_NANOS;
     assertEquals(0, pauseAfter(STEP_NANOS));
+  }
+
+  @Test
+  void aJobMayAlsoPauseOnAnIdleServer() {
+    Pacer gentle = new Pacer(() -> commits, new Pacer.Settings(1, 2, FACTOR), 0);
+    assertEquals(2 * 5, gentle.pauseNanos(5, 0));
+    commits++;
+    assertEquals(FACTOR * 5, gentle.pauseNanos(5, 0));
   }
 
   @Test
@@ -48,9 +57,9 @@ final class PacerTest {
         Sqlite reader = Sqlite.openQueryOnly(file, 64)) {
       Pacer real = new Pacer(reader, FACTOR);
       long start = System.nanoTime();
-      assertEquals(0, real.pauseNanos(start, start + STEP_NANOS));
+      assertEquals(0, real.pauseNanos(STEP_NANOS, start + STEP_NANOS));
       writer.run("CREATE TABLE written(id INTEGER)");
-      assertEquals(FACTOR * STEP_NANOS, real.pauseNanos(start, start + STEP_NANOS));
+      assertEquals(FACTOR * STEP_NANOS, real.pauseNanos(STEP_NANOS, start + STEP_NANOS));
       Thread.currentThread().interrupt();
       assertThrows(InterruptedException.class, () -> real.afterStep(System.nanoTime()));
     }
