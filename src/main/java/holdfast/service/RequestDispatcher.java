@@ -284,14 +284,12 @@ final class RequestDispatcher implements ChatService {
       }
       switch (write) {
         case ClientRequest.AccountWrite account -> accountWrites.write(responder, account, login);
-        case ClientRequest.PlainWrite plain ->
-            writeHandler.submit(
-                responder,
-                plain,
-                login,
-                key ->
-                    consistency.inTurn(
-                        connection, epoch, () -> commands.command(plain, login, key)));
+        case ClientRequest.PlainWrite plain -> {
+          WriteHandler.CommandBuilder builder =
+              key ->
+                  consistency.inTurn(connection, epoch, () -> commands.command(plain, login, key));
+          writeHandler.submit(responder, plain, login, builder);
+        }
       }
     } catch (RequestRejectedException e) {
       if (!e.code().retry()) {

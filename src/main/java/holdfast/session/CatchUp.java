@@ -7,10 +7,10 @@ import holdfast.chat.ChatEvent;
 import holdfast.storage.Reads;
 import holdfast.storage.RejectedReadException;
 import holdfast.storage.chat.MissedEvents;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,6 +95,12 @@ final class CatchUp {
               }
             }
           }
+        } catch (RejectedReadException e) {
+          if (!e.isBehind()) {
+            return; // The connection, its login or the server has ended.
+          }
+          // A full disk has rolled back the commands that the read was waiting for.
+          TimeUnit.MILLISECONDS.sleep(RETRY_MS);
         }
       }
       if (!more) {
@@ -106,8 +112,6 @@ final class CatchUp {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (RejectedReadException e) {
-      log.debug("the catch-up of client {} was cancelled", connection.number(), e);
     } catch (RuntimeException | Error e) {
       // Close the connection: otherwise it would stay logged in without ever getting another event.
       log.error("client {}: cannot read its missed events", connection.number(), e);
@@ -123,32 +127,31 @@ final class CatchUp {
         "the client reads too slowly; reconnect and resume with the cursor");
   }
 
-  private MissedEvents readMissed(Login login, EventCursor.Position after)
-      throws InterruptedException {
-    return retryAfterRollback(() -> {
-      // The position `after` may refer to a command that is applied but not yet committed to
-      // SQLite. Wait for the SQL commit, so that the read sees that command.
-      reads.awaitAnnounced();
-      long appliedId = reads.appliedId();
-      // A full disk may have rolled the database back. The later events are then in memory.
-      return after.id() > appliedId
-          ? new MissedEvents.Page(List.of(), after.id(), after.part(), /* more= */ false)
-          : reads.missed(login.account(), after.id(), after.part(), appliedId, PAGE_EVENTS);
-    });
+  private MissedEvents readMissed(Login login, EventCursor.Position after) {
+    // The position `after` may refer to a command that is applied but not yet committed to
+    // SQLite. Wait for the SQL commit, so that the read sees that command.
+    reads.awaitAnnounced();
+    long appliedId = reads.appliedId();
+    // A full disk may have rolled the database back. The later events are then in memory.
+    return after.id() > appliedId
+        ? new MissedEvents.Page(List.of(), after.id(), after.part(), /* more= */ false)
+        : reads.missed(login.account(), after.id(), after.part(), appliedId, PAGE_EVENTS);
   }
 
   /// Queues the page's events until the client's queue is full. Returns the position from which the
   /// catch-up must continue.
   private EventCursor.Position send(
-      ClientConnection connection, Login login, MissedEvents.Page page, EventCursor.Position before)
-      throws InterruptedException {
+      ClientConnection connection,
+      Login login,
+      MissedEvents.Page page,
+      EventCursor.Position before) {
+    // Look up all names first, so that a rejected read does not repeat a part of the page.
+    Iterator<Optional<SharedEvent>> encoded =
+        page.events().stream().map(one -> encoder.event(one, login.account())).toList().iterator();
     EventCursor.Position sent = before;
     for (ChatEvent event : page.events()) {
-      Optional<SharedEvent> shown = retryAfterRollback(() -> encoder.event(event, login.account()));
-      long startNanos = System.nanoTime();
-      boolean isQueued = shown.isEmpty() || connection.offer(shown.get());
-      connection.quota().chargeSince(startNanos);
-      if (!isQueued) {
+      Optional<SharedEvent> shown = encoded.next();
+      if (shown.isPresent() && !connection.quota().timed(() -> connection.offer(shown.get()))) {
         return sent;
       }
       sent = new EventCursor.Position(event.id(), event.part());
@@ -158,19 +161,5 @@ final class CatchUp {
 
   private static EventCursor.Position endOf(MissedEvents.Page page) {
     return new EventCursor.Position(page.lastId(), page.lastPart());
-  }
-
-  /// Retries `work` if a full disk has rolled back the commands that it was waiting for.
-  private static <T> T retryAfterRollback(Supplier<T> work) throws InterruptedException {
-    while (true) {
-      try {
-        return work.get();
-      } catch (RejectedReadException e) {
-        if (!e.isBehind()) {
-          throw e;
-        }
-        TimeUnit.MILLISECONDS.sleep(RETRY_MS);
-      }
-    }
   }
 }

@@ -240,11 +240,6 @@ public final class ClientConnection {
     return channel.quota();
   }
 
-  /// See `Quota.beginWork`.
-  Quota.Scope beginWork() {
-    return quota().beginWork(channel.lifeCycle());
-  }
-
   /// Waits until the calling thread's quota allows a write; see `Quota.beginWrite`.
   public Optional<Quota.Scope> awaitWriteSlot(int bytes) {
     return currentQuota().beginWrite(channel.lifeCycle(), bytes);
@@ -343,10 +338,8 @@ public final class ClientConnection {
 
   private void send(Supplier<byte[]> encoder) {
     if (!channel.isClosed()) {
-      long startNanos = System.nanoTime();
-      byte[] frame = encoder.get();
       Quota quota = quota();
-      quota.chargeSince(startNanos);
+      byte[] frame = quota.timed(encoder::get);
       quota.chargeFrame(frame.length);
       onPushed(frame.length == 0 || channel.send(frame));
     }

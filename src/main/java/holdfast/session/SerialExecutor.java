@@ -51,7 +51,7 @@ final class SerialExecutor {
   private void runWaiting() {
     for (Optional<Step> step = next(); step.isPresent(); step = next()) {
       Responder request = step.get().request();
-      try (var _ = request.connection().beginWork()) {
+      try (var _ = request.connection().quota().beginWork(request.connection().lifeCycle())) {
         request.handle(step.get().action());
       }
     }

@@ -1,11 +1,13 @@
 package holdfast.storage;
 
+import static java.util.Comparator.comparingLong;
+
 import holdfast.quota.LifeCycle;
 import holdfast.quota.Quota;
 import holdfast.storage.sqlite.Threads;
 import holdfast.util.ProcessEnd;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -45,63 +48,51 @@ final class ReaderPool implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private final long originNanos = System.nanoTime();
 
-  // Guarded by `this`, as are the mutable fields of the nested classes.
+  // Written under this object's lock. The server's own reads have no quota, and so share a key.
 
-  /// The quotas that have reads or turns. The server's own reads have no quota, and share a key.
-  private final Map<Optional<Quota>, Share> shares = new HashMap<>();
+  /// The reads of each quota that follow its head. No set is empty.
+  private final Map<Optional<Quota>, SequencedSet<Job>> waiting = new HashMap<>();
 
-  /// The next read of each share, apart from those in open turns.
-  private final Queue<Job> heads =
-      new PriorityQueue<>(Comparator.comparingLong(job -> job.rankNanos));
+  /// The head of each quota: its one read outside open turns that is in `ranking` or running.
+  private final Map<Optional<Quota>, Job> heads = new HashMap<>();
+
+  private final Queue<Head> ranking = new PriorityQueue<>(comparingLong(Head::rankNanos));
+
+  /// The quota of each caller whose turn is open.
+  private final Map<Thread, Optional<Quota>> openTurns = new ConcurrentHashMap<>();
 
   /// The reads in open turns. They wait for no debt, because their callers hold memory.
   private final List<Job> continuing = new ArrayList<>();
 
-  private int openTurns;
   private boolean isClosed;
 
-  /// The part of the queue that belongs to one quota.
-  private static final class Share {
-    final SequencedSet<Job> waiting = new LinkedHashSet<>();
-    int openTurns;
-
-    /// The read that is in `heads`, or has come from there and is running.
-    Optional<Job> head = Optional.empty();
-  }
-
   /// The reads of one thread between [#beginTurn] and [#endTurn]. The first of them opens the turn.
-  private static final class Turn {
+  private record Turn(LifeCycle connection, BooleanSupplier isWanted) {}
+
+  /// The head with the lowest rank goes first. It is also the first whose quota is out of debt.
+  private record Head(Job job, long rankNanos, long notBeforeNanos) {}
+
+  /// One read. The calling thread creates it.
+  private final class Job {
+    final Thread caller = Thread.currentThread();
     final Optional<Quota> quota = Quota.current();
-    final LifeCycle connection;
-    final BooleanSupplier isWanted;
-    boolean isOpen;
-
-    Turn(LifeCycle connection, BooleanSupplier isWanted) {
-      this.connection = connection;
-      this.isWanted = isWanted;
-    }
-  }
-
-  /// One read.
-  private static final class Job {
-    final Optional<Quota> quota;
-    final Optional<Turn> turn;
-    final Function<Reads.Connections, ?> work;
+    final Optional<Turn> turn = currentTurn.get();
+    final long arrivalNanos = now();
     final CompletableFuture<Object> result = new CompletableFuture<>();
+    final Function<Reads.Connections, ?> work;
 
-    /// The read with the lowest rank goes first. In an open turn, this is the time of arrival.
-    long rankNanos;
-
-    long notBeforeNanos;
-
-    Job(Optional<Turn> turn, Function<Reads.Connections, ?> work) {
-      this.quota = turn.map(own -> own.quota).orElseGet(Quota::current);
-      this.turn = turn;
+    Job(Function<Reads.Connections, ?> work) {
       this.work = work;
     }
 
     boolean isWanted() {
-      return !result.isDone() && turn.map(own -> own.isWanted.getAsBoolean()).orElse(true);
+      return !result.isDone() && turn.map(own -> own.isWanted().getAsBoolean()).orElse(true);
+    }
+
+    /// Returns when the quota's earlier work is paid off, or the time of arrival if it already is.
+    long rankNanos() {
+      long unpaidNanos = quota.map(Quota::unpaidNanos).orElse(0L);
+      return unpaidNanos > 0 ? now() + unpaidNanos : arrivalNanos;
     }
 
     void cancel() {
@@ -121,16 +112,18 @@ final class ReaderPool implements AutoCloseable {
 
   /// See `Reads.beginTurn`.
   Quota.Scope beginTurn(LifeCycle connection, BooleanSupplier isWanted) {
-    endTurn();
     currentTurn.set(Optional.of(new Turn(connection, isWanted)));
     return this::endTurn;
   }
 
   /// Ends the calling thread's turn, if it has one.
   void endTurn() {
-    // `isOpen` needs no lock here: other threads set it only while this one waits for a read.
-    currentTurn.get().filter(turn -> turn.isOpen).ifPresent(turn -> setOpen(turn, false));
     currentTurn.set(Optional.empty());
+    if (openTurns.containsKey(Thread.currentThread())) {
+      synchronized (this) {
+        advance(openTurns.remove(Thread.currentThread()));
+      }
+    }
   }
 
   /// Runs `work` on a reader thread and waits for the result. Rethrows any exception of `work`.
@@ -139,11 +132,10 @@ final class ReaderPool implements AutoCloseable {
   ///   no longer wanted
   @SuppressWarnings("unchecked") // The result is that of `work`.
   <T> T read(Function<Reads.Connections, T> work) {
-    Job job = new Job(currentTurn.get(), work);
-    Thread self = Thread.currentThread();
-    var _ = job.result.whenComplete((_, _) -> LockSupport.unpark(self));
+    Job job = new Job(work);
+    var _ = job.result.whenComplete((_, _) -> LockSupport.unpark(job.caller));
     add(job);
-    LifeCycle connection = job.turn.map(turn -> turn.connection).orElseGet(LifeCycle::new);
+    LifeCycle connection = job.turn.map(Turn::connection).orElseGet(LifeCycle::new);
     while (!job.result.isDone()) {
       if (!connection.park(LifeCycle.State.CLOSING, Long.MAX_VALUE)) {
         withdraw(job);
@@ -161,47 +153,39 @@ final class ReaderPool implements AutoCloseable {
   // ---- the queue
 
   private synchronized void add(Job job) {
-    job.rankNanos = now();
     if (isClosed || !job.isWanted()) {
       job.cancel();
-    } else if (job.turn.filter(turn -> turn.isOpen).isPresent()) {
+    } else if (openTurns.containsKey(job.caller)) {
       continuing.add(job);
       notify();
     } else {
-      shares.computeIfAbsent(job.quota, _ -> new Share()).waiting.add(job);
+      waiting.computeIfAbsent(job.quota, _ -> new LinkedHashSet<>()).add(job);
       advance(job.quota);
     }
   }
 
+  /// Cancels under the lock, so that `take` opens no turn for a caller that has left.
   private synchronized void withdraw(Job job) {
     job.cancel();
-    Optional.ofNullable(shares.get(job.quota)).ifPresent(share -> share.waiting.remove(job));
+    removeWaiting(job);
   }
 
-  /// Moves the quota's next read to `heads` if it may start, or removes a share that is unused.
+  private void removeWaiting(Job job) {
+    waiting.computeIfPresent(job.quota, (_, all) -> all.remove(job) && all.isEmpty() ? null : all);
+  }
+
+  /// Makes the quota's next read its head, if it may have one, and wakes a thread for any head.
   private void advance(Optional<Quota> quota) {
-    Share share = shares.get(quota);
-    if (share.head.isPresent() || share.openTurns == TURNS_PER_QUOTA_MAX) {
-      return;
+    if (waiting.containsKey(quota)
+        && !heads.containsKey(quota)
+        && Collections.frequency(openTurns.values(), quota) < TURNS_PER_QUOTA_MAX) {
+      Job job = waiting.get(quota).getFirst();
+      removeWaiting(job);
+      heads.put(quota, job);
+      long rankNanos = Math.max(now(), job.rankNanos());
+      ranking.add(new Head(job, rankNanos, now() + quota.map(Quota::throttleNanos).orElse(0L)));
     }
-    if (!share.waiting.isEmpty()) {
-      Job job = share.waiting.removeFirst();
-      job.rankNanos = now() + quota.map(Quota::unpaidNanos).orElse(0L);
-      job.notBeforeNanos = now() + quota.map(Quota::throttleNanos).orElse(0L);
-      share.head = Optional.of(job);
-      heads.add(job);
-      notify();
-    } else if (share.openTurns == 0) {
-      shares.remove(quota);
-    }
-  }
-
-  private synchronized void setOpen(Turn turn, boolean isOpen) {
-    turn.isOpen = isOpen;
-    openTurns += isOpen ? 1 : -1;
-    shares.get(turn.quota).openTurns += isOpen ? 1 : -1;
-    advance(turn.quota);
-    if (!heads.isEmpty()) {
+    if (!ranking.isEmpty()) {
       notify();
     }
   }
@@ -209,14 +193,15 @@ final class ReaderPool implements AutoCloseable {
   /// Waits for the read that goes next. Returns empty once the pool is closed.
   private synchronized Optional<Job> take() throws InterruptedException {
     while (!isClosed) {
-      Optional<Job> next = continuing.stream().min(Comparator.comparingLong(this::currentRank));
-      // The head with the lowest rank is also the first to be out of debt.
-      boolean hasHead = !heads.isEmpty() && openTurns < TURNS_MAX;
-      long waitNanos = hasHead ? heads.element().notBeforeNanos - now() : Long.MAX_VALUE;
+      Optional<Job> next = continuing.stream().min(comparingLong(Job::rankNanos));
+      boolean hasHead = !ranking.isEmpty() && openTurns.size() < TURNS_MAX;
+      long waitNanos = hasHead ? ranking.element().notBeforeNanos() - now() : Long.MAX_VALUE;
       if (waitNanos <= 0
-          && next.map(job -> heads.element().rankNanos < currentRank(job)).orElse(true)) {
-        Job job = heads.remove();
-        job.turn.filter(_ -> job.isWanted()).ifPresent(turn -> setOpen(turn, true));
+          && next.stream().allMatch(job -> job.rankNanos() > ranking.element().rankNanos())) {
+        Job job = ranking.remove().job();
+        if (job.turn.isPresent() && job.isWanted()) {
+          openTurns.put(job.caller, job.quota);
+        }
         return Optional.of(job);
       }
       if (next.isPresent()) {
@@ -228,20 +213,6 @@ final class ReaderPool implements AutoCloseable {
     return Optional.empty();
   }
 
-  /// Returns the rank of a read in an open turn, which the quota's other turns may have raised.
-  private long currentRank(Job job) {
-    long unpaidNanos = job.quota.map(Quota::unpaidNanos).orElse(0L);
-    return unpaidNanos > 0 ? now() + unpaidNanos : job.rankNanos;
-  }
-
-  private synchronized void onEnded(Job job) {
-    Share share = shares.get(job.quota);
-    if (share != null && share.head.equals(Optional.of(job))) {
-      share.head = Optional.empty();
-      advance(job.quota);
-    }
-  }
-
   private long now() {
     return System.nanoTime() - originNanos;
   }
@@ -250,15 +221,15 @@ final class ReaderPool implements AutoCloseable {
 
   private void serve(Reads.Connections reader) {
     try {
-      while (take().map(job -> run(job, reader)).isPresent()) {
-        // No variable refers to the last result while this thread is idle.
+      for (Optional<Job> job = take(); job.isPresent(); job = take()) {
+        run(job.get(), reader);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private Job run(Job job, Reads.Connections reader) {
+  private void run(Job job, Reads.Connections reader) {
     long startNanos = System.nanoTime();
     try {
       if (job.isWanted()) {
@@ -270,8 +241,11 @@ final class ReaderPool implements AutoCloseable {
       job.result.completeExceptionally(e);
     }
     job.quota.ifPresent(payer -> payer.chargeSince(startNanos));
-    onEnded(job);
-    return job;
+    synchronized (this) {
+      if (heads.remove(job.quota, job)) {
+        advance(job.quota);
+      }
+    }
   }
 
   /// Waits for the running reads and rejects the waiting ones. The connections stay open.
@@ -279,8 +253,8 @@ final class ReaderPool implements AutoCloseable {
   public void close() {
     synchronized (this) {
       isClosed = true;
-      shares.values().forEach(share -> share.waiting.forEach(Job::cancel));
-      heads.forEach(Job::cancel);
+      waiting.values().forEach(jobs -> jobs.forEach(Job::cancel));
+      ranking.forEach(head -> head.job().cancel());
       continuing.forEach(Job::cancel);
       notifyAll();
     }

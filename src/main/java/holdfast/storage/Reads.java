@@ -130,6 +130,7 @@ public final class Reads {
   /// Groups the calling thread's reads into a turn, until the scope is closed. Use a turn to keep
   /// results in memory while reading more. Only its first read waits for the caller's quota, and
   /// for one of the few open turns to end. So do not wait for a client or another server in a turn.
+  /// Turns do not nest.
   ///
   /// @param connection the reads are rejected once it starts to close
   /// @param isWanted the reads are rejected once it returns false; must not block
@@ -332,11 +333,10 @@ public final class Reads {
 
   /// Returns whether the given login session of `account` has ended.
   public boolean isSessionEnded(long account, long session) {
-    return read(main ->
-        main.query("SELECT count(*) FROM login_session WHERE account = ? AND id = ? AND ended <> 0")
-                .with(account, session)
-                .number()
-            > 0);
+    return exists(
+        "SELECT count(*) FROM login_session WHERE account = ? AND id = ? AND ended <> 0",
+        account,
+        session);
   }
 
   /// Returns the ids of the messages that `account` has saved, in descending order. Only ids below
@@ -573,14 +573,8 @@ public final class Reads {
     return indexed((main, rows) -> new ConversationReads(main, rows).unread(account));
   }
 
-  /// Returns the existing accounts whose names match `pattern`, ordered by name. A `*` matches any
-  /// text.
-  public Page<Account> users(String pattern, Optional<String> after, int limit) {
-    return users(pattern, "", after, limit);
-  }
-
-  /// Returns the accounts whose usernames match `pattern` and whose real names contain the text
-  /// `folded` (see `Profile.folded`). If `folded` is empty, only the username is checked.
+  /// Returns the existing accounts, ordered by name, whose usernames match `pattern` and whose real
+  /// names contain the text `folded` (see `Profile.folded`). A `*` in `pattern` matches any text.
   public Page<Account> users(String pattern, String folded, Optional<String> after, int limit) {
     checkLimit(limit);
     return read(main -> new ListReads(main).users(pattern, folded, after, limit));
@@ -641,11 +635,7 @@ public final class Reads {
   }
 
   public boolean isBanned(long room, long account) {
-    return read(main ->
-        main.query("SELECT count(*) FROM ban WHERE room = ? AND account = ?")
-                .with(room, account)
-                .number()
-            > 0);
+    return exists("SELECT count(*) FROM ban WHERE room = ? AND account = ?", room, account);
   }
 
   /// Runs `search` on the titles of the rooms of `account`, by room name. A room without a title
@@ -666,11 +656,7 @@ public final class Reads {
   }
 
   public boolean isInvited(long room, long account) {
-    return read(main ->
-        main.query("SELECT count(*) FROM invitation WHERE room = ? AND account = ?")
-                .with(room, account)
-                .number()
-            > 0);
+    return exists("SELECT count(*) FROM invitation WHERE room = ? AND account = ?", room, account);
   }
 
   /// Returns the newest `limit` announcements after `time`, oldest first.
@@ -723,6 +709,10 @@ public final class Reads {
   /// Runs a query about the files of messages.
   public <T> T files(Function<FileRows, T> query) {
     return read(main -> query.apply(new FileRows(main)));
+  }
+
+  private boolean exists(String countQuery, long first, long second) {
+    return read(main -> main.query(countQuery).with(first, second).number() > 0);
   }
 
   private static void checkLimit(int limit) {

@@ -197,7 +197,9 @@ final class CatchUpTest {
         () -> {
           // One quota occupies only one thread.
           try (var _ = new FakeChannel().quota().bind()) {
-            fixture.reads().admin(_ -> {
+            fixture
+                .reads()
+                .admin(_ -> {
                   running.release();
                   return Optional.ofNullable(readersReleased.join());
                 });

@@ -299,7 +299,7 @@ final class ReadsModelTest {
             "u".repeat(60_000))) {
       assertEquals(
           model.users(pattern),
-          pages(after -> reads.users(pattern, after, limit), Account::username),
+          pages(after -> reads.users(pattern, "", after, limit), Account::username),
           where + " " + pattern.length());
     }
     for (long room : model.roomIds()) {

@@ -1,5 +1,6 @@
 package holdfast.gateway.irc;
 
+import holdfast.quota.TokenBucket;
 import java.util.concurrent.TimeUnit;
 
 /// Limits how often other users are notified that one account is away or back. Rapid changes are
@@ -13,7 +14,7 @@ final class AwayRate {
   private static final long REASON_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private long notifiedNanos = System.nanoTime() - NOTIFY_INTERVAL_NANOS;
-  private long reasonNanos = System.nanoTime() - REASON_INTERVAL_NANOS;
+  private final TokenBucket reasons = new TokenBucket(REASON_INTERVAL_NANOS, 1, System.nanoTime());
   private boolean isScheduled;
 
   /// Runs `notification` now, or as soon as the interval has passed. Does nothing if a notification
@@ -39,12 +40,7 @@ final class AwayRate {
 
   /// Returns whether a notification may include the away message now. After returning true, this
   /// method returns false for the next `REASON_INTERVAL_NANOS`.
-  synchronized boolean takeReason() {
-    long now = System.nanoTime();
-    if (now - reasonNanos < REASON_INTERVAL_NANOS) {
-      return false;
-    }
-    reasonNanos = now;
-    return true;
+  boolean takeReason() {
+    return reasons.take(System.nanoTime()) == 0;
   }
 }

@@ -48,7 +48,7 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
   @Override
   public void onLine(byte[] line) {
     try {
-      RequestFrame frame = parse(line);
+      RequestFrame frame = channel.quota().timed(() -> ClientCodec.parse(line));
       invalidLines.onFrame();
       Optional<String> id = frame.id();
       session.submit(frame.request(), sizeOf(line), response -> format.response(id, response));
@@ -56,15 +56,6 @@ public final class JsonConnection implements LineHandler, ClientProtocol {
       reject(line, e);
     }
     session.awaitReady();
-  }
-
-  private RequestFrame parse(byte[] line) throws FrameException {
-    long startNanos = System.nanoTime();
-    try {
-      return ClientCodec.parse(line);
-    } finally {
-      channel.quota().chargeSince(startNanos);
-    }
   }
 
   private static int sizeOf(byte[] line) {

@@ -144,14 +144,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
     try {
       return parsers.call(
           secret,
-          () -> {
-            long startNanos = System.nanoTime();
-            try {
-              return WebhookBody.read(headers, body).toRequest(header, secret);
-            } finally {
-              creator.chargeSince(startNanos);
-            }
-          });
+          () -> creator.timed(() -> WebhookBody.read(headers, body).toRequest(header, secret)));
     } finally {
       memory().add(-body.length);
     }

@@ -114,36 +114,31 @@ public final class ReadHandler {
       throws RequestRejectedException, InterruptedException {
     awaitState(request.header());
     consistency.awaitVisible(connection);
+    if (request instanceof ClientRequest.Ticket ticket) {
+      // Not in a turn, because it waits for the password hasher.
+      PasswordVerifier.Confirmation owner =
+          loginHandler.passwords().confirmation(ticket.password(), connection.origin());
+      consistency.confirmed(() -> owner.check(login));
+      return new OkPayload.Ticket(loginHandler.tickets().issue(login));
+    }
+    return consistency.confirmed(
+        () -> consistency.inTurn(connection, epoch, () -> result(connection, request, login)));
+  }
+
+  private OkPayload result(ClientConnection connection, ClientRequest.Read request, Login login)
+      throws RequestRejectedException, InterruptedException {
     return switch (request) {
-      case ClientRequest.AccountRead read ->
-          consistency.inTurn(connection, epoch, () -> queries.handle(read, login));
+      case ClientRequest.AccountRead read -> queries.handle(read, login);
+      case ClientRequest.MessageRead read -> queries.handle(read, login);
+      case ClientRequest.RoomRead read -> queries.handle(read, login);
+      case ClientRequest.Sync sync -> queries.handle(connection, sync, login);
       case ClientRequest.Push _ ->
-          consistency.inTurn(
-              connection,
-              epoch,
-              () -> new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login)));
-      case ClientRequest.Ticket ticket -> {
-        PasswordVerifier.Confirmation owner =
-            loginHandler.passwords().confirmation(ticket.password(), connection.origin());
-        consistency.confirmed(() -> owner.check(login));
-        yield new OkPayload.Ticket(loginHandler.tickets().issue(login));
+          new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login));
+      case ClientRequest.QrCode code -> {
+        reads.awaitTurn();
+        yield qrCodes.of(code.text(), connection.origin());
       }
-      case ClientRequest.QrCode code ->
-          consistency.inTurn(
-              connection,
-              epoch,
-              () -> {
-                reads.awaitTurn();
-                return qrCodes.of(code.text(), connection.origin());
-              });
-      case ClientRequest.MessageRead read ->
-          consistency.confirmed(
-              () -> consistency.inTurn(connection, epoch, () -> queries.handle(read, login)));
-      case ClientRequest.RoomRead read ->
-          consistency.confirmed(
-              () -> consistency.inTurn(connection, epoch, () -> queries.handle(read, login)));
-      case ClientRequest.Sync sync ->
-          consistency.inTurn(connection, epoch, () -> queries.handle(connection, sync, login));
+      case ClientRequest.Ticket _ -> throw new IllegalArgumentException("TICKET has no turn");
     };
   }
 

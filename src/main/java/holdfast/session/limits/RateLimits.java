@@ -6,7 +6,6 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.quota.RateLimiter;
 import holdfast.quota.TokenBucket;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Rate-limits the requests that could be abused: name lookups, invitations, guest logins, webhook
@@ -63,7 +62,8 @@ public final class RateLimits {
   /// The rate limiters of one connection.
   public final class Allowance {
     private final String origin;
-    private Optional<TokenBucket> exists = Optional.empty();
+    private final TokenBucket exists =
+        new TokenBucket(perSecond(EXISTS_PER_SECOND), EXISTS_BURST, System.nanoTime());
 
     private Allowance(String origin) {
       this.origin = origin;
@@ -72,15 +72,8 @@ public final class RateLimits {
     /// Counts a response that reveals whether a name is taken.
     public void onNameRevealed() {
       long now = System.nanoTime();
-      exists(now).take(now);
+      exists.take(now);
       existsOfAddress.of(origin, now).take(now);
-    }
-
-    private synchronized TokenBucket exists(long now) {
-      if (exists.isEmpty()) {
-        exists = Optional.of(new TokenBucket(perSecond(EXISTS_PER_SECOND), EXISTS_BURST, now));
-      }
-      return exists.get();
     }
   }
 
@@ -101,8 +94,7 @@ public final class RateLimits {
   /// before the name is looked up, so that the rejection itself reveals nothing.
   public void checkNames(Allowance allowance) throws RequestRejectedException {
     long now = System.nanoTime();
-    rejectIfWaiting(
-        allowance.exists(now).waitMs(now), "too many names looked up on this connection");
+    rejectIfWaiting(allowance.exists.waitMs(now), "too many names looked up on this connection");
     rejectIfWaiting(
         existsOfAddress.of(allowance.origin, now).waitMs(now),
         "too many names looked up from this address");

@@ -12,6 +12,7 @@
 /// | reads at the web port | `ReadScheduler` | round-robin by address |
 /// | password hashing | `PasswordHasher` | round-robin by address; rejects the busiest |
 /// | database reads | `ReaderPool` | the quota that has used least goes first |
+/// | single sign-ons | `OidcProvider` | round-robin by address; rejects the busiest |
 /// | file I/O, webhooks, QR codes | `WorkerPool` | round-robin by owner; rejects the busiest |
 /// | the replica thread's input | `TaskQueue` | FIFO; `Quota` bounds each account |
 /// | uncommitted writes | `PendingWrites` | FIFO; `Quota` bounds each account |

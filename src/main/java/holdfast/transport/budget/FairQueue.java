@@ -56,12 +56,8 @@ public final class FairQueue<T> {
         largest = entry.getKey();
       }
     }
-    SequencedSet<T> items = byOrigin.get(largest);
-    T removed = items.removeLast();
-    size--;
-    if (items.isEmpty()) {
-      byOrigin.remove(largest);
-    }
+    T removed = byOrigin.get(largest).getLast();
+    remove(largest, removed);
     return removed;
   }
 
