@@ -1,5 +1,6 @@
 package holdfast.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.config.ClusterSecret;
@@ -15,6 +16,7 @@ import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,7 +31,8 @@ public final class LaunchedServer implements AutoCloseable {
   private final Path directory;
   private final List<Process> processes = new ArrayList<>();
   private final InetAddress address = reachableAddress();
-  private final List<Integer> ports = FreePorts.take(3);
+  private final List<Integer> ports = FreePorts.take(4);
+  private final Path config;
   private final Process server;
 
   /// Starts a server with the smallest heap that the launcher configures.
@@ -37,13 +40,17 @@ public final class LaunchedServer implements AutoCloseable {
     this(directory, "-Xmx240m");
   }
 
-  LaunchedServer(Path directory, String heapFlag) throws IOException, InterruptedException {
+  LaunchedServer(Path directory, String heapFlag, String... settings)
+      throws IOException, InterruptedException {
     this.directory = directory;
-    Path config =
+    config =
         Files.writeString(
             directory.resolve("servers.properties"),
             "server.1=%s:%d:%d\ncluster.secret=%s\nhttp.address=off\nweb.address=127.0.0.1:%d\n"
-                .formatted(address.getHostAddress(), clientPort(), peerPort(), SECRET, webPort()));
+                    .formatted(
+                        address.getHostAddress(), clientPort(), peerPort(), SECRET, webPort())
+                + "irc.port=%d\n".formatted(ircPort())
+                + String.join("\n", settings));
     List<String> arguments = new ArrayList<>(flags());
     arguments.add(heapFlag);
     arguments.addAll(TestJvm.CACHE);
@@ -126,6 +133,26 @@ public final class LaunchedServer implements AutoCloseable {
   /// Returns the web port, which is bound to the loopback interface.
   int webPort() {
     return ports.getLast();
+  }
+
+  int ircPort() {
+    return ports.get(2);
+  }
+
+  /// Runs an operator's command, which must succeed.
+  void command(String... words) throws IOException, InterruptedException {
+    List<String> arguments = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
+    arguments.addAll(TestJvm.CACHE);
+    arguments.addAll(List.of("-jar", TestJvm.JAR.toString()));
+    arguments.addAll(List.of(words));
+    arguments.addAll(List.of("--config", config.toString()));
+    int status = java(arguments).waitFor();
+    assertEquals(0, status, Files.readString(log(processes.size() - 1)));
+  }
+
+  /// Returns the CPU time that the server has used.
+  Duration cpuTime() {
+    return server.info().totalCpuDuration().orElseThrow();
   }
 
   /// Returns a trust policy that authenticates the server by its cluster secret.

@@ -56,8 +56,8 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests the layer between the sockets and `PendingWrites`, which the simulation omits. Clients of
 /// all protocols pipeline random requests, and end their connections in random ways, while logins
-/// are revoked and the primary changes. The seed determines what each client does, but not how
-/// their threads interleave. `-Dchurn.seed=N` repeats a seed.
+/// are revoked, the primary changes, and a server crashes. The seed determines what each client
+/// does, but not how their threads interleave. `-Dchurn.seed=N` repeats a seed.
 @Tag("slow")
 @Isolated("counts the threads and the heap of the whole process")
 final class ConnectionChurnTest {
@@ -136,6 +136,9 @@ final class ConnectionChurnTest {
   private TestServers servers;
   private TestUser owner;
 
+  /// The number of the server that is down, or 0.
+  private volatile int crashed;
+
   /// A token of this cluster's future, for requests that block their connection for two seconds.
   private String futureIndex;
 
@@ -160,7 +163,7 @@ final class ConnectionChurnTest {
     long threadsBefore = virtualThreads();
     Random random = new Random(seed);
     for (int round = 0; round < ROUNDS; round++) {
-      round("r" + round, random);
+      round("r" + round, random, /* hasCrash= */ round == ROUNDS / 2);
     }
     flood(random);
     assertWritesKeptTheirOrder();
@@ -198,7 +201,7 @@ final class ConnectionChurnTest {
     return "x7Kq".repeat(10);
   }
 
-  private void round(String name, Random random) throws Exception {
+  private void round(String name, Random random, boolean hasCrash) throws Exception {
     List<TestUser> users = new ArrayList<>();
     for (int i = 0; i < ACCOUNTS; i++) {
       users.add(servers.register(name + "-user-" + i));
@@ -211,20 +214,36 @@ final class ConnectionChurnTest {
       work.add(new Client(name + "-" + i, pick(users, random), new Random(random.nextLong())));
     }
     TestUser revoked = pick(users, random);
-    work.add(random.nextInt(work.size()), () -> revoke(revoked));
-    work.add(random.nextInt(work.size()), this::changePrimary);
+    int doomed = hasCrash ? servers.primary() : 0;
+    work.add(random.nextInt(work.size()), () -> revoke(revoked, 1 + doomed % SERVERS));
+    work.add(random.nextInt(work.size()), hasCrash ? () -> crash(doomed) : this::changePrimary);
     for (Future<Object> result : threads.invokeAll(work)) {
       result.get();
     }
     resetAll();
+    if (hasCrash) {
+      servers.restart(doomed);
+      crashed = 0;
+    }
     servers.awaitPrimary();
   }
 
-  private JsonNode revoke(TestUser user) throws IOException {
-    try (RawClient client = servers.client(1)) {
+  private JsonNode revoke(TestUser user, int number) throws IOException {
+    try (RawClient client = servers.client(number)) {
       client.ask("LOGIN", "{'token':'%s'}".formatted(user.token()));
       return client.ask("LOGOUT", "{'all':true}");
     }
+  }
+
+  /// Stops a server without a hand-over or a notice to its clients, while writes are in flight.
+  private int crash(int number) {
+    int before = acknowledged.size();
+    await()
+        .pollInterval(Duration.ofMillis(1))
+        .until(() -> acknowledged.size() > before + CLIENTS / 2);
+    crashed = number;
+    servers.server(number).close();
+    return number;
   }
 
   private JsonNode changePrimary() throws Exception {
@@ -335,8 +354,23 @@ final class ConnectionChurnTest {
 
     @Override
     public Object call() throws Exception {
+      try {
+        run();
+      } catch (IOException e) {
+        if (crashed != server) {
+          throw e;
+        }
+      }
+      return this;
+    }
+
+    private boolean mayBeCutOff() {
+      return isDismissed || crashed == server;
+    }
+
+    private void run() throws Exception {
       if (!open()) {
-        return this;
+        return;
       }
       Future<?> sent = threads.submit(this::sendAll);
       switch (ending) {
@@ -355,7 +389,6 @@ final class ConnectionChurnTest {
         }
         case NEVER_READ -> awaitBriefly(sent);
       }
-      return this;
     }
 
     /// Waits until the requests are sent. The server may stop reading before then.
@@ -429,7 +462,7 @@ final class ConnectionChurnTest {
     private void readAndQuit() throws IOException {
       readUntil(requests.size());
       assertComplete();
-      if (!isDismissed) {
+      if (!mayBeCutOff()) {
         send("QUIT");
         readUntil(Integer.MAX_VALUE);
       }
@@ -446,7 +479,7 @@ final class ConnectionChurnTest {
           onLine(line);
         }
       } catch (SocketException e) {
-        assertTrue(isDismissed, () -> this + " was reset: " + e);
+        assertTrue(mayBeCutOff(), () -> this + " was reset: " + e);
       }
     }
 
@@ -470,7 +503,7 @@ final class ConnectionChurnTest {
               .filter(number -> !responses.contains(number))
               .mapToObj(number -> requests.get(number).strip().replaceAll(" +", " "))
               .toList();
-      assertTrue(isDismissed || missing.isEmpty(), () -> this + " got no response to " + missing);
+      assertTrue(mayBeCutOff() || missing.isEmpty(), () -> this + " got no response to " + missing);
     }
 
     @Override

@@ -2,9 +2,11 @@ package holdfast.tools;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
@@ -12,12 +14,16 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
@@ -27,7 +33,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 /// An attacker that floods a server until its process is killed. It reopens the connections that
-/// the server closes. Only `PAGES` and `TRAILERS` use credentials.
+/// the server closes. Only `TRAILERS` and the kinds that have `accounts` use credentials.
 public final class Flood {
   /// The account with which floods sign in. The caller registers it.
   public static final String ACCOUNT = "{'username':'ann','password':'12345678'}";
@@ -35,6 +41,13 @@ public final class Flood {
   /// The secrets of the webhooks to which floods post. The caller creates them.
   public static final List<String> WEBHOOKS =
       IntStream.range(0, 10).mapToObj(i -> Integer.toString(i).repeat(40)).toList();
+
+  /// A room of all accounts of a flood. The caller creates it.
+  public static final String ROOM = "#flood";
+
+  /// The fields of a single sign-on, apart from its code.
+  public static final String SSO_FLOW =
+      "'verifier':'%s','redirect_uri':'http://127.0.0.1/'".formatted("v".repeat(43));
 
   /// The kind of traffic.
   public enum Kind {
@@ -58,6 +71,14 @@ public final class Flood {
     IDLE(17_000),
     /// HISTORY requests for pages of long messages that ann has sent to herself.
     PAGES(100),
+    /// Replies to the first message of `ROOM`, whose thread is expensive to search for mentions.
+    REPLIES(500),
+    /// Messages of many lines to `ROOM`, for IRC connections that all have different capabilities.
+    FORMATS(5 * 32),
+    /// The longest direct messages, to bea.
+    MESSAGES(1),
+    /// Single sign-ons with invented codes.
+    CODES(100),
     /// HTTP requests with a header that never ends.
     HEADS(5_000),
     /// HTTP requests with 100 headers, sent once all connections are open.
@@ -83,6 +104,15 @@ public final class Flood {
       this.connections = connections;
     }
 
+    /// Returns the number of accounts that this kind signs in with, beginning with `ACCOUNT`.
+    public int accounts() {
+      return switch (this) {
+        case PAGES, MESSAGES -> 1;
+        case REPLIES, FORMATS -> 5;
+        default -> 0;
+      };
+    }
+
     public boolean needsTls() {
       return this == HANDSHAKES || compareTo(WEB_HANDSHAKES) >= 0;
     }
@@ -103,45 +133,74 @@ public final class Flood {
   private static final String SHORT_FIELDS = "a:b\r\n".repeat(3_100);
   private static final int STREAMS_EACH = 120;
   private static final int STREAM_HEADERS = 450;
+  private static final int MESSAGES_IN_FLIGHT = 100;
+  private static final List<String> CAPABILITIES =
+      List.of(
+          "account-tag",
+          "server-time",
+          "message-tags",
+          "batch draft/multiline",
+          "draft/chathistory");
   private static final AtomicLong NUMBER = new AtomicLong();
 
   private final Kind kind;
   private final InetSocketAddress server;
+  private final int ircPort;
+
+  /// The accounts, each as `name:token`.
+  private final List<String> logins;
+
   private final CountDownLatch connected;
   private final SSLContext tls = SSLContext.getInstance("TLSv1.3");
   private final byte[] hello;
 
-  private Flood(Kind kind, InetSocketAddress server) throws GeneralSecurityException, IOException {
+  private Flood(Kind kind, InetSocketAddress server, int ircPort, List<String> logins)
+      throws GeneralSecurityException, IOException {
     tls.init(null, new TrustManager[] {new Crowd.AnyCertificate()}, null);
     hello = clientHello();
     this.kind = kind;
     this.server = server;
+    this.ircPort = ircPort;
+    this.logins = logins;
     connected = new CountDownLatch(kind.connections);
   }
 
-  /// Arguments: kind, host, port.
+  /// Arguments: kind, host, port, IRC port, and `name:token` for each account.
   public static void main(String[] args)
       throws GeneralSecurityException, IOException, InterruptedException {
     Kind kind = Kind.valueOf(args[0].toUpperCase(Locale.ROOT));
-    Flood flood = new Flood(kind, new InetSocketAddress(args[1], Integer.parseInt(args[2])));
+    Flood flood =
+        new Flood(
+            kind,
+            new InetSocketAddress(args[1], Integer.parseInt(args[2])),
+            Integer.parseInt(args[3]),
+            List.of(args).subList(4, args.length));
     for (int i = 0; i < kind.connections; i++) {
-      Thread.ofVirtual().start(flood::attackForever);
+      int number = i;
+      Thread.ofVirtual().start(() -> flood.attackForever(number));
     }
     Thread.currentThread().join();
   }
 
-  private void attackForever() {
+  private void attackForever(int number) {
+    // The first connection of each account sends, and the others receive.
+    boolean isIrc = kind == Kind.FORMATS && number >= logins.size();
     while (true) {
       try (Socket socket = new Socket()) {
-        socket.connect(server, CONNECT_MS);
-        attack(socket);
+        socket.connect(
+            isIrc ? new InetSocketAddress(server.getAddress(), ircPort) : server, CONNECT_MS);
+        if (isIrc) {
+          listenByIrc(socket, number);
+        } else {
+          attack(socket, number);
+        }
       } catch (IOException e) {
         // The server has closed the connection. Reconnect.
       }
     }
   }
 
-  private void attack(Socket socket) throws IOException {
+  private void attack(Socket socket, int number) throws IOException {
     OutputStream out = socket.getOutputStream();
     switch (kind) {
       case TOKENS -> repeat(out, line(waitingLogin("x".repeat(FRAME_BYTES))));
@@ -187,6 +246,20 @@ public final class Flood {
         askForPages(out);
         awaitEnd(socket);
       }
+      case REPLIES -> send(socket, number, "'to':'%s','text':'x','reply_to':1".formatted(ROOM), 1);
+      case FORMATS -> {
+        connected.countDown();
+        awaitConnected();
+        String text = "@all" + "\\na".repeat(99);
+        send(socket, number, "'to':'%s','text':'%s'".formatted(ROOM, text), MESSAGES_IN_FLIGHT);
+      }
+      case MESSAGES ->
+          send(
+              socket,
+              number,
+              "'to':'@bea','text':'%s'".formatted("😀".repeat(8_192)),
+              MESSAGES_IN_FLIGHT);
+      case CODES -> request(socket, json("SSO_TOKEN", "'code':'invented'," + SSO_FLOW), 1);
       case HEADS -> {
         out.write("GET / HTTP/1.1\r\nCookie: ".getBytes(UTF_8));
         out.write("x".repeat(HEAD_BYTES).getBytes(UTF_8));
@@ -204,6 +277,64 @@ public final class Flood {
               beginHttp2(socket).getOutputStream(),
               hex("000004 08 00 00000000 00000001".repeat(1_000)));
     }
+  }
+
+  /// Returns the name and token of the account of connection `number`.
+  private String login(int number) {
+    return logins.get(number % logins.size());
+  }
+
+  private void send(Socket socket, int number, String fields, int inFlight) throws IOException {
+    String token = login(number).split(":", 2)[1];
+    socket.getOutputStream().write(json("LOGIN", "'token':'%s'".formatted(token)));
+    request(socket, json("SEND", fields), inFlight);
+  }
+
+  /// Keeps requests in flight. Once it is signed out, stays connected but sends no more, so that
+  /// any further load comes from the requests that the server has accepted.
+  private static void request(Socket socket, byte[] request, int inFlight) throws IOException {
+    Semaphore window = new Semaphore(inFlight);
+    Thread sender =
+        Thread.startVirtualThread(() -> {
+          try {
+            while (true) {
+              window.acquire();
+              socket.getOutputStream().write(request);
+            }
+          } catch (IOException | InterruptedException e) {
+            // The connection has ended.
+          }
+        });
+    try {
+      BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+      boolean isSignedOut = false;
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        boolean isError = line.startsWith("{\"type\":\"ERROR\"");
+        isSignedOut |= isError && line.contains("NOT_LOGGED_IN");
+        if (!isSignedOut && (isError || line.startsWith("{\"type\":\"OK\""))) {
+          window.release();
+        }
+      }
+    } finally {
+      sender.interrupt();
+    }
+  }
+
+  private void listenByIrc(Socket socket, int number) throws IOException {
+    String capabilities =
+        BitSet.valueOf(new long[] {number / logins.size()}).stream()
+            .mapToObj(CAPABILITIES::get)
+            .collect(Collectors.joining(" "));
+    String lines = "CAP REQ :%s\r\nPASS :%s\r\nNICK x\r\nUSER x 0 * :x\r\nCAP END\r\n";
+    socket.getOutputStream().write(lines.formatted(capabilities, login(number)).getBytes(UTF_8));
+    connected.countDown();
+    awaitEnd(socket);
+    // Like a real client, so that a disabled account's attempts to sign in are no load themselves.
+    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(5));
+  }
+
+  private static byte[] json(String type, String fields) {
+    return line("{'type':'%s','payload':{%s}}".formatted(type, fields).replace('\'', '"'));
   }
 
   private static void sendAndWait(Socket socket, String text) throws IOException {
@@ -251,13 +382,17 @@ public final class Flood {
     }
   }
 
-  private void sendHeaders(Socket socket) throws IOException {
-    connected.countDown();
+  private void awaitConnected() throws InterruptedIOException {
     try {
       connected.await();
     } catch (InterruptedException e) {
       throw new InterruptedIOException();
     }
+  }
+
+  private void sendHeaders(Socket socket) throws IOException {
+    connected.countDown();
+    awaitConnected();
     String header = "X: " + "x".repeat(HEAD_BYTES / HEADERS - 5) + "\r\n";
     socket.getOutputStream().write(("GET / HTTP/1.1\r\n" + header.repeat(HEADERS)).getBytes(UTF_8));
     awaitEnd(socket);

@@ -17,6 +17,11 @@ public final class Cases {
 
   private Cases() {}
 
+  /// Returns whether this is the full run.
+  public static boolean isAll() {
+    return ALL;
+  }
+
   /// Returns how many of `all` cases to try; at least 1.
   public static int of(int all) {
     return Math.ceilDiv(all, STRIDE);
