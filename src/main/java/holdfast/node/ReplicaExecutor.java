@@ -41,6 +41,12 @@ public final class ReplicaExecutor {
   /// replica thread has still not responded, it is probably blocked on the disk.
   private static final Duration RESPONSE_GRACE = Duration.ofSeconds(2);
 
+  /// IRC sends each of a message's first 100 lines with a header of about 128 bytes. A message of
+  /// many short lines therefore takes as many write slots as a long one.
+  private static final int LINE_BYTES = 128;
+
+  private static final int LINES_MAX = 100;
+
   private final ReplicaDriver driver;
   private final SessionRegistry sessions;
   private final TaskQueue tasks = new TaskQueue();
@@ -134,8 +140,10 @@ public final class ReplicaExecutor {
     byte[] body = CommandCodec.body(command);
     long elapsedNanos = System.nanoTime() - startNanos;
     int epoch = connection.epoch();
+    String text = command instanceof Command.Send send ? send.content().text() : "";
+    int bytes = body.length + LINE_BYTES * (int) text.lines().limit(LINES_MAX).count();
     try {
-      Quota.Scope slot = connection.awaitWriteSlot(body.length).orElseThrow(this::stalled);
+      Quota.Scope slot = connection.awaitWriteSlot(bytes).orElseThrow(this::stalled);
       long arrivedNanos = System.nanoTime() - elapsedNanos;
       Runnable task =
           () -> {

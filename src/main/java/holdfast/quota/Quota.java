@@ -322,7 +322,7 @@ public final class Quota {
   /// Limiting the processing time alone would therefore let thousands of expensive commands enter
   /// the log before the first one is charged.
   ///
-  /// @param bytes the length of the command
+  /// @param bytes the length of the command, or of its events if they are much longer
   public Optional<Scope> beginWrite(LifeCycle connection, int bytes) {
     int count = 1 + bytes / WRITE_SLOT_BYTES + (int) (commandNanos / WRITE_SLOT_NANOS);
     if (!writes.pass(connection, CLOSING, () -> writes.take(count))) {
