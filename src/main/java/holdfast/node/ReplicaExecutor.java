@@ -31,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 /// Runs the replica thread. Other threads can use the objects owned by the replica thread only by
 /// queueing tasks here. Each task receives the `ReplicaDriver` and the `SessionRegistry`. Tasks run
@@ -71,12 +70,14 @@ public final class ReplicaExecutor {
   /// Queues a task for a request, and charges it to the calling thread's quota. Rejects the request
   /// if the server is stopping or the queue is full.
   public void run(BiConsumer<ReplicaDriver, SessionRegistry> task) throws RequestRejectedException {
-    Supplier<Boolean> charged =
-        Quota.charged(() -> {
+    Optional<Quota> quota = Quota.current();
+    tasks.offer(
+        () -> {
+          long startNanos = System.nanoTime();
           task.accept(driver, sessions);
-          return true;
-        });
-    tasks.offer(charged::get, 0);
+          quota.ifPresent(payer -> payer.chargeSince(startNanos));
+        },
+        0);
   }
 
   /// Runs a task for a request, and returns its result. If this method throws, the task has not run

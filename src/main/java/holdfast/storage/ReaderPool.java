@@ -44,7 +44,8 @@ final class ReaderPool implements AutoCloseable {
   /// Maximum number of open turns. The five accounts of the threat model cannot take them all.
   static final int TURNS_MAX = 6 * TURNS_PER_QUOTA_MAX;
 
-  private final ThreadLocal<Optional<Turn>> currentTurn = ThreadLocal.withInitial(Optional::empty);
+  private static final ThreadLocal<Optional<Turn>> TURN = ThreadLocal.withInitial(Optional::empty);
+
   private final List<Thread> threads = new ArrayList<>();
   private final long originNanos = System.nanoTime();
 
@@ -76,7 +77,7 @@ final class ReaderPool implements AutoCloseable {
   private final class Job {
     final Thread caller = Thread.currentThread();
     final Optional<Quota> quota = Quota.current();
-    final Optional<Turn> turn = currentTurn.get();
+    final Optional<Turn> turn = TURN.get();
     final long arrivalNanos = now();
     final CompletableFuture<Object> result = new CompletableFuture<>();
     final Function<Reads.Connections, ?> work;
@@ -112,13 +113,13 @@ final class ReaderPool implements AutoCloseable {
 
   /// See `Reads.beginTurn`.
   Quota.Scope beginTurn(LifeCycle connection, BooleanSupplier isWanted) {
-    currentTurn.set(Optional.of(new Turn(connection, isWanted)));
+    TURN.set(Optional.of(new Turn(connection, isWanted)));
     return this::endTurn;
   }
 
   /// Ends the calling thread's turn, if it has one.
   void endTurn() {
-    currentTurn.set(Optional.empty());
+    TURN.set(Optional.empty());
     if (openTurns.containsKey(Thread.currentThread())) {
       synchronized (this) {
         advance(openTurns.remove(Thread.currentThread()));

@@ -142,7 +142,7 @@ final class FloodIT {
 
   static List<Flood.Kind> kinds() {
     return Optional.ofNullable(System.getProperty("flood.kinds"))
-        .map(names -> Stream.of(names.split(",")).map(Flood.Kind::valueOf).toList())
+        .map(names -> Stream.of(names.split(",", -1)).map(Flood.Kind::valueOf).toList())
         .orElseGet(() -> Cases.sample(List.of(Flood.Kind.values())));
   }
 
@@ -152,11 +152,12 @@ final class FloodIT {
   void floodDoesNotDisturbSignedInUsers(Flood.Kind kind) throws Exception {
     try (FakeProvider provider = new FakeProvider(InstantSource.system())) {
       Path secret = Files.writeString(folder.resolve("oidc.secret"), FakeProvider.SECRET);
-      String sso = "oidc.issuer=%s\noidc.client=%s\noidc.secret.file=%s\noidc.allow=any";
+      String sso =
+          "oidc.issuer=%s\noidc.client=%s\noidc.secret.file=%s\noidc.allow=any"
+              .formatted(provider.issuer(), FakeProvider.CLIENT, secret);
       server =
           kind == Flood.Kind.CODES
-              ? new LaunchedServer(
-                  folder, "-Xmx240m", sso.formatted(provider.issuer(), FakeProvider.CLIENT, secret))
+              ? new LaunchedServer(folder, "-Xmx240m", sso)
               : new LaunchedServer(folder);
       assumeTrue(!kind.needsTls() || server.encrypts(), "TLS needs a non-loopback address");
       prepare(kind);

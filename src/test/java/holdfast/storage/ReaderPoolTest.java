@@ -149,7 +149,7 @@ final class ReaderPoolTest {
   @Test
   void aBurstThatIsNotChargedYetDelaysAnotherQuotaByOneRead() throws Exception {
     open();
-    blockReader();
+    var _ = blockReader();
     List<FutureTask<Boolean>> burst = Stream.generate(() -> waiting(1)).limit(20).toList();
     FutureTask<Boolean> other = waiting(2);
     release.countDown();
@@ -160,10 +160,10 @@ final class ReaderPoolTest {
   @Test
   void theQuotaThatHasUsedLessGoesFirst() throws Exception {
     open();
-    blockReader();
+    var _ = blockReader();
     quotas.onApplied(1, 39 * MS, 0);
     FutureTask<Boolean> heavy = waiting(1);
-    waiting(2);
+    var _ = waiting(2);
     release.countDown();
     heavy.get();
     assertEquals(List.of(2, 1), served);
@@ -186,9 +186,9 @@ final class ReaderPoolTest {
   void turnsAreLimitedPerQuota() throws Exception {
     open();
     CompletableFuture<Void> firstEnds = new CompletableFuture<>();
-    turn(1, firstEnds);
+    var _ = turn(1, firstEnds);
     for (int i = 0; i < ReaderPool.TURNS_PER_QUOTA_MAX + 1; i++) {
-      turn(1, turnsEnd);
+      var _ = turn(1, turnsEnd);
     }
     await().until(() -> served.size() >= ReaderPool.TURNS_PER_QUOTA_MAX);
     assertTrue(waiting(2).get());
@@ -203,7 +203,7 @@ final class ReaderPoolTest {
     CompletableFuture<Void> firstEnds = new CompletableFuture<>();
     int last = ReaderPool.TURNS_MAX + 1;
     for (int account = 1; account <= last; account++) {
-      turn(account, account == 1 ? firstEnds : turnsEnd);
+      var _ = turn(account, account == 1 ? firstEnds : turnsEnd);
     }
     await().until(() -> served.size() >= ReaderPool.TURNS_MAX);
     firstEnds.complete(null);
@@ -214,7 +214,7 @@ final class ReaderPoolTest {
   @Test
   void waitingReadsEndWithTheirConnectionAndOpenNoTurn() throws Exception {
     open();
-    blockReader();
+    var _ = blockReader();
     LifeCycle connection = new LifeCycle();
     List<FutureTask<Boolean>> reads =
         IntStream.rangeClosed(1, 2 * ReaderPool.TURNS_MAX)
@@ -230,7 +230,7 @@ final class ReaderPoolTest {
   @Test
   void aReadThatIsNoLongerWantedDoesNotRun() throws Exception {
     open();
-    blockReader();
+    var _ = blockReader();
     AtomicBoolean isWanted = new AtomicBoolean(true);
     FutureTask<Boolean> read = turn(1, new LifeCycle(), isWanted::get, turnsEnd);
     isWanted.set(false);
