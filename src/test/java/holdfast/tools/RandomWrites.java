@@ -28,7 +28,7 @@ import tools.jackson.databind.JsonNode;
 /// Any rejection is acceptable, but a stage lasts until every type has succeeded. Single sign-on is
 /// left to `SchemaMigration`.
 final class RandomWrites {
-  private static final int REQUESTS_MIN = 2_000;
+  private static final int REQUESTS_MIN = 1_500;
   private static final int REQUESTS_MAX = 20_000;
   private static final int USERS = 5;
 
@@ -122,6 +122,10 @@ final class RandomWrites {
   /// ones have become full of bans, or finished.
   private static final int ERA_REQUESTS = 500;
 
+  /// The requests that hash a password, or make a user sign in again. They are drawn less often.
+  private static final Pattern COSTLY =
+      Pattern.compile("\\$password|\\$ticket|\\$session|^LOGOUT|^DISABLE");
+
   private static final Pattern VARIABLE = Pattern.compile("\\$([a-z]+)");
 
   private record User(String name, String token) {}
@@ -171,6 +175,9 @@ final class RandomWrites {
     for (; sent < REQUESTS_MIN || !missing.isEmpty(); sent++) {
       assertTrue(sent < REQUESTS_MAX, () -> "these writes never succeeded: " + missing);
       String line = pick(lines);
+      if (COSTLY.matcher(line).find() && !missing.contains(line.split(" ", 2)[0])) {
+        line = pick(lines);
+      }
       if (send(line, BY_OPERATORS.contains(line) && random.nextInt(4) > 0)) {
         missing.remove(line.split(" ", 2)[0]);
         succeeded++;

@@ -517,6 +517,7 @@ class Client {
 
   // Records that the user has seen these messages (ascending seqs) of the open conversation or its thread. For the
   // options, see `positionAfter`.
+  /** @param {Parameters<typeof positionAfter>[2]} options */
   markShown(seqs, options = {}) {
     const { open } = this.state;
     if (!open) return;
