@@ -265,7 +265,7 @@ class Screen {
     const isAtEnd = at === end && !list.hasNewer;
     this.top = seqs[at];
     shown.forEach(seq => this.displayed.add(seq));
-    client.markShown(shown, { inThread: Boolean(this.root), isAtEnd, hasSkipped: isAtEnd && at > before });
+    if (client.isWatched) client.markShown(shown, { inThread: Boolean(this.root), isAtEnd, hasSkipped: isAtEnd && at > before });
     if (at === end && list.hasNewer) this.root ? client.loadNewerReplies() : client.loadNewer();
   }
 }
@@ -328,7 +328,7 @@ async function comeBack(seed) {
     checkRead();
     const list = root ? alice.state.open.thread : alice.state.open;
     assert.ok(list.messages.some(one => one.seq === news[0]), `the first new message is loaded after ${log.join(', ')}`);
-    if (count > Screen.ROWS && (!root || kind === 'long' || kind === 'reload'))
+    if (!root || round === 0 || kind === 'long' || kind === 'reload')
       assert.equal(list.messages.find(one => one.seq >= list.firstUnread)?.seq, news[0], `the divider after ${log.join(', ')}`);
     await watch(2 * RECONNECT_MS, true);
     checkRead();

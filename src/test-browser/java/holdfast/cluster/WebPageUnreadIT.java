@@ -59,6 +59,23 @@ final class WebPageUnreadIT {
       };
       """;
 
+  /// Delivers one frame to the web client every 20 ms, as a slow link does.
+  private static final String SLOW_SOCKETS =
+      """
+      const frames = [];
+      setInterval(() => frames.shift()?.(), 20);
+      window.WebSocket = class extends WebSocket {
+        constructor(...parameters) {
+          super(...parameters);
+          this.addEventListener('message', event => {
+            if (!event.isTrusted) return;
+            event.stopImmediatePropagation();
+            frames.push(() => this.dispatchEvent(new MessageEvent('message', { data: event.data })));
+          });
+        }
+      };
+      """;
+
   /// Collects the requests of the web client in `sent`.
   private static final String RECORDED_SOCKETS =
       """
@@ -270,6 +287,26 @@ final class WebPageUnreadIT {
     assertThat(page.log().getByText("New since")).isInViewport();
     assertThat(page.page().locator(".to-newest")).containsText("new messages");
     assertTrue(unread(reader, room) > 60);
+  }
+
+  @Test
+  void missedMessagesThatArriveSlowlyDoNotScrollPast() throws Exception {
+    RawClient val = user("val", "#slow");
+    RawClient vic = user("vic", "#slow");
+    send(val, "#slow", "before");
+    BrowserContext phone = browsers.phone();
+    phone.addInitScript(SLOW_SOCKETS);
+    ChatPage page = signIn(phone, servers, "vic");
+    link(page, "#slow").tap();
+    ServerProcesses.await("the room is read", () -> unread(vic, "#slow") == 0);
+    page.page().evaluate(SLEEP, 0);
+    page.page().locator("main .status.lost").waitFor();
+    sendMany(val, "#slow", "missed", 80);
+    page.page().evaluate("() => wake()");
+    page.seesConfirmed("missed 79");
+    ServerProcesses.await("the first screen is read", () -> unread(vic, "#slow") < 80);
+    assertThat(page.log().getByText("missed 0")).isInViewport();
+    assertThat(page.log().getByText("New since")).isInViewport();
   }
 
   @Test

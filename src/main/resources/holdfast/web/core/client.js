@@ -148,6 +148,11 @@ class Client {
     return this.#env.attention;
   }
 
+  // Whether what is on the screen counts as seen.
+  get isWatched() {
+    return this.#sync.isWatched;
+  }
+
   subscribe(listener) {
     return this.#store.subscribe(listener);
   }
@@ -377,6 +382,7 @@ class Client {
     if (isFirst) return;
     this.#profiles.refresh();
     if (!isResumed) return this.#reload(login.reset);
+    this.#sync.beginReplay();
     this.#sync.refreshPresence();
     this.#refreshBestEffortState();
     this.#mentions.refresh();

@@ -43,6 +43,8 @@ export const INITIAL = {
   conversations: [],
   // Whether all pages of `conversations` have been loaded.
   isListComplete: false,
+  // True while a server replays the events that were missed in a short disconnection.
+  isReplaying: false,
   /** @type {string[]} */
   invitedTo: [],
   // The titles of rooms that are not in `conversations`, by room name. The value is '' if a room has no title.

@@ -20,8 +20,6 @@ import { firstUnreadSeq, isIgnored, unreadOf } from './unread.js';
 
 const LAST_TEXT_MAX = 200;
 const ANNOUNCEMENTS_MAX = 10;
-// A user who is watching gets the "New since …" divider once this many messages are unread, as after a disconnection.
-const BURST_MESSAGES = 10;
 
 /** @param {OpenThread} thread */
 export const oldestReply = ({ root, messages }) => messages.find(message => message.seq !== root);
@@ -34,8 +32,9 @@ export const belongsTo = (thread, { root, replyTo }) =>
 
 // Adds a message to the open thread if it belongs there. If the thread then has more than MESSAGES_MAX messages, its
 // oldest reply is dropped if that is above the screen. Otherwise the new one is left for `Thread.loadNewer`.
+// The first reply that arrives `isUnwatched` gets the "New since …" divider.
 /** @param {State} state @param {Message} message @returns {State} */
-export function withReply(state, name, message) {
+export function withReply(state, name, message, isUnwatched = false) {
   const thread = state.open?.name === name && state.open.thread;
   if (!thread || !belongsTo(thread, message)) return state;
   if (thread.hasOlder && message.seq < oldestReply(thread)?.seq) return state;
@@ -52,7 +51,8 @@ export function withReply(state, name, message) {
     : oldest.seq < thread.topSeq
       ? { ...thread, messages: all.filter(each => each !== oldest), hasOlder: true }
       : { ...thread, hasNewer: true };
-  return { ...state, open: { ...state.open, thread: next } };
+  const firstUnread = thread.firstUnread ?? (isUnwatched && !known ? message.seq : null);
+  return { ...state, open: { ...state.open, thread: { ...next, firstUnread } } };
 }
 
 /** @type {WeakMap<Conversation[], Map<string, Conversation>>} An index, because every row of the list looks up names. */
@@ -220,23 +220,22 @@ function onMessage(state, event, isWatched) {
     next = readUpTo(state, name, seq);
   }
   if (!loadedOf(next, name)) return next;
-  const unread = unreadOf(state, name).mainView;
-  const startsUnread = isVisible && !isOwn && unread.length === (isWatched ? BURST_MESSAGES : 0);
+  const isUnwatched = !isWatched && !isOwn;
+  const startsUnread = isVisible && isUnwatched && unreadOf(state, name).mainView.length === 0;
   next = withReply(
-    changeLoaded(next, name, open =>
-      received(open, message, firstUnreadSeq(state, name), startsUnread ? (unread[0] ?? seq) : null),
-    ),
+    changeLoaded(next, name, open => received(open, message, firstUnreadSeq(state, name), startsUnread)),
     name,
     message,
+    isUnwatched,
   );
   return event.root ? inAllMessages(next, name, messages => withReplyCounted(messages, event)) : next;
 }
 
-// Adds an incoming message to an open or kept conversation that is unread from `unreadSeq` on. If `dividerSeq` is set,
-// the "New since …" divider moves to that message.
+// Adds an incoming message to an open or kept conversation that is unread from `unreadSeq` on. With `startsUnread`,
+// the "New since …" divider moves to this message.
 /** @param {Open} open @param {Message} arrived @returns {Open} */
-function received(open, arrived, unreadSeq, dividerSeq) {
-  const { seq, sender } = arrived;
+function received(open, arrived, unreadSeq, startsUnread) {
+  const { seq, sender, time } = arrived;
   const sent = sentMessages(open.messages);
   const isNewer = seq > (sent.at(-1)?.seq ?? 0);
   // New messages evict neither those that the user is reading, nor the first unread one and those just above it.
@@ -258,7 +257,7 @@ function received(open, arrived, unreadSeq, dividerSeq) {
     messages,
     typing,
     hasOlder: open.hasOlder || isTrimmed,
-    ...(dividerSeq && isNewer && { firstUnread: dividerSeq, unreadSince: null }),
+    ...(startsUnread && isNewer && { firstUnread: seq, unreadSince: time }),
   };
 }
 

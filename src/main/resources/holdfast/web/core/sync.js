@@ -21,6 +21,10 @@ const PRESENCE_DELAY_MS = 1_000;
 const PRESENCE_REQUESTS_MAX = 20;
 const TYPING_SHOWN_MS = 6_000;
 
+// Servers do not mark the end of the missed events. It is assumed after this pause, or at the latest after the maximum.
+const REPLAY_PAUSE_MS = 500;
+const REPLAY_MAX_MS = 5_000;
+
 const MEMBER_CHANGES = new Set(['created', 'joined', 'invited', 'left', 'kicked', 'closed']);
 
 // Keeps the local state in sync with the servers, using reads and events.
@@ -207,12 +211,29 @@ export class Sync {
 
   // ---- events
 
+  // Whether the user sees messages as they arrive. Replayed ones arrive faster than anyone can read.
+  get isWatched() {
+    return this.#env.attention.isPresent && !this.#store.state.isReplaying;
+  }
+
+  // Expects the events that were missed since the cursor.
+  beginReplay() {
+    this.#store.change({ isReplaying: true });
+    this.#endReplayAfter('replay', REPLAY_MAX_MS);
+    this.#endReplayAfter('replay pause', REPLAY_PAUSE_MS);
+  }
+
+  #endReplayAfter(timer, ms) {
+    this.#timers.debounce(timer, ms, () => this.#store.change({ isReplaying: false }));
+  }
+
   onEvent(type, event) {
     if (type === 'TYPING') return this.#onTyping(event);
+    if (this.#store.state.isReplaying) this.#endReplayAfter('replay pause', REPLAY_PAUSE_MS);
     this.#journals.forEach(journal => journal.push([type, event]));
     const { me } = this.#store.state;
     if (this.#isListStale(type, event, me)) this.#refreshSoon();
-    this.#store.set(onEvent(this.#store.state, type, event, this.#env.attention.isPresent));
+    this.#store.set(onEvent(this.#store.state, type, event, this.isWatched));
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
       this.#announceInvitation(event);
     }

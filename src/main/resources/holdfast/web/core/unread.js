@@ -28,7 +28,6 @@ export const isFavourite = (preferences, name) => preferences[`favourite.${name}
 
 // Returns whether every message in the main view triggers a notification, not only mentions. That is the default in a
 // group.
-/** @param {{ name: string, isGroup?: boolean }} conversation */
 export const wantsAll = (preferences, { name, isGroup }) =>
   !name.startsWith('#') || (preferences[`notify.${name}`] ?? (isGroup && 'all')) === 'all';
 

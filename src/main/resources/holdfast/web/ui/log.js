@@ -22,6 +22,8 @@ const SEEN_DELAY_MS = 150;
 const ROW_HEIGHT_MIN = 26; // In px.
 // The fields of the open conversation that this component renders.
 const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room'];
+// The fields of the state that decide what can be marked as read.
+const WATCHED = ['mentions', 'conversations', 'isReplaying'];
 
 /**
  * The message list. If `root` is set, it shows the thread of that message, and `open` holds the thread's messages.
@@ -56,10 +58,10 @@ export class Log extends Component {
     this.observer.observe(this.list);
     // Check which messages are read whenever the conversations or mentions change. Such a change may let the read
     // position advance past a new message that this list does not render, such as a thread reply.
-    let { mentions, conversations } = client.state;
+    let known = client.state;
     const onChange = () => {
-      if (mentions !== client.state.mentions || conversations !== client.state.conversations) this.scheduleCheck();
-      ({ mentions, conversations } = client.state);
+      if (WATCHED.some(name => client.state[name] !== known[name])) this.scheduleCheck();
+      known = client.state;
     };
     this.subscriptions = [client.attention.subscribe(this.scheduleCheck), client.subscribe(onChange)];
     this.scheduleCheck();
@@ -249,7 +251,7 @@ export class Log extends Component {
       if (this.isPartial) return this.renderRest();
       this.loadNearby();
       const { open, address } = this.props;
-      if (open.status === 'ready' && client.attention.isPresent && !hidesConversation(address.panel)) this.markRead();
+      if (open.status === 'ready' && client.isWatched && !hidesConversation(address.panel)) this.markRead();
     }, SEEN_DELAY_MS);
   };
 
