@@ -26,7 +26,8 @@
     <error.prone.version>2.50.0</error.prone.version>
     <!-- docs/DECISIONS.md explains the choice of libraries. -->
     <jackson.version>3.3.1</jackson.version>
-    <sqlite.version>3.55.0.0</sqlite.version>
+    <!-- SQLite 3.55 scans a table for `(a, b) IN (SELECT … ORDER BY …)`, which InviteCodeIndexTest notices. -->
+    <sqlite.version>3.54.1.0</sqlite.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>

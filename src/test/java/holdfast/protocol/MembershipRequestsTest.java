@@ -92,7 +92,7 @@ final class MembershipRequestsTest {
         {"REMOVE_SERVER", "{}", "`server_id` is missing"},
         {"ADD_SERVER", server("2", "127.0.0.1", 7, 9), "holdfast move"},
         {"ADD_SERVER", server("4", "0.0.0.0", 7, 9), "cannot connect to"},
-        {"ADD_SERVER", server("4", "10.0.0.4", 7, 9), "there is no file cluster.secret"},
+        {"ADD_SERVER", server("4", "10.0.0.4", 7, 9), "need a shared secret"},
         {"ADD_SERVER", server("4", "not a host", 7, 9), "is not a host name"},
         {"ADD_SERVER", server("4", "::1", 9, 9), "are both 9"},
         {"ADD_SERVER", server("4", "127.0.0.1", 0, 9), "the client port '0'"},
