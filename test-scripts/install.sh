@@ -442,7 +442,7 @@ part_cluster() {
   cp "$work_dir/2/var/backups/holdfast/monday.backup" "$work_dir"
   on 1 boot
   for number in 1 3; do
-    on "$number" as_root "systemctl stop holdfast; mv /var/lib/holdfast/server-$number /var/lib/holdfast/before"
+    on "$number" as_root "systemctl stop holdfast"
   done
   anna 'echo yes | sudo holdfast restore /var/backups/holdfast/monday.backup' | tee "$work_dir/said" | cut -c 1-200
   inside systemctl start --no-block holdfast

@@ -24,6 +24,7 @@ import holdfast.transport.ServerSockets;
 import holdfast.util.RootSafe;
 import holdfast.util.SpokenSecret;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +85,10 @@ final class InitCommand extends SetupCommand {
     Member current = LocalAddresses.localServers(before, List.of()).getFirst();
     Member own = MemberReader.newMember(current.id(), address, current, Optional.empty());
     Path file = RootSafe.resolve(options.file());
+    if (!Files.isWritable(file)) {
+      throw new ConfigException(
+          "%s cannot be changed by this user; run the command with sudo".formatted(file));
+    }
     String text = ServersFile.read(file);
     String wanted = validSettings(before, own, text);
     ClusterSecret secret = LocalSecret.forServer(before);
@@ -266,7 +271,7 @@ final class InitCommand extends SetupCommand {
                     .orElse(""),
                 AcmeState.isNeeded(config)
                     ? "The certificate is ordered once these names reach running servers; `status` reports problems."
-                    : "Browsers get the certificate in tls.certificate, or else a self-signed one.",
+                    : "Browsers get the certificate in tls.certificate, or else a self-signed one: Let's Encrypt needs port 443.",
                 config.web().url().orElseThrow(),
                 signIn));
     return 0;

@@ -14,6 +14,7 @@ import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.FileOwner;
+import holdfast.util.LocalHost;
 import holdfast.util.RootSafe;
 import holdfast.util.StandardOutput;
 import java.io.BufferedReader;
@@ -66,6 +67,28 @@ final class JoinCommand extends SetupCommand {
     Path file = RootSafe.resolve(options.file());
     boolean isMember = enrollment.isClusterOf(before);
     Path moved = before.directory(enrollment.id());
+    Optional<Member> other =
+        before.servers().stream()
+            .filter(one ->
+                LocalHost.matches(one.host())
+                    && DirectorySummary.hasData(before.directory(one.id())))
+            .findFirst();
+    if (isMember
+        && other.isPresent()
+        && !enrollment.isMoved()
+        && !LocalHost.matches(enrollment.host())) {
+      printLine(
+          "nothing was changed: this line is for server %s at %s, but this machine has server %s"
+              .formatted(enrollment.id(), enrollment.host(), other.get().id()));
+      return ExitStatus.REJECTED;
+    }
+    // A restore keeps the secret, so servers with the old data would run the old cluster again.
+    if (enrollment.restored().filter(cluster -> holdsOtherThan(cluster, moved)).isPresent()) {
+      DirectorySeeder.checkStopped(moved);
+      printLine(
+          "renamed %s to %s: it held the data from before the restore"
+              .formatted(moved, LeftoverDirectories.rename(moved)));
+    }
     // A server without data finds the others only through its config file, so outdated lines there
     // must be replaced.
     if (isMember
@@ -122,15 +145,31 @@ final class JoinCommand extends SetupCommand {
   /// can see the arguments of a process.
   ///
   /// @param file the content of the config file
-  /// @param isMoved see `Enrollment`
+  /// @param isMoved see `Enrollment`, as for `restored`
   static String line(
-      CommandSpec spec, ServerConfig config, Member server, String file, boolean isMoved)
+      CommandSpec spec,
+      ServerConfig config,
+      Member server,
+      String file,
+      boolean isMoved,
+      Optional<String> restored)
       throws ConfigException {
     Enrollment enrollment =
-        Enrollment.of(server.id(), isMoved, LocalSecret.forCommand(config), file);
+        Enrollment.of(server.id(), isMoved, LocalSecret.forCommand(config), file, restored);
     return "echo %s | %s%s join"
         .formatted(
             enrollment.line(), Systemd.manages(config.file()) ? "sudo " : "", spec.root().name());
+  }
+
+  /// Returns whether `directory` has the data of another cluster than `clusterId`, or might have.
+  private static boolean holdsOtherThan(String clusterId, Path directory) {
+    try {
+      return DirectorySummary.inspect(directory)
+          .filter(found -> !found.clusterId().equals(clusterId))
+          .isPresent();
+    } catch (StoreException e) {
+      return true;
+    }
   }
 
   private String read() throws IOException, ConfigException {
@@ -160,7 +199,7 @@ final class JoinCommand extends SetupCommand {
       }
       if (content.isPresent()) {
         printLine(
-            "%s: %s contains %s. If it is not needed, stop its server, move it away and run this command again; otherwise set another data.dir in the config file"
+            "%s: %s contains %s. To join all the same, stop its server, move that directory out of data.dir, and run this command again"
                 .formatted(outcome, directory, content.get()));
         return true;
       }

@@ -91,7 +91,7 @@ final class MemberCommands {
         printFilesToCopy(config);
         out.println(
             "Run this command on its machine. It contains the cluster secret, so keep it private.");
-        out.println("  " + JoinCommand.line(spec, config, added, file, false));
+        out.println("  " + JoinCommand.line(spec, config, added, file, false, Optional.empty()));
       } else {
         out.printf("Start it:%n  %s%n", PrintedCommand.of(spec, "up " + added.id()));
       }
@@ -317,7 +317,7 @@ final class MemberCommands {
         printLine(
             "Move its data directory to %s on that machine, and delete the old copy. Then run this command there. It contains the cluster secret, so keep it private."
                 .formatted(directoryElsewhere(config)));
-        printLine("  " + JoinCommand.line(spec, config, there, file, true));
+        printLine("  " + JoinCommand.line(spec, config, there, file, true, Optional.empty()));
       } else {
         printLine("Start it there with its data directory, and delete the old copy:");
         printLine("  " + PrintedCommand.of(spec, "up " + subject));

@@ -347,14 +347,17 @@ final class RestoreCommand extends ConfiguredCommand {
                 Systemd.startCommand(config, created.seeded().stream().map(Member::id).toList())));
     if (!created.elsewhere().isEmpty()) {
       printLine(
-          "Then start %s with empty data directories: on each machine, rename its directory server-N, and run its command below. The commands contain the cluster secret, so keep them private. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
+          "Then start %s with empty data directories: on each machine, run its command below, which renames the old one. The commands contain the cluster secret, so keep them private. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
               .formatted(serverList(created.elsewhere())));
     }
     for (Member other : created.elsewhere()) {
       String file = ServersFile.withServers(ServersFile.read(config.file()), config.servers());
       printLine(
           "On %s:%n  %s"
-              .formatted(other.host(), JoinCommand.line(spec, config, other, file, false)));
+              .formatted(
+                  other.host(),
+                  JoinCommand.line(
+                      spec, config, other, file, false, Optional.of(created.clusterId()))));
     }
   }
 

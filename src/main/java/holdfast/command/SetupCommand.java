@@ -48,7 +48,9 @@ abstract class SetupCommand extends ConfiguredCommand {
     }
     if (!config.isLocal(config.server(id))) {
       printLine("start it: " + Systemd.startCommand(config, List.of(id)));
-      printLine(config.natAdvice(id.toString()) + " first");
+      printLine(
+          "But %s is not an address of this machine: is this the right machine? %s first"
+              .formatted(config.server(id).host(), config.natAdvice(id.toString())));
       return 0;
     }
     if (Systemd.manages(config.file())) {

@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -22,13 +23,27 @@ import java.util.zip.GZIPOutputStream;
 ///
 /// @param isMoved whether the server already has a data directory, moved from another machine
 /// @param file the content of the config file
-public record Enrollment(ServerId id, boolean isMoved, String secret, String file) {
+/// @param restored the id of the cluster that `restore` has created, if that command printed the
+///   line. It takes the place of `isMoved` in the text
+public record Enrollment(
+    ServerId id, boolean isMoved, String secret, String file, Optional<String> restored) {
   private static final String PREFIX = "hf1.";
   private static final Pattern TEXT =
-      Pattern.compile("(\\d{1,4}) (true|false) ([^\n]*)\n(?s:(.*))");
+      Pattern.compile("(\\d{1,4}) (true|false|[0-9a-f]{32}) ([^\n]*)\n(?s:(.*))");
 
-  public static Enrollment of(ServerId id, boolean isMoved, ClusterSecret secret, String file) {
-    return new Enrollment(id, isMoved, secret.text(), file);
+  public Enrollment(ServerId id, boolean isMoved, String secret, String file) {
+    this(id, isMoved, secret, file, Optional.empty());
+  }
+
+  public static Enrollment of(
+      ServerId id, boolean isMoved, ClusterSecret secret, String file, Optional<String> restored) {
+    return new Enrollment(id, isMoved, secret.text(), file, restored);
+  }
+
+  /// Returns the host of server `id`, or an empty string if the file does not list it.
+  public String host() {
+    Matcher line = Pattern.compile("(?m)^server\\." + id + "=\\[?(.*?)]?:\\d+:\\d+$").matcher(file);
+    return line.find() ? line.group(1) : "";
   }
 
   /// Returns true if the machine with `config` already has this cluster's secret.
@@ -52,7 +67,9 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
     // Gzip shortens the line, and its checksum detects copying errors.
     try (OutputStream out = new GZIPOutputStream(bytes)) {
       out.write(
-          "%s %s %s\n%s".formatted(id, isMoved, secret, file).getBytes(StandardCharsets.UTF_8));
+          "%s %s %s\n%s"
+              .formatted(id, restored.orElse(Boolean.toString(isMoved)), secret, file)
+              .getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -81,7 +98,8 @@ public record Enrollment(ServerId id, boolean isMoved, String secret, String fil
             new ServerId(Integer.parseInt(parts.group(1))),
             Boolean.parseBoolean(parts.group(2)),
             parts.group(3),
-            parts.group(4));
+            parts.group(4),
+            Optional.of(parts.group(2)).filter(kind -> !kind.matches("true|false")));
       }
     } catch (IllegalArgumentException | IOException e) {
       // Reported below.

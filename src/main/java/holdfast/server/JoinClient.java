@@ -67,7 +67,16 @@ public final class JoinClient {
   /// @throws ConfigException if the address is malformed, or the host is another machine and there
   ///   is no cluster secret
   public static Member at(ServerConfig config, ServerId id, String address) throws ConfigException {
-    return MemberReader.newMember(id, address, config.servers().getFirst(), config.missingSecret());
+    Member member =
+        MemberReader.newMember(id, address, config.servers().getFirst(), config.missingSecret());
+    if (MemberReader.isLoopback(member.host())
+        && config.servers().stream()
+            .noneMatch(one -> one.id().equals(id) || MemberReader.isLoopback(one.host()))) {
+      throw new ConfigException(
+          "the other servers cannot reach %s; give the machine's network address"
+              .formatted(member.host()));
+    }
+    return member;
   }
 
   /// Returns the joining member.

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import holdfast.config.ClusterSecret;
 import holdfast.config.Enrollment;
+import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
 import holdfast.protocol.TestServers;
 import holdfast.replication.log.ServerId;
+import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.util.Facts;
 import holdfast.util.Processes;
 import java.io.ByteArrayInputStream;
@@ -25,6 +28,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -240,6 +244,57 @@ final class JoinCommandTest {
     Enrollment missing = new Enrollment(new ServerId(2), true, "a secret of the others", "");
     assertEquals(4, join(missing.line()), printed::toString);
     assertTrue(printed.toString().contains("first move the data directory of server 2 to "));
+  }
+
+  @Test
+  void theLineOfARestoreRenamesOnlyDataOfTheOldCluster() throws Exception {
+    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\n");
+    assertEquals(0, join(GIVEN.line()), printed::toString);
+    Path source = Files.createDirectory(directory.resolve("source"));
+    try (TestServers servers = TestServers.start(source, 1)) {
+      servers.newUser("old");
+    }
+    Path data = Files.createDirectories(directory.resolve("data")).resolve("server-4");
+    Files.move(source.resolve("data/server-1"), data);
+    String cluster = DirectorySummary.inspect(data).orElseThrow().clusterId();
+
+    assertEquals(0, join(restoredAs(cluster)), printed::toString);
+    assertTrue(Files.exists(data));
+    assertEquals(0, join(restoredAs("0".repeat(32))), printed::toString);
+    assertFalse(Files.exists(data));
+    try (Stream<Path> all = Files.list(data.getParent())) {
+      assertEquals(1, all.filter(kept -> Files.exists(kept.resolve("holdfast.db"))).count());
+    }
+  }
+
+  private static String restoredAs(String cluster) {
+    return new Enrollment(GIVEN.id(), false, GIVEN.secret(), GIVEN.file(), Optional.of(cluster))
+        .line();
+  }
+
+  @Test
+  void anotherServersLineChangesNothingOnAMember() throws Exception {
+    try (TestServers servers = TestServers.start(directory, 1)) {
+      servers.primary();
+    }
+    String before = Files.readString(file());
+    ClusterSecret secret = LocalSecret.forCommand(ServerConfig.load(file(), Map.of(), List.of()));
+    assertEquals(
+        4,
+        join(Enrollment.of(GIVEN.id(), false, secret, GIVEN.file(), Optional.empty()).line()),
+        printed::toString);
+    Facts.assertMentions(printed.toString(), "server 4", "10.0.0.4", "server 1");
+    assertEquals(before, Files.readString(file()));
+  }
+
+  @Test
+  void aClusterOnTheNetworkAddsNoLoopbackAddress() throws Exception {
+    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\n");
+    assertEquals(0, join(GIVEN.line()), printed::toString);
+    CommandLine command = HoldfastCommand.commandLine();
+    command.setErr(new PrintWriter(printed, true));
+    assertEquals(2, command.execute("add", "5", "127.0.0.1", "--config=" + file()));
+    Facts.assertMentions(printed.toString(), "cannot reach 127.0.0.1");
   }
 
   @Test
