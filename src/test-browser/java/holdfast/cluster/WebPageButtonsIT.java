@@ -118,6 +118,7 @@ final class WebPageButtonsIT {
   }
 
   private void createRoom() {
+    List.of("Rooms", "Rooms", "People", "People").forEach(this::click);
     click("Join a room");
     click("Create a room");
     click("Cancel");
@@ -327,6 +328,11 @@ final class WebPageButtonsIT {
     for (String option : List.of("All messages", "Mute")) {
       flip(option);
       flip(option);
+    }
+    if (onPhone) {
+      List.of("Favourite", "Favourite").forEach(this::flip);
+    } else {
+      List.of("Favourite", "Favourites", "Favourites", "Favourite").forEach(this::click);
     }
     for (String title : List.of("Städtchen", "")) {
       alice.textbox("Title").fill(title);
