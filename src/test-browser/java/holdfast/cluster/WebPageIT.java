@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.awaitility.Awaitility;
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.google.gson.JsonObject;
 import com.microsoft.playwright.BrowserContext;
@@ -81,7 +82,13 @@ final class WebPageIT {
     return servers;
   }
 
+  /// Returns a server's web address. A server that has just started reports it a moment later.
   static String address(ServerProcesses servers, int number) {
+    return Awaitility.await()
+        .until(() -> reportedAddress(servers, number), address -> !address.isEmpty());
+  }
+
+  private static String reportedAddress(ServerProcesses servers, int number) {
     for (JsonNode server : servers.hello(number).orElseThrow().path("servers")) {
       if (server.path("server_id").asString().equals(Integer.toString(number))) {
         return server.path("web").asString();

@@ -325,8 +325,10 @@ public final class Flood {
         BitSet.valueOf(new long[] {number / logins.size()}).stream()
             .mapToObj(CAPABILITIES::get)
             .collect(Collectors.joining(" "));
-    String lines = "CAP REQ :%s\r\nPASS :%s\r\nNICK x\r\nUSER x 0 * :x\r\nCAP END\r\n";
-    socket.getOutputStream().write(lines.formatted(capabilities, login(number)).getBytes(UTF_8));
+    String lines =
+        "CAP REQ :%s\r\nPASS :%s\r\nNICK x\r\nUSER x 0 * :x\r\nCAP END\r\n"
+            .formatted(capabilities, login(number));
+    socket.getOutputStream().write(lines.getBytes(UTF_8));
     connected.countDown();
     awaitEnd(socket);
     // Like a real client, so that a disabled account's attempts to sign in are no load themselves.
