@@ -88,7 +88,7 @@ final class RandomWrites {
       RESET_PASSWORD {'username':'$user','password':'$password'}
       DISABLE_ACCOUNT {'username':'$user'}
       ENABLE_ACCOUNT {'username':'$user'}
-      END_ACCOUNT_SESSION {'username':'$user','session':$session}
+      END_ACCOUNT_SESSION {$login}
       CREATE_ACCOUNT {'username':'$new','password':'$password','bot':$rarely}
       CREATE_ADMINISTRATOR {'username':'$new','password':'$password'}
       SET_REGISTRATION {'registration':'$registration'}
@@ -174,7 +174,8 @@ final class RandomWrites {
     int succeeded = 0;
     for (; sent < REQUESTS_MIN || !missing.isEmpty(); sent++) {
       assertTrue(sent < REQUESTS_MAX, () -> "these writes never succeeded: " + missing);
-      String line = pick(lines);
+      boolean isCompleting = sent >= REQUESTS_MIN && random.nextBoolean();
+      String line = pick(isCompleting ? linesOf(missing, lines) : lines);
       if (COSTLY.matcher(line).find() && !missing.contains(line.split(" ", 2)[0])) {
         line = pick(lines);
       }
@@ -186,6 +187,10 @@ final class RandomWrites {
     assertEquals(term, servers.term(primary), "the term after the writes");
     System.out.printf("  %s: %d of %d writes succeeded%n", description, succeeded, sent);
     System.out.print(Commands.ok(servers, "check").indent(4));
+  }
+
+  private static List<String> linesOf(Set<String> types, List<String> lines) {
+    return lines.stream().filter(line -> types.contains(line.split(" ", 2)[0])).toList();
   }
 
   /// Returns the types of all writes, so that a new one cannot be forgotten here.
@@ -268,6 +273,12 @@ final class RandomWrites {
       case "ticket" ->
           read(client, "TICKET", "{'password':'%s'}".formatted(Writer.PASSWORD), "/ticket", "none");
       case "session" -> read(client, "SESSIONS", "{}", "/sessions/0/session", "1");
+      case "login" -> {
+        String username = "'username':'%s'".formatted(pick(users).name);
+        String session =
+            read(client, "ACCOUNT_SESSIONS", "{" + username + "}", "/sessions/0/session", "1");
+        yield username + ",'session':" + session;
+      }
       case "webhook" ->
           read(
               client,
