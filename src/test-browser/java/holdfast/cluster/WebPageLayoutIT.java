@@ -218,6 +218,7 @@ final class WebPageLayoutIT {
     chat.createAccount("user" + users);
     chat.enterRoom(room);
     ann.ok("JOIN_ROOM", "{'room':'%s'}".formatted(room));
+    page.waitForFunction("() => document.querySelector('.sidebar li.current')");
     annWrites(false, "the root");
     if (inThread) {
       annWrites(true, "a reply");
@@ -226,8 +227,10 @@ final class WebPageLayoutIT {
     Locator view = page.locator(inThread ? ".thread" : "main");
     for (int i = 0; i < MESSAGES; i++) {
       annWrites(inThread, "filler");
+      // Let the user read along, because a burst would end following before the test begins.
+      assertThat(view.locator(".text").getByText("filler")).hasCount(i + 1);
+      page.waitForFunction("() => !document.querySelector('.sidebar .count')");
     }
-    assertThat(view.locator(".text").getByText("filler")).hasCount(MESSAGES);
     view.locator(".log").evaluate("it => it.scrollTo(0, it.scrollHeight)");
     assertFollows(view, "scrolling to the end");
     return view;
