@@ -374,6 +374,9 @@ final class ConsoleIT {
         console.line("afterwards");
         List<String> shown = sinceReset(console.await("max: afterwards"));
         assertFalse(shows(shown, "too late") || shows(shown, "nothing lost"), shown::toString);
+        // A console that is hung up on saves its state while the directory is being deleted.
+        console.line("/quit");
+        console.await("ended with 0");
       }
       own.passed();
     }
