@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /// Tests that changes of layout neither move the conversation nor hide a control, on a phone that
 /// behaves like an iPhone. The tests share one server and one browser.
@@ -76,6 +77,10 @@ final class WebPageLayoutIT {
   private ServerProcesses servers;
   private Browsers browsers;
   private RawClient ann;
+
+  /// A second device of the user whose page is tested.
+  private RawClient user;
+
   private ChatPage chat;
   private Page page;
   private String room;
@@ -91,7 +96,8 @@ final class WebPageLayoutIT {
   }
 
   @AfterEach
-  void closeVisitors() {
+  void closeVisitors() throws IOException {
+    user.close();
     List<String> problems = browsers.problems();
     browsers.reset();
     assertEquals(List.of(), problems);
@@ -209,7 +215,7 @@ final class WebPageLayoutIT {
 
   /// Opens a new room or a thread in it on a new user's phone, at the end of several screens of
   /// messages. Returns the element that contains the list and its message box.
-  private Locator openFullList(boolean inThread) throws IOException {
+  private Locator openFullList(boolean inThread) throws Exception {
     room = "#room" + ++users;
     BrowserContext phone = browsers.phone();
     phone.addInitScript(LIKE_IOS);
@@ -218,32 +224,42 @@ final class WebPageLayoutIT {
     chat.createAccount("user" + users);
     chat.enterRoom(room);
     ann.ok("JOIN_ROOM", "{'room':'%s'}".formatted(room));
-    page.waitForFunction("() => document.querySelector('.sidebar li.current')");
+    user = RawClient.connect(servers.clientPort(1));
+    user.ok("LOGIN", "{'username':'user%d','password':'%s'}".formatted(users, ChatPage.PASSWORD));
     annWrites(false, "the root");
     if (inThread) {
+      awaitAllRead();
       annWrites(true, "a reply");
       page.locator(".replies").tap();
     }
     Locator view = page.locator(inThread ? ".thread" : "main");
     for (int i = 0; i < MESSAGES; i++) {
       annWrites(inThread, "filler");
-      // Let the user read along, because a burst would end following before the test begins.
-      assertThat(view.locator(".text").getByText("filler")).hasCount(i + 1);
-      page.waitForFunction("() => !document.querySelector('.sidebar .count')");
     }
+    assertThat(view.locator(".text").getByText("filler")).hasCount(MESSAGES);
     view.locator(".log").evaluate("it => it.scrollTo(0, it.scrollHeight)");
     assertFollows(view, "scrolling to the end");
     return view;
   }
 
   /// Checks that a message that arrives after `change` is shown, and waits until it is read.
-  private void assertFollows(Locator view, String change) throws IOException {
+  private void assertFollows(Locator view, String change) throws Exception {
     page.evaluate(TWO_FRAMES);
     annWrites(page.locator(".thread").count() > 0, "after " + change);
     Locator message = view.locator(".text").getByText("after " + change);
     assertUncovered(message);
     assertTrue(view.locator(".to-newest").isHidden(), change);
-    page.waitForFunction("() => !document.querySelector('.sidebar .count')");
+    awaitAllRead();
+  }
+
+  /// Asks the server, because the sidebar counts a reply only after it has reloaded the mentions.
+  private void awaitAllRead() throws Exception {
+    ServerProcesses.await(
+        "all messages are read",
+        () ->
+            user.ok("MENTIONS", "{}").path("unread").asInt() == 0
+                && user.ok("CONVERSATIONS", "{'timeline':true}").findValues("unread_seqs").stream()
+                    .allMatch(JsonNode::isEmpty));
   }
 
   private void assertUncovered(Locator element) {

@@ -125,6 +125,11 @@ function compute({ conversations, mentions: { items }, preferences }) {
   return result;
 }
 
+// Returns whether the open conversation and its unread messages are up to date, so that its read position can advance.
+/** @param {State} state */
+export const canMarkRead = ({ conversations, open }) =>
+  open?.status === 'ready' && !open.isStale && conversations.some(one => one.name === open.name && !one.isStale);
+
 /**
  * Computes the read position after the user has seen the messages `shown` (ascending seqs) of the open conversation.
  * Returns null if advancing the position would skip unread messages, unless the user has skipped them by scrolling or
@@ -135,9 +140,9 @@ function compute({ conversations, mentions: { items }, preferences }) {
  * @param {number[]} shown
  */
 export function positionAfter(state, shown, { inThread = false, isAtEnd = false, hasSkipped = false } = {}) {
+  if (!canMarkRead(state)) return null;
   const { open, preferences } = state;
   const conversation = state.conversations.find(one => one.name === open.name);
-  if (!conversation || conversation.isStale || open.status !== 'ready' || open.isStale) return null;
   const unread = unreadOf(state, open.name);
   const before = next => (next ?? conversation.lastSeq + 1) - 1;
   if (inThread) return unread.isTruncated ? null : before(unread.mainView.find(seq => !shown.includes(seq)));

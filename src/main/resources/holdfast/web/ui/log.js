@@ -7,7 +7,7 @@
 /** @import { Open } from '../core/model.js' */
 import { isInMainView, withoutIgnored } from '../core/messages.js';
 import { conversationOf } from '../core/state.js';
-import { firstUnreadSeq, positionOf, unreadOf } from '../core/unread.js';
+import { canMarkRead, firstUnreadSeq, positionOf, unreadOf } from '../core/unread.js';
 import { Component, html } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { conversationAddress, go, hidesConversation, rememberPlace } from './address.js';
@@ -276,7 +276,8 @@ export class Log extends Component {
     const seqs = seen.map(row => Number(row.dataset.seq));
     client.markShown(seqs, { inThread: Boolean(this.props.root), isAtEnd: this.atEnd, hasSkipped: this.hasSkipped });
     this.hasSkipped = false;
-    if (seqs.at(-1) > this.passedSeq) {
+    // Messages that cannot be marked yet stay on screen. Above it, they would remain unread although they were seen.
+    if (seqs.at(-1) > this.passedSeq && canMarkRead(client.state)) {
       this.pass(seen.at(-1));
       if (this.atEnd) this.follow(); // It may have stopped just short of the end.
     }
