@@ -27,15 +27,14 @@ public final class Cluster {
   ///   conversations of all exports, by ID
   /// @param fileBytes the space left under `files.limit`
   /// @param diskBytes the usable disk space
-  /// @param sources the IDs of all imported exports; empty if the server runs release 1.1.0
-  /// @param registration the registration mode; empty if the server runs release 1.1.0
+  /// @param sources the IDs of all imported exports
   /// @param isUpgraded whether all servers can store avatars and broadcast replies
   /// @param hasGroups whether all servers can store that a room is a group
   record Status(
       Map<Long, ImportItem> items,
       long fileBytes,
       long diskBytes,
-      Optional<List<Long>> sources,
+      List<Long> sources,
       Optional<String> registration,
       boolean isUpgraded,
       boolean hasGroups) {}
@@ -76,7 +75,7 @@ public final class Cluster {
             items,
             first.fileBytes(),
             first.diskBytes(),
-            first.sources(),
+            first.sources().orElse(List.of()),
             first.registration(),
             first.upgraded(),
             first.groups());

@@ -3,9 +3,7 @@ package holdfast.importexport;
 import static holdfast.importexport.NameTable.PERSON;
 import static holdfast.importexport.NameTable.ROOM;
 
-import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload.ImportItem;
-import holdfast.importexport.Workspace.Channel;
 import holdfast.importexport.Workspace.Person;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,12 +24,9 @@ import java.util.Optional;
 record EarlierImports(List<String> conversations, Map<String, String> usernames) {
   static EarlierImports find(Workspace workspace, Cluster cluster, long source, Cluster.Status own)
       throws IOException, InterruptedException {
-    if (own.sources().isEmpty()) {
-      return new EarlierImports(roomsWithSameNames(workspace, cluster), Map.of());
-    }
     List<String> conversations = new ArrayList<>();
     Map<String, String> usernames = new HashMap<>();
-    for (long other : own.sources().get()) {
+    for (long other : own.sources()) {
       if (other != source && conversations.isEmpty()) {
         Map<Long, ImportItem> items = cluster.status(other).items();
         items.values().removeIf(item -> item.source() != other);
@@ -62,24 +57,5 @@ record EarlierImports(List<String> conversations, Map<String, String> usernames)
           .ifPresent(username -> usernames.put(person.key(), username));
     }
     return usernames.size() == items.size() ? usernames : Map.of();
-  }
-
-  /// Detects an earlier import by comparing room names. This is the fallback for servers of release
-  /// 1.1.0, which cannot list the imported exports. If more than half of the export's channels have
-  /// the name of an existing room, returns those names. Otherwise returns an empty list.
-  private static List<String> roomsWithSameNames(Workspace workspace, Cluster cluster)
-      throws IOException, InterruptedException {
-    List<String> taken = new ArrayList<>();
-    int named = 0;
-    for (Channel channel : workspace.channels.values()) {
-      Optional<String> room = NameSyntax.room("#" + channel.name);
-      if (channel.hasStableKey && room.isPresent()) {
-        named++;
-        if (cluster.lookUp(room.get()).taken()) {
-          taken.add(room.get());
-        }
-      }
-    }
-    return 2 * taken.size() > named ? taken : List.of();
   }
 }

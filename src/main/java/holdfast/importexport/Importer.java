@@ -152,9 +152,7 @@ public final class Importer implements Closeable {
   /// Returns the cluster's registration mode if that mode lets anyone sign up, and empty otherwise.
   public Optional<String> openRegistration() throws IOException, InterruptedException {
     // Read the mode again, because downloading files may have taken hours since `compare` read it.
-    Optional<String> current = cluster.status(0).registration();
-    Registration registration =
-        Registration.ofPreference(current.isPresent() ? current : cluster.hello().registration());
+    Registration registration = Registration.ofPreference(cluster.status(0).registration());
     return registration == Registration.OPEN || registration == Registration.GUESTS
         ? Optional.of(registration.text())
         : Optional.empty();

@@ -2,14 +2,12 @@ package holdfast.transport;
 
 import holdfast.transport.tls.SecuredSocket;
 import holdfast.wire.FrameException;
-import holdfast.wire.peer.PeerCodec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,9 +17,8 @@ import org.slf4j.LoggerFactory;
 /// (empty lines) back to the peer, so the signals continue while the reading thread waits for the
 /// replica thread.
 ///
-/// If the peer should be sending but nothing arrives, the link may be broken in that direction
-/// only. The second thread then stops sending signals, so that the peer considers the link dead and
-/// dials a new connection.
+/// If not even keepalives arrive, the link may be broken in that direction only. The second thread
+/// then stops sending signals, so that the peer considers the link dead and dials a new connection.
 final class InboundLink {
   /// Interval between liveness signals. The peer tolerates several late signals before it dials a
   /// replacement link.
@@ -33,14 +30,7 @@ final class InboundLink {
   private final SecuredSocket socket;
   private final ReadProgress progress;
   private final PeerLinks.Settings settings;
-  private final BooleanSupplier expectsBytes;
   private final CountDownLatch ended = new CountDownLatch(1);
-
-  /// When the last line of any kind arrived, including keepalives.
-  private volatile long lineNanos = System.nanoTime();
-
-  /// When the last response frame arrived.
-  private volatile long responseNanos = lineNanos;
 
   /// Receives the frames of a link.
   interface Receiver {
@@ -51,19 +41,11 @@ final class InboundLink {
   }
 
   /// @param progress the raw input of `socket`, below TLS
-  /// @param expectsBytes whether the peer is currently expected to send something in every
-  ///   keepalive interval
-  InboundLink(
-      int peer,
-      SecuredSocket socket,
-      ReadProgress progress,
-      PeerLinks.Settings settings,
-      BooleanSupplier expectsBytes) {
+  InboundLink(int peer, SecuredSocket socket, ReadProgress progress, PeerLinks.Settings settings) {
     this.peer = peer;
     this.socket = socket;
     this.progress = progress;
     this.settings = settings;
-    this.expectsBytes = expectsBytes;
   }
 
   /// Passes frames to `receiver` until the link ends.
@@ -73,10 +55,6 @@ final class InboundLink {
       List<byte[]> batch = new ArrayList<>();
       LineReader.Result next = lines.read();
       while (next instanceof LineReader.Line(byte[] line) && !socket.isClosed()) {
-        lineNanos = System.nanoTime();
-        if (PeerCodec.isResponse(line)) {
-          responseNanos = lineNanos;
-        }
         // An empty line is a keepalive.
         if (line.length > 0) {
           batch.add(line);
@@ -97,30 +75,11 @@ final class InboundLink {
     }
   }
 
-  /// Returns when the peer last responded, for `ProbeTimer`.
-  ///
-  /// A response may be on its way although this server has not read it yet: the response may be
-  /// queued behind a frame that is still arriving, or this server may have paused reading from the
-  /// socket. In both cases the peer is treated as having just responded, so that a healthy link is
-  /// not reported as stalled.
-  long respondedNanos() {
-    if (progress.waitedNanos() == 0 && !socket.isClosed()) {
-      return System.nanoTime();
-    }
-    long arrivedNanos = progress.arrivedNanos();
-    return arrivedNanos - lineNanos > 0 ? arrivedNanos : responseNanos;
-  }
-
   private void sendLivenessSignals() {
     long stallNanos = settings.stallTimeout().toNanos();
-    long expectedSinceNanos = System.nanoTime();
     try {
       while (!awaitEnd(LIVENESS_INTERVAL)) {
-        long now = System.nanoTime();
-        if (!expectsBytes.getAsBoolean()) {
-          expectedSinceNanos = now;
-        }
-        long silentNanos = Math.min(progress.waitedNanos(), now - expectedSinceNanos);
+        long silentNanos = progress.waitedNanos();
         if (silentNanos < stallNanos) {
           socket.out().write('\n');
         } else if (silentNanos >= stallNanos + settings.silenceMax().toNanos()) {

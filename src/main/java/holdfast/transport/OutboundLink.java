@@ -2,8 +2,6 @@ package holdfast.transport;
 
 import holdfast.transport.tls.SecuredSocket;
 import holdfast.util.ProcessEnd;
-import holdfast.wire.peer.PeerCodec;
-import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.Optional;
@@ -21,12 +19,6 @@ final class OutboundLink {
   private static final byte[] KEEPALIVE = {'\n'};
 
   private final SecuredSocket socket;
-  private final byte[] keepalive;
-
-  /// The timer that detects a missing response to probes. Present only for a peer that does not
-  /// support keepalives, because only those peers are sent probes.
-  private final Optional<ProbeTimer> probes;
-
   private final ThreadPoolExecutor writerThread;
   private final FrameWriter writer;
   private final AtomicReference<Optional<String>> endReason =
@@ -39,15 +31,10 @@ final class OutboundLink {
   private volatile long resumedNanos;
 
   /// @param socket a connection whose other end is authenticated as `peer`
-  OutboundLink(int peer, PeerIdentity other, SecuredSocket socket, PeerLinks.Settings settings) {
+  OutboundLink(int peer, SecuredSocket socket, PeerLinks.Settings settings) {
     this.socket = socket;
     this.backOffNanos = settings.backedOffAfter().toNanos();
     this.resumedNanos = lastSignalNanos - backOffNanos;
-    this.keepalive = other.usesKeepalives() ? KEEPALIVE : PeerCodec.probe(settings.self());
-    this.probes =
-        other.usesKeepalives()
-            ? Optional.empty()
-            : Optional.of(new ProbeTimer(settings.stallTimeout(), System.nanoTime()));
     this.writerThread =
         new ThreadPoolExecutor(
             1,
@@ -67,7 +54,6 @@ final class OutboundLink {
   /// Queues a frame for the next `flush`. If the queue is full, closes the link and returns false,
   /// because dropping a single frame would leave a gap in the stream.
   boolean send(byte[] frame) {
-    probes.ifPresent(timer -> timer.onSent(frame.length, System.nanoTime()));
     boolean isQueued = writer.send(frame);
     if (!isQueued) {
       close("the send queue is full");
@@ -91,15 +77,6 @@ final class OutboundLink {
   /// retransmission may be seconds away.
   boolean mayBeBackedOff() {
     return System.nanoTime() - resumedNanos < backOffNanos;
-  }
-
-  /// Returns whether the peer has failed to respond to a probe in time. Always false for a peer
-  /// that is not sent probes.
-  ///
-  /// @param respondedNanos see `InboundLink.respondedNanos`
-  boolean isProbeOverdue(long respondedNanos) {
-    probes.ifPresent(timer -> timer.onResponse(respondedNanos));
-    return probes.isPresent() && probes.get().isExpired(System.nanoTime());
   }
 
   /// Waits for the link to end. Returns false if the timeout expires first.
@@ -136,7 +113,7 @@ final class OutboundLink {
         lastSignalNanos = now;
         if (lastSignalNanos - keepaliveNanos >= settings.keepaliveInterval().toNanos()) {
           keepaliveNanos = lastSignalNanos;
-          send(keepalive);
+          send(KEEPALIVE);
           flush();
         }
       }

@@ -302,7 +302,7 @@ final class PeerDialer {
     }
     lostBootId = Optional.empty();
     long startNanos = System.nanoTime();
-    OutboundLink opened = new OutboundLink(address.id(), other, connection.socket(), settings);
+    OutboundLink opened = new OutboundLink(address.id(), connection.socket(), settings);
     Optional<PeerConnector.Connection> next = Optional.empty();
     try {
       link = Optional.of(opened);
@@ -365,7 +365,9 @@ final class PeerDialer {
         return Optional.empty();
       }
       Optional<PeerConnector.Connection> next =
-          isSuspected(opened) || mayBeStalled(opened) ? dialReplacement(opened) : Optional.empty();
+          isSuspected(opened) || opened.mayBeBackedOff()
+              ? dialReplacement(opened)
+              : Optional.empty();
       if (next.isPresent()) {
         return next;
       }
@@ -374,19 +376,6 @@ final class PeerDialer {
 
   private boolean isSuspected(OutboundLink open) {
     return silentNanos(open) >= settings.suspectAfter().toNanos();
-  }
-
-  /// Returns whether this server's frames may have stopped reaching the peer, although the peer's
-  /// liveness signals still arrive. That is the case just after a network outage, or if a response
-  /// to a probe is overdue. Responses to probes arrive on the inbound link, so a missing response
-  /// is ignored while there is no inbound link.
-  private boolean mayBeStalled(OutboundLink open) {
-    return open.mayBeBackedOff()
-        || open.isProbeOverdue(
-            inbound
-                .from(address.id())
-                .map(InboundLink::respondedNanos)
-                .orElseGet(System::nanoTime));
   }
 
   private static long silentNanos(OutboundLink open) {
@@ -404,7 +393,7 @@ final class PeerDialer {
           () ->
               silent.endReason().isEmpty()
                   && alternates.alternate(address.id(), true).equals(lastAlternate),
-          () -> silent.lastSignalNanos() - startNanos < 0 || mayBeStalled(silent));
+          () -> silent.lastSignalNanos() - startNanos < 0 || silent.mayBeBackedOff());
     } catch (ConnectException e) {
       // The peer's process has exited. The old link still looks open, because the packet that
       // closed it was lost in a network outage.

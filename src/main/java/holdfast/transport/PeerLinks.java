@@ -397,9 +397,7 @@ public final class PeerLinks implements AutoCloseable {
         return;
       }
       alternates.onPeerConnected(accepted.peer(), accepted.identity());
-      InboundLink link =
-          new InboundLink(
-              accepted.peer(), peerSocket.secured(), input, settings, () -> expectsBytes(accepted));
+      InboundLink link = new InboundLink(accepted.peer(), peerSocket.secured(), input, settings);
       receive(accepted, link, handshake.frames(), host);
     } catch (HandshakeException e) {
       // Omit the remote port from the warning. It differs on each attempt, so the log throttle
@@ -466,14 +464,6 @@ public final class PeerLinks implements AutoCloseable {
       link.onEnded();
       wakeUpDialer(peer);
     }
-  }
-
-  /// Returns whether a peer is expected to send something in every keepalive interval. This is
-  /// always true for a peer that supports keepalives. A peer that runs an older release may send
-  /// nothing except responses to probes. It is therefore expected to send only while this server
-  /// has an outbound link on which to send probes.
-  private boolean expectsBytes(Handshake.Accepted from) {
-    return from.identity().usesKeepalives() || frameVersion(from.peer()) > 0;
   }
 
   private void wakeUpDialer(int peer) {

@@ -4,13 +4,12 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// A socket's input stream that records, for other threads, when bytes last arrived. It sits below
-/// TLS and the framing, so it shows progress even within a record or frame that takes long to
-/// arrive.
+/// A socket's input stream that records, for other threads, how long it has waited for bytes. It
+/// sits below TLS and the framing, so it shows progress even within a record or frame that takes
+/// long to arrive.
 final class ReadProgress extends FilterInputStream {
   private volatile boolean isWaiting;
   private volatile long waitingSinceNanos;
-  private volatile long arrivedNanos = System.nanoTime();
 
   ReadProgress(InputStream in) {
     super(in);
@@ -29,7 +28,6 @@ final class ReadProgress extends FilterInputStream {
     try {
       return in.read(bytes, offset, length);
     } finally {
-      arrivedNanos = System.nanoTime();
       isWaiting = false;
     }
   }
@@ -39,10 +37,5 @@ final class ReadProgress extends FilterInputStream {
   /// back-pressure, which is no fault of the link.
   long waitedNanos() {
     return isWaiting ? System.nanoTime() - waitingSinceNanos : 0;
-  }
-
-  /// Returns the `System.nanoTime` at which the last read returned.
-  long arrivedNanos() {
-    return arrivedNanos;
   }
 }

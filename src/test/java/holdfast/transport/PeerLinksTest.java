@@ -9,12 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.demo.FaultProxy;
 import holdfast.protocol.FreePorts;
-import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.PeerEncryption;
 import holdfast.util.Backoff;
-import holdfast.wire.peer.DirectoryContent;
-import holdfast.wire.peer.PeerCodec;
-import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.TestIdentities;
 import java.io.IOException;
@@ -24,9 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -342,64 +335,6 @@ class PeerLinksTest {
     assertTrue(one.send(2, line("x".repeat(20_000))));
     assertTrue(two.handler().next().startsWith("frame from 1/key-1: xxx"));
     assertNull(one.handler().reports.poll());
-  }
-
-  /// The test acts as server 2 running version 1.1, which sends liveness signals even if it
-  /// receives nothing.
-  @Test
-  @Tag("slow")
-  void linkToAnOlderServerIsReplacedIfItsProbesGetNoResponse() throws Exception {
-    silenceMax = Duration.ofSeconds(5);
-    Server one = server(1);
-    PeerLinks.Settings settings = settings(2, "secret", "home");
-    Duration within = settings.handshakeTimeout();
-    PeerIdentity older =
-        new PeerIdentity(
-            Optional.empty(),
-            "key-2",
-            "boot-2",
-            PeerIdentity.ALL_COMMANDS,
-            1,
-            Optional.empty(),
-            DirectoryContent.EMPTY);
-    try (ServerSocket port = Sockets.server();
-        Socket dialed = Sockets.connect(one.links().port())) {
-      PeerSocket back = PeerSocket.dialed(dialed, settings.encryption(), within);
-      new Handshake(back, settings, () -> older).dial(1);
-      back.deadline().cancel();
-      one.links().peers(List.of(new PeerLinks.PeerAddress(2, Sockets.HOST, port.getLocalPort())));
-      try (Socket first = port.accept()) {
-        PeerSocket link = PeerSocket.accepted(first, settings.encryption(), within);
-        Handshake handshake = new Handshake(link, settings, () -> older);
-        handshake.accept((_, _) -> Optional.empty());
-        link.deadline().cancel();
-        ScheduledExecutorService signs = Executors.newSingleThreadScheduledExecutor();
-        open.add(signs::shutdownNow);
-        var _ =
-            signs.scheduleAtFixedRate(
-                () -> writeQuietly(link, line("")), 0, 100, TimeUnit.MILLISECONDS);
-
-        LineReader.Line probe = (LineReader.Line) handshake.frames().read();
-        assertEquals(new PeerFrame.ReadIndex(0, 0), PeerCodec.decode(probe.bytes()).frame());
-        assertTrue(
-            PeerCodec.isResponse(
-                PeerCodec.encode(new ServerId(2), new PeerFrame.ReadIndexReply(1, 0, -1))));
-        // The peer's own requests are not responses, so they must not keep the stalled link alive.
-        var _ =
-            signs.scheduleAtFixedRate(
-                () -> writeQuietly(back, line("vote for me")), 0, 1, TimeUnit.SECONDS);
-        port.setSoTimeout(30_000);
-        port.accept().close();
-      }
-    }
-  }
-
-  private static void writeQuietly(PeerSocket socket, byte[] bytes) {
-    try {
-      socket.secured().out().write(bytes);
-    } catch (IOException _) {
-      // The test has ended.
-    }
   }
 
   @Test

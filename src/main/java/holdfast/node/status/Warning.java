@@ -26,8 +26,7 @@ public record Warning(Optional<ServerId> server, String text) {
         : condition.text();
   }
 
-  /// Reads a line of a WARNINGS frame. Compatibility with 1.1.0: its servers put their name in
-  /// front of the text instead of in a field, and show the lines that they receive unchanged.
+  /// Reads a line of a WARNINGS frame. It begins with the sender's name if the text lacks one.
   static Warning fromPeer(ServerId peer, String line) {
     return line.startsWith(prefix(peer))
         ? new Warning(Optional.of(peer), line.substring(prefix(peer).length()))

@@ -28,13 +28,10 @@ public final class FileLinks {
 
   private static final int ID_BYTES = 16;
 
-  /// The total length of a link's fields in each release. Links of release 1.0 lack `session` and
-  /// `begin`, and links of release 1.1 lack `begin`. A server issues links in the newest format
-  /// that all servers can read. Links in any format are accepted until they expire, because release
-  /// 1.1 issues links of release 1.0 while its cluster is at command version 1.
-  private static final int FIELDS_BYTES_1_0 = 2 * Long.BYTES + Integer.BYTES + ID_BYTES;
+  /// The total length of a link's fields. Until the cluster has command version 3, links lack
+  /// `begin`. Both formats are accepted until they expire.
+  private static final int FIELDS_BYTES_1_1 = 3 * Long.BYTES + Integer.BYTES + ID_BYTES;
 
-  private static final int FIELDS_BYTES_1_1 = FIELDS_BYTES_1_0 + Long.BYTES;
   private static final int FIELDS_BYTES = FIELDS_BYTES_1_1 + Long.BYTES;
 
   /// The interval at which the link to a file changes. Browsers can cache the file for as long as
@@ -105,8 +102,7 @@ public final class FileLinks {
         .flatMap(key ->
             tokens
                 .open(key, signed, FIELDS_BYTES)
-                .or(() -> tokens.open(key, signed, FIELDS_BYTES_1_1))
-                .or(() -> tokens.open(key, signed, FIELDS_BYTES_1_0)))
+                .or(() -> tokens.open(key, signed, FIELDS_BYTES_1_1)))
         .map(fields -> ByteBuffer.wrap(Arrays.copyOf(fields, FIELDS_BYTES)))
         .flatMap(fields -> {
           long account = fields.getLong();

@@ -8,23 +8,14 @@ import holdfast.util.Check;
 import holdfast.util.RecordShape;
 import holdfast.wire.FrameException;
 import holdfast.wire.Json;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /// Encodes and decodes the frames that servers exchange after the handshake: `{type, term,
 /// server_id, payload}`, in this order. Input lines have no trailing newline; output lines end with
 /// one. Commands are embedded and extracted byte for byte.
 public final class PeerCodec {
-  /// The prefixes of the frames that a server sends only in response to another frame.
-  private static final List<byte[]> RESPONSES =
-      Stream.of("READ_INDEX_REPLY", "HEARTBEAT_ACK", "REPLICATE_ACK", "SNAPSHOT_ACK")
-          .map(type -> ("{\"type\":\"" + type + '"').getBytes(StandardCharsets.US_ASCII))
-          .toList();
-
   private PeerCodec() {}
 
   /// A frame and its claimed sender. The caller must check that the link was authenticated as that
@@ -64,24 +55,6 @@ public final class PeerCodec {
       case PeerFrame.ScrubFrame f -> bound(self, f.term(), f);
       case PeerFrame.FileFrame f -> bound(self, 0, f);
     };
-  }
-
-  /// Encodes a request that tests whether a peer responds. READ_INDEX is used because every server
-  /// responds to it, whatever its release or role. The read id is 0, which is never assigned to a
-  /// real read, so the response has no effect.
-  public static byte[] probe(int self) {
-    return encode(new ServerId(self), new PeerFrame.ReadIndex(0, 0));
-  }
-
-  /// Returns whether a line is a response frame, judging by its type alone. A response proves that
-  /// the peer is receiving this server's frames.
-  public static boolean isResponse(byte[] line) {
-    for (byte[] head : RESPONSES) {
-      if (line.length > head.length && Arrays.equals(line, 0, head.length, head, 0, head.length)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /// Encodes SNAPSHOT_ROWS with the rows as bytes, not as base64; see `RawRows`.

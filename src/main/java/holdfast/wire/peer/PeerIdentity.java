@@ -35,9 +35,6 @@ public record PeerIdentity(
   /// `PeerLinks.frameVersion`). A new field does not require a new frame version.
   public static final int FRAME_VERSION = 2;
 
-  /// The frame version that introduced keepalives, which are empty lines from the dialer.
-  private static final int KEEPALIVE_VERSION = 2;
-
   /// The command versions that a server announces while it belongs to no cluster.
   public static final Versions ALL_COMMANDS = commandsFor(1, CommandCodec.VERSION);
 
@@ -68,12 +65,6 @@ public record PeerIdentity(
   public PeerIdentity at(Optional<Address> own) {
     return new PeerIdentity(
         clusterId, memberKey, bootId, commandVersions, frameVersion, own, content);
-  }
-
-  /// Returns whether the server's frame version supports keepalives, so that the server both sends
-  /// and accepts them.
-  public boolean usesKeepalives() {
-    return frameVersion >= KEEPALIVE_VERSION;
   }
 
   /// Returns whether the server belongs to a cluster. A server that has log entries but no cluster
