@@ -67,22 +67,6 @@ public record ReplicaSettings(
     return new Builder();
   }
 
-  /// Returns a builder with these settings.
-  public Builder toBuilder() {
-    return builder()
-        .electionTicks(electionTicksMin, electionTicksMax)
-        .heartbeatTicks(heartbeatTicks)
-        .failoverTicksMax(failoverTicksMax)
-        .caughtUpTicks(caughtUpTicks)
-        .windowEntriesMax(windowEntriesMax)
-        .windowBytesMax(windowBytesMax)
-        .batchEntriesMax(batchEntriesMax)
-        .batchBytesMax(batchBytesMax)
-        .uncommittedBytesMax(uncommittedBytesMax)
-        .cacheBytesMax(cacheBytesMax)
-        .survivorTicks(survivorTicks);
-  }
-
   /// Builds [ReplicaSettings]. Each method sets the component with the same name.
   public static final class Builder {
     private int electionTicksMin = 60;

@@ -140,7 +140,10 @@ final class ScriptedCluster {
   private void limitEntries(int entries) {
     Check.that(servers.isEmpty(), "settings come before servers");
     settings =
-        TestServer.SETTINGS.toBuilder().windowEntriesMax(entries).batchEntriesMax(entries).build();
+        TestSettings.toBuilder(TestServer.SETTINGS)
+            .windowEntriesMax(entries)
+            .batchEntriesMax(entries)
+            .build();
   }
 
   private void tick(List<TestServer> which, int count, int elapsed) {

@@ -2,6 +2,7 @@ package holdfast.simulation;
 
 import holdfast.chat.model.ChatLimits;
 import holdfast.replication.ReplicaSettings;
+import holdfast.replication.TestSettings;
 import java.util.random.RandomGenerator;
 
 /// The parameters of one run, usually derived from its seed.
@@ -235,7 +236,9 @@ record Plan(
         .syncUsMax(upTo(random, 1, 20) * Scheduler.MS)
         .quality(Network.Quality.drawn(random))
         .settings(
-            settings.toBuilder().survivorTicks(takeover + 1 + random.nextInt(2 * takeover)).build())
+            TestSettings.toBuilder(settings)
+                .survivorTicks(takeover + 1 + random.nextInt(2 * takeover))
+                .build())
         .forced(forced)
         .files(files)
         .build();
