@@ -63,7 +63,6 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// Reads applied and committed data. Any thread but the replica thread may call it: a small thread
 /// pool does the work while the caller, usually a virtual thread, waits. That [ReaderPool] is the
@@ -141,12 +140,7 @@ public final class Reads {
 
   /// Waits until the calling thread's turn is open, as its first read would.
   public void awaitTurn() {
-    var _ = compute(() -> true);
-  }
-
-  /// Runs a computation as a read, so that it is rationed like one. It must be as short.
-  public <T> T compute(Supplier<T> work) {
-    return onReader(_ -> work.get());
+    var _ = onReader(_ -> true);
   }
 
   /// Ends the calling thread's turn before its scope is closed.

@@ -64,7 +64,7 @@ public final class RequestCosts {
   private enum Group {
     REPLICA("replica"),
     VIRTUAL("ForkJoinPool-\\d+-worker-\\d+"),
-    POOLS("reader-.*|password-.*|file-.*|webhook-.*|web-.*");
+    POOLS("reader-.*|password-.*|file-.*|webhook-.*|qr-codes|web-.*");
 
     private final String names;
 

@@ -44,6 +44,7 @@ public final class ReadHandler {
   private final Queries queries;
   private final WebPush webPush;
   private final Reads reads;
+  private final QrCodes qrCodes = new QrCodes();
 
   public ReadHandler(
       Node node, Clients clients, LoginHandler loginHandler, NameResolver names, WebPush webPush) {
@@ -133,7 +134,10 @@ public final class ReadHandler {
       case ClientRequest.Sync sync -> queries.handle(connection, sync, login);
       case ClientRequest.Push _ ->
           new OkPayload.Push(webPush.publicKey(), queries.pushEndpoint(login));
-      case ClientRequest.QrCode code -> reads.compute(() -> QrCodes.encode(code.text()));
+      case ClientRequest.QrCode code -> {
+        reads.awaitTurn();
+        yield qrCodes.of(code.text(), connection.origin());
+      }
       case ClientRequest.Ticket _ -> throw new IllegalArgumentException("TICKET has no turn");
     };
   }

@@ -11,9 +11,9 @@
 /// | TLS handshakes | `HandshakeSlots` | round-robin by address |
 /// | reads at the web port | `ReadScheduler` | round-robin by address |
 /// | password hashing | `PasswordHasher` | round-robin by address; rejects the busiest |
-/// | database reads, QR codes | `ReaderPool` | the quota that has used least goes first |
+/// | database reads | `ReaderPool` | the quota that has used least goes first |
 /// | single sign-ons | `OidcProvider` | round-robin by address; rejects the busiest |
-/// | file I/O, webhooks | `WorkerPool` | round-robin by owner; rejects the busiest |
+/// | file I/O, webhooks, QR codes | `WorkerPool` | round-robin by owner; rejects the busiest |
 /// | the replica thread's input | `TaskQueue` | FIFO; `Quota` bounds each account |
 /// | uncommitted writes | `PendingWrites` | FIFO; `Quota` bounds each account |
 /// | disk space | `DiskBudget` | accounts over their own budget get only half the shared budget |
