@@ -57,103 +57,26 @@ public record ReplicaSettings(
         electionTicksMax);
   }
 
-  /// Returns the default settings.
+  /// Returns the defaults, which assume a tick of 10 ms and disable survivor mode.
   public static ReplicaSettings defaults() {
-    return builder().build();
+    return withTimers(60, 120, 10, 0);
   }
 
-  /// Returns a builder with the defaults, which assume a tick of 10 ms and disable survivor mode.
-  public static Builder builder() {
-    return new Builder();
-  }
-
-  /// Builds [ReplicaSettings]. Each method sets the component with the same name.
-  public static final class Builder {
-    private int electionTicksMin = 60;
-    private int electionTicksMax = 120;
-    private int heartbeatTicks = 10;
-    private int failoverTicksMax = 3;
-    private int caughtUpTicks = 200;
-    private int windowEntriesMax = 65_536;
-    private long windowBytesMax = 8L << 20;
-    private int batchEntriesMax = 8_192;
-    private int batchBytesMax = 1 << 20;
-    private long uncommittedBytesMax = 32L << 20;
-    private long cacheBytesMax = 128L << 10;
-    private int survivorTicks;
-
-    private Builder() {}
-
-    public Builder electionTicks(int min, int max) {
-      electionTicksMin = min;
-      electionTicksMax = max;
-      return this;
-    }
-
-    public Builder heartbeatTicks(int ticks) {
-      heartbeatTicks = ticks;
-      return this;
-    }
-
-    public Builder failoverTicksMax(int ticks) {
-      failoverTicksMax = ticks;
-      return this;
-    }
-
-    public Builder caughtUpTicks(int ticks) {
-      caughtUpTicks = ticks;
-      return this;
-    }
-
-    public Builder windowEntriesMax(int entries) {
-      windowEntriesMax = entries;
-      return this;
-    }
-
-    public Builder windowBytesMax(long bytes) {
-      windowBytesMax = bytes;
-      return this;
-    }
-
-    public Builder batchEntriesMax(int entries) {
-      batchEntriesMax = entries;
-      return this;
-    }
-
-    public Builder batchBytesMax(int bytes) {
-      batchBytesMax = bytes;
-      return this;
-    }
-
-    public Builder uncommittedBytesMax(long bytes) {
-      uncommittedBytesMax = bytes;
-      return this;
-    }
-
-    public Builder cacheBytesMax(long bytes) {
-      cacheBytesMax = bytes;
-      return this;
-    }
-
-    public Builder survivorTicks(int ticks) {
-      survivorTicks = ticks;
-      return this;
-    }
-
-    public ReplicaSettings build() {
-      return new ReplicaSettings(
-          electionTicksMin,
-          electionTicksMax,
-          heartbeatTicks,
-          failoverTicksMax,
-          caughtUpTicks,
-          windowEntriesMax,
-          windowBytesMax,
-          batchEntriesMax,
-          batchBytesMax,
-          uncommittedBytesMax,
-          cacheBytesMax,
-          survivorTicks);
-    }
+  /// Returns settings with the timers that operators can change, and the defaults otherwise.
+  public static ReplicaSettings withTimers(
+      int electionTicksMin, int electionTicksMax, int heartbeatTicks, int survivorTicks) {
+    return new ReplicaSettings(
+        electionTicksMin,
+        electionTicksMax,
+        heartbeatTicks,
+        /* failoverTicksMax= */ 3,
+        /* caughtUpTicks= */ 200,
+        /* windowEntriesMax= */ 65_536,
+        /* windowBytesMax= */ 8L << 20,
+        /* batchEntriesMax= */ 8_192,
+        /* batchBytesMax= */ 1 << 20,
+        /* uncommittedBytesMax= */ 32L << 20,
+        /* cacheBytesMax= */ 128L << 10,
+        survivorTicks);
   }
 }

@@ -140,7 +140,7 @@ final class ScriptedCluster {
   private void limitEntries(int entries) {
     Check.that(servers.isEmpty(), "settings come before servers");
     settings =
-        TestSettings.toBuilder(TestServer.SETTINGS)
+        new SettingsBuilder(TestServer.SETTINGS)
             .windowEntriesMax(entries)
             .batchEntriesMax(entries)
             .build();

@@ -29,7 +29,10 @@ final class SlowVotesTest {
 
   private void start(long seed) {
     ReplicaSettings settings =
-        ReplicaSettings.builder().electionTicks(60, 120).heartbeatTicks(10).build();
+        new SettingsBuilder(ReplicaSettings.defaults())
+            .electionTicks(60, 120)
+            .heartbeatTicks(10)
+            .build();
     for (int id = 1; id <= SERVERS; id++) {
       int from = id;
       TestServer server =

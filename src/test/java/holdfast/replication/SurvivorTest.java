@@ -32,7 +32,7 @@ final class SurvivorTest {
   private static final int TAKEOVER = 60;
   private static final ReplicaSettings OFF = TestServer.SETTINGS;
   private static final ReplicaSettings SETTINGS =
-      TestSettings.toBuilder(OFF).survivorTicks(TAKEOVER).build();
+      new SettingsBuilder(OFF).survivorTicks(TAKEOVER).build();
   private static final Event ALONE = newTimeline("members 1 2l 3l");
 
   private static Event newTimeline(String list) {

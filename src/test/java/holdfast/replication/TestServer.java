@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 final class TestServer {
   /// Small values, so that tests can reach every limit and tick manually.
   static final ReplicaSettings SETTINGS =
-      ReplicaSettings.builder()
+      new SettingsBuilder(ReplicaSettings.defaults())
           .electionTicks(10, 20)
           .heartbeatTicks(3)
           .failoverTicksMax(2)

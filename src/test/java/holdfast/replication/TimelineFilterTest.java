@@ -161,7 +161,7 @@ final class TimelineFilterTest {
 
   @Test
   void noServerJoinsBeforeTheTimelinesFirstEntryIsApplied() {
-    ReplicaSettings settings = TestSettings.toBuilder(SETTINGS).survivorTicks(60).build();
+    ReplicaSettings settings = new SettingsBuilder(SETTINGS).survivorTicks(60).build();
     TestServer server =
         new TestServer(
             id(1),

@@ -2,7 +2,7 @@ package holdfast.simulation;
 
 import holdfast.chat.model.ChatLimits;
 import holdfast.replication.ReplicaSettings;
-import holdfast.replication.TestSettings;
+import holdfast.replication.SettingsBuilder;
 import java.util.random.RandomGenerator;
 
 /// The parameters of one run, usually derived from its seed.
@@ -173,7 +173,7 @@ record Plan(
         .requestTimeoutUs(3 * Scheduler.SECOND)
         .tickUs(25 * Scheduler.MS)
         .settings(
-            ReplicaSettings.builder()
+            new SettingsBuilder(ReplicaSettings.defaults())
                 .electionTicks(24, 48)
                 .heartbeatTicks(4)
                 .caughtUpTicks(24)
@@ -236,7 +236,7 @@ record Plan(
         .syncUsMax(upTo(random, 1, 20) * Scheduler.MS)
         .quality(Network.Quality.drawn(random))
         .settings(
-            TestSettings.toBuilder(settings)
+            new SettingsBuilder(settings)
                 .survivorTicks(takeover + 1 + random.nextInt(2 * takeover))
                 .build())
         .forced(forced)
@@ -249,7 +249,7 @@ record Plan(
     int electionTicks = (int) (ELECTION_US / tickUs);
     int batchEntries = 1 + random.nextInt(random.nextBoolean() ? 3 : 30);
     boolean tight = random.nextInt(3) == 0 && window <= FEW;
-    return ReplicaSettings.builder()
+    return new SettingsBuilder(ReplicaSettings.defaults())
         .electionTicks(electionTicks, 2 * electionTicks)
         .heartbeatTicks((int) (HEARTBEAT_US / tickUs))
         .caughtUpTicks(electionTicks)

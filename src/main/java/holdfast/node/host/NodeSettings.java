@@ -63,11 +63,11 @@ public record NodeSettings(
   }
 
   private static ReplicaSettings core(ServerConfig config) {
-    return ReplicaSettings.builder()
-        .electionTicks(ticks(config.electionTimeoutMin()), ticks(config.electionTimeoutMax()))
-        .heartbeatTicks(ticks(ServerConfig.HEARTBEAT))
-        .survivorTicks(config.survivorTakeover().map(NodeSettings::ticks).orElse(0))
-        .build();
+    return ReplicaSettings.withTimers(
+        ticks(config.electionTimeoutMin()),
+        ticks(config.electionTimeoutMax()),
+        ticks(ServerConfig.HEARTBEAT),
+        config.survivorTakeover().map(NodeSettings::ticks).orElse(0));
   }
 
   private static int ticks(Duration duration) {

@@ -13,6 +13,7 @@ import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.ReplicaSettings;
+import holdfast.replication.SettingsBuilder;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
@@ -153,7 +154,11 @@ final class MembershipManagerTest {
 
   private MembershipManager lastSurvivor() {
     TestCore solo =
-        new TestCore(ReplicaSettings.builder().survivorTicks(TICKS).build(), 2, "1 2 3", "1 2 3l");
+        new TestCore(
+            new SettingsBuilder(ReplicaSettings.defaults()).survivorTicks(TICKS).build(),
+            2,
+            "1 2 3",
+            "1 2 3l");
     solo.tick(TICKS);
     Membership alone = solo.replica.soloMembership().orElseThrow();
     solo.step(new Event.TimelineProposed(CommandCodec.members(1, alone, true), false));

@@ -25,6 +25,7 @@ import holdfast.replication.Event;
 import holdfast.replication.ReplicaResponse;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
+import holdfast.replication.SettingsBuilder;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.TestCore;
@@ -125,7 +126,9 @@ final class ProposalsTest {
   }
 
   private static ReplicaSettings settings() {
-    return ReplicaSettings.builder().uncommittedBytesMax(UNCOMMITTED_BYTES).build();
+    return new SettingsBuilder(ReplicaSettings.defaults())
+        .uncommittedBytesMax(UNCOMMITTED_BYTES)
+        .build();
   }
 
   private final class RecordingPeers implements Peers {

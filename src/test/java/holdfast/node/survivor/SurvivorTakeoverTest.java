@@ -17,6 +17,7 @@ import holdfast.replication.PeerMessage;
 import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
+import holdfast.replication.SettingsBuilder;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
@@ -35,7 +36,7 @@ final class SurvivorTakeoverTest {
   private static final int TICKS = 1_000;
   private static final Duration TAKEOVER = Duration.ofSeconds(10);
   private static final ReplicaSettings SETTINGS =
-      ReplicaSettings.builder().survivorTicks(TICKS).build();
+      new SettingsBuilder(ReplicaSettings.defaults()).survivorTicks(TICKS).build();
   private static final String ALONE = "1 2l 3l";
   private long clusterTime;
   private boolean rejected;
