@@ -5,6 +5,7 @@ import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Webhook;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.members.ChangeResult;
@@ -149,9 +150,13 @@ public final class ReplicaExecutor {
       Runnable task =
           () -> {
             Optional<LocalClient> client = sessions.find(connection);
-            if (client.isEmpty()) {
+            // Like a login, a webhook may have been revoked during the wait.
+            if (client.isEmpty() || sessions.isRevokedPost(command)) {
               slot.close();
-              reply.failed(RequestRejectedException.closed());
+              reply.failed(
+                  client.isEmpty()
+                      ? RequestRejectedException.closed()
+                      : new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
               return;
             }
             client.get().onSubmit(command);

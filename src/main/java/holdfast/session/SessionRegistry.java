@@ -344,6 +344,12 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
+  /// Returns whether a write is the post of a webhook that has been revoked.
+  public boolean isRevokedPost(Command.Write write) {
+    return write instanceof Command.PostWebhook post
+        && state.webhook(post.secret()).map(Webhook::isRevoked).orElse(true);
+  }
+
   /// Returns the account that is charged for a write's processing time and disk usage. A webhook's
   /// post is charged to the webhook's creator. Returns 0 for an import, which is not charged to any
   /// account.

@@ -8,11 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.protocol.TestServers.TestUser;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -201,6 +206,44 @@ final class AccountQuotaTest {
       // 3 MiB, less a burst of at most 1 MiB. A busy machine can only make this take longer.
       Duration took = Duration.ofNanos(System.nanoTime() - startNanos);
       assertTrue(took.compareTo(Duration.ofSeconds(2)) >= 0, took::toString);
+    }
+  }
+
+  /// Each post would otherwise enter the log as a rejected command.
+  @Test
+  void disablingAnAccountDropsItsWaitingWebhookPosts(@TempDir Path directory) throws Exception {
+    int posts = 150;
+    try (TestServers alone =
+            TestServers.start(
+                directory,
+                1,
+                "quota.bytes=64KiB",
+                "http.address=127.0.0.1:0",
+                "web.address=127.0.0.1:0");
+        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        RawClient operator = alone.operator(1)) {
+      TestUser owner = alone.newUser("owner");
+      String secret = "s".repeat(32);
+      try (RawClient client = alone.as(owner, 1)) {
+        client.ok("CREATE_ROOM", "{'room':'#ci'}");
+        client.ok("CREATE_WEBHOOK", "{'room':'#ci','secret':'%s','name':'ci'}".formatted(secret));
+      }
+      HttpRequest post =
+          HttpRequest.newBuilder(
+                  URI.create(alone.server(1).web().orElseThrow()).resolve("/hooks/" + secret))
+              .POST(HttpRequest.BodyPublishers.ofString("😀".repeat(8_192)))
+              .build();
+      var responses =
+          IntStream.range(0, posts)
+              .mapToObj(_ -> http.sendAsync(post, HttpResponse.BodyHandlers.discarding()))
+              .toList();
+      await().until(() -> responses.stream().filter(Future::isDone).count() > 6);
+      operator.ok("DISABLE_ACCOUNT", "{'username':'%s'}".formatted(owner.name()));
+      long disabledIndex = operator.ok("STATUS", "{}").at("/servers/0/last_index").asLong();
+      assertTrue(responses.stream().anyMatch(one -> one.join().statusCode() == 404));
+      responses.forEach(CompletableFuture::join);
+      long added = operator.ok("STATUS", "{}").at("/servers/0/last_index").asLong() - disabledIndex;
+      assertTrue(disabledIndex > 0 && added < 10, () -> added + " entries after " + disabledIndex);
     }
   }
 

@@ -139,15 +139,14 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   /// Parses a body in the pool, which serves webhooks round-robin.
   private ClientRequest.PostWebhook parse(WebhookHeaders headers, byte[] body)
       throws RequestRejectedException, InterruptedException {
-    memory().add(body.length);
+    // The text stays in memory until the response, and may wait long for the creator's quota.
+    int bytes = body.length;
+    memory().add(bytes);
+    lifeCycle.when(LifeCycle.State.CLOSED, () -> memory().add(-bytes));
     Quota creator = Quota.current().orElseThrow();
-    try {
-      return parsers.call(
-          secret,
-          () -> creator.timed(() -> WebhookBody.read(headers, body).toRequest(header, secret)));
-    } finally {
-      memory().add(-body.length);
-    }
+    return parsers.call(
+        secret,
+        () -> creator.timed(() -> WebhookBody.read(headers, body).toRequest(header, secret)));
   }
 
   private byte[] onResponse(Response response) {

@@ -123,19 +123,23 @@ public final class WebhookPosts {
     // webhook, which may be new, and any earlier attempt that another server committed before it
     // failed.
     consistency.confirm(READ_INDEX_TIMEOUT);
-    Webhook webhook =
-        reads
-            .webhook(Webhook.digest(secret))
-            .filter(reads::works)
-            .orElseThrow(
-                () -> new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
+    Webhook webhook = working(secret);
     limits.onPost(webhook.id());
     diskBudget.checkWrite(webhook.by());
     var _ = names.accountName(webhook.by()); // caches the name, for reports about the quota
     try (var _ = quotas.ofAccount(webhook.by()).bind()) {
       connection.awaitQuota();
-      return post(connection, header, webhook, body.read());
+      // Look again, so that the waiting posts of a disabled account cause no load.
+      return post(connection, header, working(secret), body.read());
     }
+  }
+
+  private Webhook working(String secret) throws RequestRejectedException {
+    return reads
+        .webhook(Webhook.digest(secret))
+        .filter(reads::works)
+        .orElseThrow(
+            () -> new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
   }
 
   private OkPayload post(
