@@ -10,12 +10,14 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 
 /// A line to a client.
 ///
@@ -130,31 +132,42 @@ record ServerLine(Map<String, String> tags, String source, String command, List<
   static void write(byte[] lines, Set<Capability> capabilities, OutputStream socket)
       throws IOException {
     OutputStream out = new BufferedOutputStream(socket, WRITE_BUFFER_BYTES);
+    // Most lines of a long message have the same tags, which are then filtered only once.
+    byte[] tags = {};
+    byte[] requested = {};
     for (int at = 0; at < lines.length; ) {
-      char separator = '@';
-      for (boolean hasTag = lines[at] == '@'; hasTag; hasTag = lines[at++] == ';') {
-        int from = lines[at] == '@' ? at + 1 : at;
-        at = indexOf(lines, from, ';', ' ');
-        String name = new String(lines, from, indexOf(lines, from, '=', lines[at]) - from, UTF_8);
-        if (isFor(name, capabilities)) {
-          out.write(separator);
-          out.write(lines, from, at - from);
-          separator = ';';
-        }
+      int body = lines[at] == '@' ? after(lines, at, ' ') : at;
+      if (!Arrays.equals(lines, at, body, tags, 0, tags.length)) {
+        tags = Arrays.copyOfRange(lines, at, body);
+        requested = filterTags(new String(tags, UTF_8), capabilities).getBytes(UTF_8);
       }
-      int from = separator == '@' ? at : at - 1;
-      at = indexOf(lines, at, '\n', '\n') + 1;
-      out.write(lines, from, at - from);
+      at = after(lines, body, '\n');
+      out.write(requested);
+      out.write(lines, body, at - body);
     }
     out.flush();
   }
 
-  private static int indexOf(byte[] lines, int from, int one, int other) {
+  /// Returns the index after the next `delimiter`.
+  private static int after(byte[] lines, int from, char delimiter) {
     int at = from;
-    while (lines[at] != one && lines[at] != other) {
+    while (lines[at] != delimiter) {
       at++;
     }
-    return at;
+    return at + 1;
+  }
+
+  /// Filters the start of a line, which is either empty or has the form `@tag;tag=value `.
+  private static String filterTags(String tags, Set<Capability> capabilities) {
+    StringJoiner kept = new StringJoiner(";", "@", " ").setEmptyValue("");
+    if (!tags.isEmpty()) {
+      for (String tag : tags.substring(1, tags.length() - 1).split(";", -1)) {
+        if (isFor(tag.split("=", 2)[0], capabilities)) {
+          kept.add(tag);
+        }
+      }
+    }
+    return kept.toString();
   }
 
   private static boolean isFor(String tag, Set<Capability> capabilities) {
