@@ -3,7 +3,7 @@ package holdfast.replication;
 import holdfast.util.Check;
 
 /// The timeouts and limits of the replication core. The server defines the length of a tick (10
-/// ms). Use [#builder] to create an instance.
+/// ms). Use [#withTimers] to create an instance.
 ///
 /// @param electionTicksMin the minimum election timeout, which [ElectionTimeout] raises if
 ///   round-trip times are high
