@@ -425,7 +425,7 @@ part_cluster() {
   on 2 expect '"administrator":true' LOGIN "$(user anna)"
   link=$(anna "$(documented 'user invite')" | grep "^https://$site/#/join/")
   code="\"invite_code\":\"${link##*/}\",\"general\":true"
-  on 3 expect INVITE_CODE_NEEDED REGISTER "$(user stranger)"
+  on 3 expect INVITE_CODE_NEEDED REGISTER "$(user uninvited)"
   on 3 expect "$ok" REGISTER "$(user bob),$code" LOGIN "$(user bob)" SEND '"to":"#general","text":"by the link"'
   say "The administrator signed in, and the link admitted a user to #general."
 
@@ -463,7 +463,7 @@ part_cluster() {
     on "$number" expect "without machine 1" LOGIN "$(user bob)" HISTORY "$general"
   done
   on 2 expect '"administrator":true' LOGIN "$(user anna)"
-  on 3 expect INVITE_CODE_NEEDED REGISTER "$(user stranger)"
+  on 3 expect INVITE_CODE_NEEDED REGISTER "$(user uninvited)"
   on 3 expect "$ok" REGISTER "$(user carol),$code" LOGIN "$(user carol)" SEND '"to":"#general","text":"on new machines"'
   say "Restored on new machines, from nothing but the backup."
 }
