@@ -83,10 +83,10 @@ final class JoinCommand extends SetupCommand {
       return ExitStatus.REJECTED;
     }
     // A restore keeps the secret, so servers with the old data would run the old cluster again.
-    if (enrollment.restored().filter(cluster -> holdsOtherThan(cluster, moved)).isPresent()) {
+    if (isMember && enrollment.cluster().filter(id -> holdsOtherThan(id, moved)).isPresent()) {
       DirectorySeeder.checkStopped(moved);
       printLine(
-          "renamed %s to %s: it held the data from before the restore"
+          "renamed %s to %s: it held another cluster's data, such as from before a restore"
               .formatted(moved, LeftoverDirectories.rename(moved)));
     }
     // A server without data finds the others only through its config file, so outdated lines there
@@ -145,17 +145,17 @@ final class JoinCommand extends SetupCommand {
   /// can see the arguments of a process.
   ///
   /// @param file the content of the config file
-  /// @param isMoved see `Enrollment`, as for `restored`
+  /// @param isMoved see `Enrollment`, as for `cluster`
   static String line(
       CommandSpec spec,
       ServerConfig config,
       Member server,
       String file,
       boolean isMoved,
-      Optional<String> restored)
+      Optional<String> cluster)
       throws ConfigException {
     Enrollment enrollment =
-        Enrollment.of(server.id(), isMoved, LocalSecret.forCommand(config), file, restored);
+        Enrollment.of(server.id(), isMoved, LocalSecret.forCommand(config), file, cluster);
     return "echo %s | %s%s join"
         .formatted(
             enrollment.line(), Systemd.manages(config.file()) ? "sudo " : "", spec.root().name());

@@ -10,6 +10,7 @@ import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.LocalAddresses;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
@@ -18,6 +19,9 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.replication.member.MemberChange;
 import holdfast.server.JoinClient;
+import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.StoreException;
 import holdfast.util.FileOwner;
 import holdfast.util.LocalHost;
 import java.io.IOException;
@@ -91,11 +95,26 @@ final class MemberCommands {
         printFilesToCopy(config);
         out.println(
             "Run this command on its machine. It contains the cluster secret, so keep it private.");
-        out.println("  " + JoinCommand.line(spec, config, added, file, false, Optional.empty()));
+        out.println("  " + JoinCommand.line(spec, config, added, file, false, clusterId(config)));
       } else {
         out.printf("Start it:%n  %s%n", PrintedCommand.of(spec, "up " + added.id()));
       }
       out.flush();
+    }
+
+    /// Returns the cluster's id, if a server that is running on this machine has it.
+    private static Optional<String> clusterId(ServerConfig config) {
+      for (Member own : LocalAddresses.localServers(config)) {
+        try {
+          if (DataDirectory.isLocked(config.directory(own.id()))) {
+            return DirectorySummary.inspect(config.directory(own.id()))
+                .map(DirectorySummary::clusterId);
+          }
+        } catch (IOException | StoreException e) {
+          // This user may not read the data. The line then works, but does not detect old data.
+        }
+      }
+      return Optional.empty();
     }
 
     /// Lists the files that the other machine needs, but that `join` does not write.
@@ -299,7 +318,7 @@ final class MemberCommands {
     @Parameters(
         index = "1",
         paramLabel = "HOST[:CLIENT_PORT:PEER_PORT]",
-        description = "The new address.")
+        description = "The new address (default: the first server's ports).")
     private String address = "";
 
     @Override

@@ -23,21 +23,21 @@ import java.util.zip.GZIPOutputStream;
 ///
 /// @param isMoved whether the server already has a data directory, moved from another machine
 /// @param file the content of the config file
-/// @param restored the id of the cluster that `restore` has created, if that command printed the
-///   line. It takes the place of `isMoved` in the text
+/// @param cluster the id of the cluster, if known. It is encoded as a comment at the top of the
+///   file, so that `join` of 1.2.0 accepts the line
 public record Enrollment(
-    ServerId id, boolean isMoved, String secret, String file, Optional<String> restored) {
+    ServerId id, boolean isMoved, String secret, String file, Optional<String> cluster) {
   private static final String PREFIX = "hf1.";
   private static final Pattern TEXT =
-      Pattern.compile("(\\d{1,4}) (true|false|[0-9a-f]{32}) ([^\n]*)\n(?s:(.*))");
+      Pattern.compile("(\\d{1,4}) (true|false) ([^\n]*)\n(?:#([0-9a-f]{32})\n)?(?s:(.*))");
 
   public Enrollment(ServerId id, boolean isMoved, String secret, String file) {
     this(id, isMoved, secret, file, Optional.empty());
   }
 
   public static Enrollment of(
-      ServerId id, boolean isMoved, ClusterSecret secret, String file, Optional<String> restored) {
-    return new Enrollment(id, isMoved, secret.text(), file, restored);
+      ServerId id, boolean isMoved, ClusterSecret secret, String file, Optional<String> cluster) {
+    return new Enrollment(id, isMoved, secret.text(), file, cluster);
   }
 
   /// Returns the host of server `id`, or an empty string if the file does not list it.
@@ -67,8 +67,8 @@ public record Enrollment(
     // Gzip shortens the line, and its checksum detects copying errors.
     try (OutputStream out = new GZIPOutputStream(bytes)) {
       out.write(
-          "%s %s %s\n%s"
-              .formatted(id, restored.orElse(Boolean.toString(isMoved)), secret, file)
+          "%s %s %s\n%s%s"
+              .formatted(id, isMoved, secret, cluster.map(one -> "#" + one + "\n").orElse(""), file)
               .getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -98,8 +98,8 @@ public record Enrollment(
             new ServerId(Integer.parseInt(parts.group(1))),
             Boolean.parseBoolean(parts.group(2)),
             parts.group(3),
-            parts.group(4),
-            Optional.of(parts.group(2)).filter(kind -> !kind.matches("true|false")));
+            parts.group(5),
+            Optional.ofNullable(parts.group(4)));
       }
     } catch (IllegalArgumentException | IOException e) {
       // Reported below.

@@ -247,7 +247,7 @@ final class JoinCommandTest {
   }
 
   @Test
-  void theLineOfARestoreRenamesOnlyDataOfTheOldCluster() throws Exception {
+  void aLineRenamesOnlyDataOfAnotherClusterWithTheSameSecret() throws Exception {
     Files.writeString(file(), "server.1=127.0.0.1:8091:8081\n");
     assertEquals(0, join(GIVEN.line()), printed::toString);
     Path source = Files.createDirectory(directory.resolve("source"));
@@ -259,6 +259,15 @@ final class JoinCommandTest {
     String cluster = DirectorySummary.inspect(data).orElseThrow().clusterId();
 
     assertEquals(0, join(restoredAs(cluster)), printed::toString);
+    assertTrue(Files.exists(data));
+    Enrollment unrelated =
+        new Enrollment(
+            GIVEN.id(),
+            false,
+            "a secret of a third cluster",
+            GIVEN.file(),
+            Optional.of("0".repeat(32)));
+    assertEquals(4, join(unrelated.line()), printed::toString);
     assertTrue(Files.exists(data));
     assertEquals(0, join(restoredAs("0".repeat(32))), printed::toString);
     assertFalse(Files.exists(data));

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.config.Enrollment;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
+import holdfast.storage.snapshot.DirectorySummary;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -36,6 +38,21 @@ final class MembersCommandTest {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--config=" + directory.resolve("servers.properties"));
     return line.execute(all.toArray(String[]::new));
+  }
+
+  /// A restore keeps the secret, so only the id tells `join` that a machine's data is outdated.
+  @Test
+  void theLineOfAddNamesTheCluster() throws Exception {
+    try (TestServers servers = TestServers.start(directory, 1)) {
+      servers.newUser("anna");
+      assertEquals(0, run("add", "2", "127.0.0.2", "--set=local.server=1"), printed::toString);
+      Enrollment line =
+          Enrollment.parse(printed.toString().replaceAll("(?s).*echo (\\S+) .*", "$1"));
+      assertEquals(
+          DirectorySummary.inspect(directory.resolve("data/server-1")).orElseThrow().clusterId(),
+          line.cluster().orElseThrow());
+      assertEquals(Files.readString(directory.resolve("servers.properties")), line.file());
+    }
   }
 
   @Test
