@@ -163,6 +163,19 @@ tests:
         eval_time: 49h
         exp_samples: [{labels: '{alertname="HoldfastBackupOld"}', value: 1}]
 
+  - name: a backup counts while the server that made it is down
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_backup_timestamp_seconds{job="holdfast", instance="a"}', values: '0x3600'}
+      - {series: 'holdfast_backup_timestamp_seconds{job="holdfast", instance="b"}', values: '0x1439 86400x60 stale'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30h
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 52h
+        exp_samples: [{labels: '{alertname="HoldfastBackupOld"}', value: 1}]
+
   - name: a server has no web page, and every server says so
     interval: 1m
     input_series:
