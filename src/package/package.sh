@@ -47,7 +47,7 @@ cp -p "$root/target/holdfast.jar" "$root/src/main/launcher/holdfast" "$root/LICE
 # for this CPU, and crash Java 25 on a CPU with fewer instructions.
 JAVA_TOOL_OPTIONS="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" "$program/holdfast" rehearse
 if [ ! -s "$program/holdfast.aot" ]; then
-  tail -n 30 "$program/holdfast.aot.log" >&2
+  grep -Ev ']\[aot] | (INFO|WARN) ' "$program/holdfast.aot.log" | tail -n 30 >&2
   say "Packaging aborted: the rehearsal failed, so servers may not work on the linked runtime."
   exit 1
 fi

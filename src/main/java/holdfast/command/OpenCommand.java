@@ -245,7 +245,7 @@ final class OpenCommand extends ConfiguredCommand {
             .collect(Collectors.joining(", "));
     if (!others.isEmpty()) {
       printLine(
-          "Copy %s and %s to the other machines (%s), and run `open` there, too."
+          "Unless they have them already, copy %s and %s to the other machines (%s), and run `open` there, too."
               .formatted(options.file(), config.secretFile(), others));
     }
   }

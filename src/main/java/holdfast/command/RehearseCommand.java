@@ -71,12 +71,19 @@ final class RehearseCommand implements Callable<Integer> {
 
   private final Map<ServerId, Server> running = new TreeMap<>();
 
-  /// @throws TimeoutException if the cluster hangs, so that the build fails instead of hanging
+  /// @throws IOException if the cluster hangs, so that the build fails instead of hanging
   @Override
   public Integer call() throws Exception {
     FutureTask<Integer> rehearsal = new FutureTask<>(this::rehearse);
     Thread.ofPlatform().name("rehearsal").daemon().start(rehearsal);
-    return rehearsal.get(REHEARSAL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    try {
+      return rehearsal.get(REHEARSAL_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      throw new IOException(
+          "the rehearsal did not finish in %d s; try again when the machine is less busy"
+              .formatted(REHEARSAL_TIMEOUT.toSeconds()),
+          e);
+    }
   }
 
   private Integer rehearse() throws Exception {

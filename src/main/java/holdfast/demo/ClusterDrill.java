@@ -135,8 +135,12 @@ public final class ClusterDrill implements AutoCloseable {
     if (primary.isPresent()) {
       return primary.get();
     }
-    String why = status().view().flatMap(view -> view.status().why()).orElse("no reason known");
-    throw new DrillException("no primary was elected within " + timeout.toSeconds() + " s: " + why);
+    String why =
+        status()
+            .view()
+            .flatMap(view -> view.status().why())
+            .orElse("the machine may be overloaded");
+    throw new DrillException("no primary responded within " + timeout.toSeconds() + " s: " + why);
   }
 
   /// Restarts killed servers.
