@@ -251,10 +251,9 @@ public final class SearchWords {
     if (c < ASCII_END) {
       return false;
     }
-    Character.UnicodeScript script = Character.UnicodeScript.of(c);
     return Character.getType(c) == Character.OTHER_SYMBOL
         || (Character.isLetter(c)
-            && switch (script) {
+            && switch (Character.UnicodeScript.of(c)) {
               case HAN, HIRAGANA, KATAKANA, THAI, LAO, KHMER, MYANMAR -> true;
               default -> false;
             });

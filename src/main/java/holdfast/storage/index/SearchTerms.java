@@ -6,6 +6,7 @@ import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,10 +36,11 @@ public final class SearchTerms {
 
   private SearchTerms() {}
 
-  /// Returns the text to index for a message. It may contain duplicate words, which FTS5 ignores.
+  /// Returns the text to index for a message. The index records only which words occur, so each is
+  /// converted once. That matters most for scripts in which every character is a word.
   static String documentOf(ConversationId conversation, String text, List<Attachment> files) {
     StringBuilder document = new StringBuilder(text.length() * 2);
-    for (String found : SearchWords.of(Message.searchedText(text, files))) {
+    for (String found : new LinkedHashSet<>(SearchWords.of(Message.searchedText(text, files)))) {
       String word = SearchWords.indexed(found);
       document.append(word).append(' ');
       String prefix = SearchWords.prefix(word, PREFIX_LENGTH);
