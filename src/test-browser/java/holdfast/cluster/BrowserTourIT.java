@@ -194,12 +194,15 @@ final class BrowserTourIT {
   }
 
   /// Uses the keyboard, because wheel actions stall WebKit's driver and fail on an emulated phone.
+  /// Scrolls to the very top, so that no animation is still running when the button is clicked.
   private void scrollBack() throws InterruptedException {
     ServerProcesses.await(
         "the oldest message is on screen",
         () -> {
           type(Keys.PAGE_UP.toString());
-          return isOnScreen(SENT, "the oldest message");
+          return isOnScreen(SENT, "the oldest message")
+              && (Boolean)
+                  driver.executeScript("return document.querySelector('.log').scrollTop < 1");
         });
     click(".to-newest", "");
     see("[data-seq] .image", "");

@@ -318,6 +318,10 @@ final class WebPageButtonsIT {
   }
 
   private void changeTheRoom() {
+    if (!onPhone) {
+      // In a window of this width, the panel covers the star.
+      List.of("Favourite", "Favourites", "Favourites", "Favourite").forEach(this::click);
+    }
     click("Invite people");
     click("Change the topic");
     click("Cancel");
@@ -331,8 +335,6 @@ final class WebPageButtonsIT {
     }
     if (onPhone) {
       List.of("Favourite", "Favourite").forEach(this::flip);
-    } else {
-      List.of("Favourite", "Favourites", "Favourites", "Favourite").forEach(this::click);
     }
     for (String title : List.of("Städtchen", "")) {
       alice.textbox("Title").fill(title);
