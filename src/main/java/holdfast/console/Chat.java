@@ -854,6 +854,13 @@ final class Chat {
     preferences.put(preference, List.copyOf(words));
   }
 
+  /// Mutes a conversation, or unmutes a muted one. Returns true if it is now muted.
+  synchronized boolean toggleMute(String name) {
+    Conversation one = conversation(name);
+    one.muted = !one.muted;
+    return one.muted;
+  }
+
   synchronized void quiet(boolean on) {
     quiet = on;
   }

@@ -533,20 +533,12 @@ final class Commands {
               (chat, rest) -> {
                 String name =
                     rest.isEmpty() ? openConversation(chat) : conversation(prefixed(rest, '@'));
-                boolean muted = !chat.conversation(name).muted;
-                Optional<String> value = Optional.of("on").filter(_ -> muted);
-                chat.ask(
-                    chat.client.ask(
-                        new ClientRequest.SetPreference(PLAIN, MUTE + name, value),
-                        OkPayload.Written.class),
-                    _ -> {
-                      chat.conversation(name).muted = muted;
-                      chat.out.info(
-                          name
-                              + (muted
-                                  ? " is muted. /mute again unmutes it."
-                                  : " is no longer muted."));
-                    });
+                boolean muted = chat.toggleMute(name);
+                storePreference(
+                    chat,
+                    MUTE + name,
+                    muted ? "on" : "",
+                    name + (muted ? " is muted. /mute again unmutes it." : " is no longer muted."));
               },
               "turns the bell for a conversation off or on",
               "Unread messages are still counted. The setting is stored in your account."),
@@ -998,10 +990,18 @@ final class Commands {
           "Your %s list is full. Remove an entry with /un%<s first.".formatted(preference));
     }
     chat.words(preference, words);
-    chat.change(
-        new ClientRequest.SetPreference(
-            PLAIN, preference, Optional.of(value).filter(text -> !text.isEmpty())),
-        "");
-    chat.out.info(done.formatted(word));
+    storePreference(chat, preference, value, done.formatted(word));
+  }
+
+  /// Stores a preference in the account, or removes it if `value` is empty, and then prints `done`.
+  /// The caller applies the change first, because the next line does not wait for the response.
+  private static void storePreference(Chat chat, String name, String value, String done) {
+    Optional<String> stored = Optional.of(value).filter(text -> !text.isEmpty());
+    chat.ask(
+        chat.client.ask(
+            new ClientRequest.SetPreference(PLAIN, name, stored), OkPayload.Written.class),
+        _ -> chat.out.info(done),
+        why ->
+            chat.error("The change may apply only to this console. " + ConsoleTexts.failure(why)));
   }
 }

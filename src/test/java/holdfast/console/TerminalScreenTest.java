@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Keys and output on a virtual terminal, with a fake server.
 class TerminalScreenTest {
@@ -409,8 +412,33 @@ class TerminalScreenTest {
     world.add("@carol", "carol", "hi, alice: hi", Optional.empty());
     world.add("#team", "carol", "hi", Optional.empty());
     shown.await("@carol 1");
+    // The mute counts even though no server has acknowledged it.
+    server.script((_, request) -> request instanceof ClientRequest.SetPreference);
     type("/mute bob\r" + ALT + "ahello\r");
     assertEquals("@carol hello", sent());
+  }
+
+  @Test
+  void secondMuteUnmutesBeforeTheFirstIsAcknowledged() throws Exception {
+    server.script((_, request) -> request instanceof ClientRequest.SetPreference);
+    type("/mute bob\r/mute bob\r");
+    assertEquals(Optional.of("on"), server.next(ClientRequest.SetPreference.class).value());
+    assertEquals(Optional.empty(), server.next(ClientRequest.SetPreference.class).value());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/mute bob, is muted", "/ignore bob, are hidden", "/highlight lunch, ring the bell"})
+  void rejectedSettingIsReportedInsteadOfConfirmed(String command, String confirmation)
+      throws Exception {
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.SetPreference) {
+        peer.fail(request, ErrorCode.LIMIT);
+      }
+      return request instanceof ClientRequest.SetPreference;
+    });
+    type(command + "\r");
+    shown.await("only to this console");
+    assertFalse(shown.screenText().contains(confirmation), shown::screenText);
   }
 
   @Test
