@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Performs a rolling upgrade of three servers from an older version under load, and rolls one back.
-# Then migrates the schema with a member down, a snapshot in progress, and kill -9. Finally sends random writes
+# From 1.2, then migrates the schema with a member down, a snapshot in progress, and kill -9. Finally sends random writes
 # to servers of both versions, and compares their databases. SEED=N repeats the writes of an earlier run.
 #   test-scripts/upgrade.sh               the older version is the last release, which is built first
 #   test-scripts/upgrade.sh COMMIT        the older version is built from COMMIT
@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.2.0. Change it with the first commit after a release.
-LAST_RELEASE=a854f0acf9b506f848b90e368d9fb1396378fd3f
+# Version 1.3.0. Change it with the first commit after a release.
+LAST_RELEASE=5b48e053bd59f80669528d14cb6953d67fd2bcfa
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 

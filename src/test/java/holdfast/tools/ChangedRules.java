@@ -13,23 +13,23 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import tools.jackson.databind.JsonNode;
 
-/// Exercises the rules that differ between the last release and this version. While any server runs
-/// the last release, all must apply its rules; `check` then compares their databases.
+/// Exercises the rules that differ between 1.2 and this version. While any server runs 1.2, all
+/// must apply its rules; `check` then compares their databases.
 final class ChangedRules {
   private static final String OWNER = "owner";
   private static final String MEMBER = "member";
 
-  /// An account with as many preferences as the last release allows.
+  /// An account with as many preferences as 1.2 allows.
   private static final String FULL = "full";
 
   private final ServerProcesses servers;
 
-  /// A group that was created while all servers ran the last release.
+  /// A group that was created while all servers ran 1.2.
   private final String oldGroup;
 
   private int groups;
 
-  /// Must be called while all servers run the last release.
+  /// Must be called while all servers run 1.2.
   ChangedRules(ServerProcesses servers) throws IOException, InterruptedException {
     this.servers = servers;
     ok(1, "", "REGISTER", credentials(OWNER));
@@ -45,7 +45,7 @@ final class ChangedRules {
     oldGroup = createGroup(1);
   }
 
-  /// Checks at server `number` that the cluster still applies the rules of the last release.
+  /// Checks at server `number` that the cluster still applies the rules of 1.2.
   void checkOldRules(int number) throws InterruptedException {
     String group = createGroup(number);
     assertFalse(isGroup(number, group));

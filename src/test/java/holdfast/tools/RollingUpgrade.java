@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarFile;
 import java.util.stream.StreamSupport;
 
 /// Upgrades a cluster from an older version to the current one, server by server and under load.
@@ -52,7 +53,9 @@ public final class RollingUpgrade {
     try {
       run(oldJar, false);
       run(oldJar, true);
-      SchemaMigration.run(oldJar);
+      if (isVersion12(oldJar)) {
+        SchemaMigration.run(oldJar);
+      }
       RandomWrites.run(oldJar, Long.parseLong(arguments[1]));
     } catch (AssertionError | IllegalStateException e) {
       System.out.println("FAILED: " + e);
@@ -62,6 +65,16 @@ public final class RollingUpgrade {
     System.exit(0);
   }
 
+  /// Only an upgrade from 1.2 changes rules and the schema.
+  private static boolean isVersion12(Path jar) throws IOException {
+    try (JarFile file = new JarFile(jar.toFile())) {
+      return file.getManifest()
+          .getMainAttributes()
+          .getValue("Implementation-Version")
+          .startsWith("1.2.");
+    }
+  }
+
   private static void run(Path oldJar, boolean kills) throws Exception {
     System.out.println(
         kills ? "The primary is killed between the steps:" : "Servers stop gracefully:");
@@ -69,13 +82,13 @@ public final class RollingUpgrade {
       MixedVersions versions = MixedVersions.start(servers, oldJar);
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts());
           RoomFollower follower = RoomFollower.start(ROOM, servers.clientPorts())) {
-        new RollingUpgrade(kills, servers, versions, writers, follower).run();
+        new RollingUpgrade(kills, servers, versions, writers, follower).run(isVersion12(oldJar));
       }
       servers.passed();
     }
   }
 
-  private void run() throws IOException, InterruptedException {
+  private void run(boolean changesRules) throws IOException, InterruptedException {
     ChangedRules rules = new ChangedRules(servers);
     writers.replyAndMention();
     writers.awaitMore(MESSAGES);
@@ -88,7 +101,7 @@ public final class RollingUpgrade {
       servers.awaitPrimary();
       follower.addWeb(servers.clientPort(number), versions.web(number));
       versions.exerciseNewRequests();
-      if (number != order.getLast()) {
+      if (changesRules && number != order.getLast()) {
         rules.checkOldRules(number);
         rules.checkOldRules(order.getLast());
       }
@@ -98,7 +111,9 @@ public final class RollingUpgrade {
     }
     awaitWebAddresses();
     versions.checkFullyUpgraded();
-    rules.checkNewRules();
+    if (changesRules) {
+      rules.checkNewRules();
+    }
     downgrade(servers.all().getLast());
     writers.stop();
     follower.awaitMessage(writers.lastSeq());

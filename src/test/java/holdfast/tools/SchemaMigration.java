@@ -30,10 +30,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jose4j.lang.JoseException;
 import tools.jackson.databind.JsonNode;
 
-/// Upgrades a cluster from the last release under load. It has imported messages and single sign-on
-/// accounts, and one member is down at first. The schema is migrated while that member receives a
-/// snapshot, and the other two are killed as soon as they begin the migration, usually before they
-/// commit it.
+/// Upgrades a cluster from 1.2 under load. It has imported messages and single sign-on accounts,
+/// and one member is down at first. The schema is migrated while that member receives a snapshot,
+/// and the other two are killed as soon as they begin the migration, usually before they commit it.
 final class SchemaMigration {
   private static final int LATE = 3;
   private static final int OLD_SCHEMA = Schema.VERSION_1_2;
@@ -58,7 +57,7 @@ final class SchemaMigration {
     this.oldJar = oldJar;
   }
 
-  /// Runs only this part of `RollingUpgrade`. Argument: the last release's jar.
+  /// Runs only this part of `RollingUpgrade`. Argument: the jar of 1.2.
   public static void main(String[] arguments) throws Exception {
     run(Path.of(arguments[0]).toAbsolutePath());
     System.exit(0);
