@@ -65,6 +65,8 @@
     <test.all>false</test.all>
     <!-- The output of tests and their servers; see TestReport. -->
     <test.logs>${project.build.directory}/test-logs</test.logs>
+    <!-- Without UTF-8, Java cannot open files with non-ASCII names. The launcher ensures it for the program. -->
+    <test.locale>C.UTF-8</test.locale>
     <test.clusters>2</test.clusters>
     <!-- .ci/run gives each of its parts its own directory, since they run concurrently. -->
     <test.reports>${project.build.directory}</test.reports>
@@ -326,6 +328,10 @@
           <argLine>${test.jvm}</argLine>
           <excludedGroups>${test.excluded}</excludedGroups>
           <reportsDirectory>${test.reports}/surefire-reports</reportsDirectory>
+          <environmentVariables>
+            <LC_ALL>${test.locale}</LC_ALL>
+            <LANGUAGE>en</LANGUAGE>
+          </environmentVariables>
           <systemPropertyVariables>
             <test.all>${test.all}</test.all>
             <test.logs>${test.logs}</test.logs>
@@ -349,6 +355,10 @@
           <properties>
             <configurationParameters>junit.jupiter.execution.parallel.config.fixed.parallelism=${test.clusters}</configurationParameters>
           </properties>
+          <environmentVariables>
+            <LC_ALL>${test.locale}</LC_ALL>
+            <LANGUAGE>en</LANGUAGE>
+          </environmentVariables>
           <systemPropertyVariables>
             <holdfast.jar>${project.build.directory}/holdfast.jar</holdfast.jar>
             <test.all>${test.all}</test.all>
@@ -441,7 +451,7 @@
             <configuration>
               <executable>java</executable>
               <classpathScope>test</classpathScope>
-              <commandlineArgs>${format.exports} -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xms512m -cp %classpath holdfast.tidy.FormatCheck ${format.mode} ${project.basedir}/src</commandlineArgs>
+              <commandlineArgs>${format.exports} -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xms512m -cp %classpath holdfast.tidy.FormatCheck ${format.mode} "${project.basedir}/src"</commandlineArgs>
             </configuration>
           </execution>
           <!-- For test-scripts/test-java.sh only. -->
@@ -454,7 +464,7 @@
             <configuration>
               <executable>java</executable>
               <classpathScope>test</classpathScope>
-              <commandlineArgs>-cp %classpath holdfast.tidy.TestJava ${project.build.directory}/test-java</commandlineArgs>
+              <commandlineArgs>-cp %classpath holdfast.tidy.TestJava "${project.build.directory}/test-java"</commandlineArgs>
             </configuration>
           </execution>
         </executions>

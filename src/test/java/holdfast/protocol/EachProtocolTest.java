@@ -19,8 +19,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// and `WordsProtocol`.
 final class EachProtocolTest {
   private static final int PIPELINED = 300;
-  private static final int SLOW_BATCHES = 8;
-  private static final int BATCH = 50;
+  private static final int SLOW_BATCHES = 80;
+
+  /// Small, because a slow client has only 10 s to read why it was disconnected, and the test
+  /// starts reading after the rest of the batch.
+  private static final int BATCH = 5;
 
   @TempDir private static Path tempDir;
   private static TestServers servers;
