@@ -3,6 +3,7 @@ package holdfast.command;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import holdfast.api.ServerAddress;
 import holdfast.api.ServerStatus;
 import holdfast.client.ChatClient;
 import holdfast.client.ClientSettings;
@@ -31,12 +32,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// The `rehearse` command: a training run for the JVM's ahead-of-time cache (JEP 483, 514 and 515).
-/// It runs servers and clients in one process under light load, heavy load and primary transfers.
-/// The cached classes and method profiles make later servers start and warm up faster.
+/// It runs servers and clients in one process under light load, heavy load and failovers. The
+/// cached classes and method profiles make later servers start and warm up faster.
 @Command(
     name = "rehearse",
     hidden = true,
@@ -45,7 +47,6 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class RehearseCommand implements Callable<Integer> {
   private static final int SERVERS = 3;
-  private static final int HAND_OVERS = 2;
   private static final int ROUNDS = 500;
   private static final int PAGE = 50;
   private static final String NAME = "rehearsing";
@@ -160,7 +161,7 @@ final class RehearseCommand implements Callable<Integer> {
     }
   }
 
-  /// Exercises common room requests, then keeps writing while the primary role is handed over.
+  /// Exercises common room requests, then keeps writing while servers stop and crash.
   private void chat(LocalCluster cluster) throws Exception {
     try (ChatClient writer = ChatClient.open(settings(cluster))) {
       ChatClient.await(writer.register(NAME, PASSWORD));
@@ -182,16 +183,23 @@ final class RehearseCommand implements Callable<Integer> {
                     RequestHeader.PLAIN, "line", Optional.empty(), Optional.empty(), PAGE),
                 OkPayload.SearchResults.class));
       }
-      for (int i = 0; i < HAND_OVERS; i++) {
-        ServerId primary = awaitAllUp(cluster);
-        Thread leaving = Thread.ofPlatform().start(running.remove(primary)::stop);
-        while (leaving.isAlive()) {
-          ChatClient.await(writer.send("@" + NAME, "one after the other"));
-        }
-        start(cluster, primary);
-      }
-      awaitAllUp(cluster);
+      restart(cluster, awaitAllUp(cluster), Server::stop, writer);
+      // To its peers and clients, a server that closes without stopping has crashed.
+      restart(cluster, awaitAllUp(cluster), Server::close, writer);
+      String connected = writer.server().map(ServerAddress::serverId).orElse("1");
+      restart(cluster, new ServerId(Integer.parseInt(connected)), Server::close, writer);
     }
+  }
+
+  private void restart(LocalCluster cluster, ServerId id, Consumer<Server> exit, ChatClient writer)
+      throws Exception {
+    Server server = running.remove(id);
+    Thread leaving = Thread.ofPlatform().start(() -> exit.accept(server));
+    while (leaving.isAlive()) {
+      ChatClient.await(writer.send("@" + NAME, "one after the other"));
+    }
+    start(cluster, id);
+    awaitAllUp(cluster);
   }
 
   private static ClientSettings settings(LocalCluster cluster) {

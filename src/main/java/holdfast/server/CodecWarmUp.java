@@ -56,6 +56,7 @@ final class CodecWarmUp {
     PeerCodec.prepare();
     try {
       encodeAndDecodeAWrite();
+      encodeAndDecodeAnElection();
       encodeAndDecodeOwnCommands();
     } catch (FrameException | CommandCodec.UnreadableCommandException e) {
       throw new IllegalStateException(
@@ -83,17 +84,30 @@ final class CodecWarmUp {
                 Optional.of(new Audience(List.of(1L), false))));
     LogEntry entry = new LogEntry(1, 1, CommandCodec.stamp(body, 1));
     CommandCodec.decode(entry.command());
-    for (PeerFrame frame :
-        List.of(
-            new PeerFrame.Forward(1, 1, 1, body, RequestHeader.AckLevel.MAJORITY),
-            new PeerFrame.Core(new PeerMessage.Replicate(1, LogPosition.NONE, List.of(entry), 0)),
-            new PeerFrame.Core(new PeerMessage.ReplicateAck(1, 1)),
-            new PeerFrame.Core(new PeerMessage.Commit(1, 1)))) {
-      PeerCodec.decode(withoutNewline(PeerCodec.encode(new ServerId(1), frame)));
-    }
+    encodeAndDecode(
+        new PeerFrame.Forward(1, 1, 1, body, RequestHeader.AckLevel.MAJORITY),
+        new PeerFrame.Core(new PeerMessage.Replicate(1, LogPosition.NONE, List.of(entry), 0)),
+        new PeerFrame.Core(new PeerMessage.ReplicateAck(1, 1)),
+        new PeerFrame.Core(new PeerMessage.Commit(1, 1)));
     ClientCodec.ok(Optional.of("1"), new OkPayload.Sent("#a", 1, 1, "", OptionalInt.empty()));
     ClientCodec.event(
         new ServerEvent.Message("#a", 1, "a", "a", 1, Optional.empty(), Optional.empty(), ""));
+  }
+
+  /// A server would otherwise first use these frames when the primary has failed, while writes
+  /// wait.
+  private static void encodeAndDecodeAnElection() throws FrameException {
+    encodeAndDecode(
+        new PeerFrame.Core(new PeerMessage.RequestVote(1, true, false, LogPosition.NONE)),
+        new PeerFrame.VoteResponse(
+            new PeerMessage.VoteResponse(1, true, Optional.of(PeerMessage.VoteDenial.LOG_BEHIND)),
+            1));
+  }
+
+  private static void encodeAndDecode(PeerFrame... frames) throws FrameException {
+    for (PeerFrame frame : frames) {
+      PeerCodec.decode(withoutNewline(PeerCodec.encode(new ServerId(1), frame)));
+    }
   }
 
   /// Encodes and decodes samples of the commands that a server generates on its own soon after

@@ -177,7 +177,10 @@ final class PeerDialer {
   }
 
   private void awaitBackoff() throws InterruptedException {
-    if (failures == 0) {
+    // An exiting process may close its listening socket last, and so reset the first new
+    // connection.
+    // Only the second attempt then proves the exit, and an election waits for that proof.
+    if (failures == 0 || (failures == 1 && lostBootId.isPresent())) {
       wakeUp.drainPermits();
     } else if (wakeUp.tryAcquire(
         settings.retry().after(failures).toNanos(), TimeUnit.NANOSECONDS)) {
