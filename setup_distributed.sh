@@ -9,6 +9,9 @@ JAVA_MIN=25
 # Minimum age at which an unused program copy is removed. A newer one may be about to be started.
 PROGRAM_MINUTES_MIN=5
 
+# Maximum time without output during a build.
+SILENCE_SECONDS_MAX=10
+
 say() { printf '%s\n' "$*" >&2; }
 die() { say "setup_distributed.sh: $*"; exit 1; }
 
@@ -195,9 +198,24 @@ build_what_is_missing() {
   fi
 }
 
-# Builds under a lock, so that concurrent invocations build only once.
+# Copies its input to standard error, and adds a line whenever it is silent for too long.
+report_silences() {
+  local line
+  while IFS= read -r -t "$SILENCE_SECONDS_MAX" line || { [ $? -gt 128 ] && line="$line  still building ($SECONDS s)"; }; do
+    say "$line"
+  done
+  # Bash 3 does not tell a timeout from the end of the input.
+  cat >&2
+}
+
 build_if_stale() {
-  is_stale || needs_rehearsal || return 0
+  if is_stale || needs_rehearsal; then
+    build_under_lock 2>&1 | report_silences
+  fi
+}
+
+# The lock makes concurrent invocations build only once.
+build_under_lock() {
   if [ -e "$jar" ] && [ ! -w "$root/target" ]; then
     say "$jar is older than its sources, but this user cannot write there. Running it without a rebuild."
     return 0
@@ -337,7 +355,7 @@ case $verb in
     rehearse
     exit 0
     ;;
-  up | open | init | restart | demo | bench) starts_servers=yes ;;
+  up | open | init | restart | demo | drill | bench) starts_servers=yes ;;
   # A single server may be needed urgently, so it waits for a build only if the jar is stale, not just the cache.
   [0-9]* | server | supervise) if is_stale; then starts_servers=yes; fi ;;
 esac

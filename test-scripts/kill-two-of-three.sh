@@ -1,6 +1,14 @@
 #!/usr/bin/env bash
-# Kills two of three servers under load, one after the other, ROUNDS times (default 10); the third continues alone
-# (survivor.takeover). Brings both back and compares all three databases each time:
-#   test-scripts/kill-two-of-three.sh [ROUNDS] [--writers N] [--set key=value]
+# Usage: test-scripts/kill-two-of-three.sh [ROUNDS] [--writers N] [--set KEY=VALUE]
+#
+# Kills two of three servers under load, one after the other; the third continues alone (survivor.takeover).
+# Restarts both, and compares all three databases.
+#
+#   ROUNDS            default: as many as fit into about a minute, after the build
+#   --writers N       users who write concurrently (default: 10)
+#   --set KEY=VALUE   a setting for all servers
+#
+# Uses free ports and a temporary directory. Exits with 0 if no message was lost, duplicated or reordered.
 set -euo pipefail
-exec "$(dirname "${BASH_SOURCE[0]}")/test-java.sh" -Xmx256m --enable-native-access=ALL-UNNAMED holdfast.tools.LastSurvivor "$@"
+case " $* " in *" --help "* | *" -h "*) exec sed -n '2,$s/^# \{0,1\}//p' "$0" ;; esac
+exec "$(dirname "$0")/../setup_distributed.sh" drill kill-two-of-three "$@"

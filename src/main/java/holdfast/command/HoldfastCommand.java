@@ -78,6 +78,7 @@ public final class HoldfastCommand implements Runnable {
           CertificateCommand.class,
           ServerCommand.class,
           BenchCommand.class,
+          DrillCommand.class,
           RehearseCommand.class,
           CommandLine.HelpCommand.class);
 

@@ -15,18 +15,18 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /// A cluster of real server processes under a steady load, with methods to kill servers and to
 /// verify the result.
 public final class ClusterDrill implements AutoCloseable {
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
 
-  /// Timeout for servers to start. It is generous, because starting a JVM on a busy machine is
-  /// slow.
-  private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+  /// How long a wait may see no progress. It is generous, because a starting JVM shows none.
+  static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
 
+  private final ProgressWait progress = new ProgressWait(STALL_TIMEOUT);
   private final LocalCluster cluster;
   private final LossCheck acknowledged = new LossCheck();
   private Optional<SteadyLoad> load = Optional.empty();
@@ -51,6 +51,10 @@ public final class ClusterDrill implements AutoCloseable {
     return cluster;
   }
 
+  ProgressWait progress() {
+    return progress;
+  }
+
   /// Returns the record of acknowledged messages. Other senders may add their messages to it.
   public LossCheck acknowledged() {
     return acknowledged;
@@ -62,7 +66,7 @@ public final class ClusterDrill implements AutoCloseable {
     for (Member member : cluster.members()) {
       cluster.start(member.id());
     }
-    return awaitPrimary(0, START_TIMEOUT);
+    return awaitPrimary(0, STALL_TIMEOUT);
   }
 
   /// Registers the writers and starts them.
@@ -119,6 +123,8 @@ public final class ClusterDrill implements AutoCloseable {
 
   /// Waits until every writer has an acknowledgement from the next primary.
   public Failover awaitFailover(Crash crash) throws InterruptedException, DrillException {
+    // Ask for STATUS only after the outage, so that measuring it does not prolong it.
+    load().awaitProgressSince(System.nanoTime());
     ClusterStatus.Response successor = awaitPrimary(crash.term() + 1, SteadyLoad.RECOVERY_TIMEOUT);
     load().awaitProgressSince(System.nanoTime());
     return new Failover(
@@ -131,7 +137,10 @@ public final class ClusterDrill implements AutoCloseable {
   private ClusterStatus.Response awaitPrimary(long termMin, Duration timeout)
       throws InterruptedException, DrillException {
     Optional<ClusterStatus.Response> primary =
-        Poll.until(timeout, () -> status().primary().filter(p -> p.status().term() >= termMin));
+        Poll.until(
+            timeout,
+            ProgressWait.INTERVAL,
+            () -> status().primary().filter(p -> p.status().term() >= termMin));
     if (primary.isPresent()) {
       return primary.get();
     }
@@ -143,6 +152,35 @@ public final class ClusterDrill implements AutoCloseable {
     throw new DrillException("no primary responded within " + timeout.toSeconds() + " s: " + why);
   }
 
+  /// Waits until the primary's status meets `condition`, and returns it. A decrease in the backups'
+  /// lag counts as progress.
+  ClusterStatus.Response awaitPrimary(String what, Predicate<ClusterStatus.Response> condition)
+      throws InterruptedException, DrillException {
+    AtomicReference<ClusterStatus.Response> last = new AtomicReference<>();
+    progress.await(
+        what,
+        () -> {
+          Optional<ClusterStatus.Response> primary = status().primary();
+          primary.ifPresent(last::set);
+          return primary
+              .map(p -> condition.test(p) ? 0 : 1 + missingEntries(p, commitIndex(p)))
+              .orElse(Long.MAX_VALUE);
+        });
+    return last.get();
+  }
+
+  private static long commitIndex(ClusterStatus.Response server) {
+    return server.own().map(ServerStatus::commitIndex).orElse(0L);
+  }
+
+  /// Returns the number of entries up to `index` that the running servers lack, in total.
+  private long missingEntries(ClusterStatus.Response primary, long index) {
+    return cluster.running().stream()
+        .map(member -> primary.row(member).filter(ServerStatus::up))
+        .mapToLong(row -> Math.max(0, index - row.map(ServerStatus::lastIndex).orElse(0L)))
+        .sum();
+  }
+
   /// Restarts killed servers.
   public void restart(List<ServerId> ids) throws IOException {
     for (ServerId id : ids) {
@@ -152,19 +190,11 @@ public final class ClusterDrill implements AutoCloseable {
 
   /// Waits until every server is up, votes, and has all entries that are committed now.
   public void awaitAllUp() throws InterruptedException, DrillException {
-    long committed = awaitPrimary(0, START_TIMEOUT).own().map(ServerStatus::commitIndex).orElse(0L);
-    if (Poll.until(START_TIMEOUT, () -> status().primary().filter(p -> areUp(p, committed)))
-        .isPresent()) {
-      return;
-    }
-    ClusterStatus status = status();
-    Set<ServerId> missing = cluster.members().stream().map(Member::id).collect(Collectors.toSet());
-    status.responses().forEach(response -> missing.remove(response.member().id()));
-    throw new DrillException(
-        "some servers did not start or catch up within "
-            + START_TIMEOUT.toSeconds()
-            + " s"
-            + (missing.isEmpty() ? "" : "; no response from " + missing));
+    long committed = commitIndex(awaitPrimary(0, STALL_TIMEOUT));
+    progress.await(
+        "the servers to start and catch up",
+        () -> status().primary().map(p -> missingEntries(p, committed)).orElse(Long.MAX_VALUE));
+    awaitPrimary("all servers to be up and vote", primary -> areUp(primary, committed));
   }
 
   private boolean areUp(ClusterStatus.Response primary, long index) {
@@ -178,7 +208,14 @@ public final class ClusterDrill implements AutoCloseable {
     if (load.isPresent()) {
       load().pause();
     }
-    return LossCheck.compareSettled(cluster.databases(), acknowledged.entries(), START_TIMEOUT);
+    return compare(acknowledged.entries());
+  }
+
+  /// Compares the databases, which must contain `expected`. No writer may be active.
+  LossCheck.Report compare(List<LossCheck.Acknowledged> expected)
+      throws InterruptedException, DrillException, SQLException {
+    progress.await("all servers to apply the log", () -> LossCheck.lag(cluster.databases()));
+    return LossCheck.compareSettled(cluster.databases(), expected, STALL_TIMEOUT);
   }
 
   @Override

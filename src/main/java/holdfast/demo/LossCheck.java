@@ -20,6 +20,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -158,8 +159,10 @@ public final class LossCheck {
 
   // ---- comparing databases
 
-  private static boolean agree(List<Long> applied) {
-    return new HashSet<>(applied).size() == 1;
+  /// Returns the number of entries by which the slowest database is behind the fastest.
+  static long lag(Map<ServerId, Path> files) throws SQLException {
+    List<Long> applied = appliedIndexes(files);
+    return Collections.max(applied) - Collections.min(applied);
   }
 
   /// Returns the applied index of each database.
@@ -189,7 +192,7 @@ public final class LossCheck {
             timeout,
             () ->
                 // Checking the applied indexes first is faster than comparing all messages.
-                agree(appliedIndexes(files))
+                lag(files) == 0
                     ? Optional.of(compare(files, acknowledged))
                         .filter(report -> report.faults().isEmpty())
                     : Optional.empty());
@@ -201,7 +204,7 @@ public final class LossCheck {
       throws SQLException {
     List<String> faults = new ArrayList<>();
     List<Long> applied = appliedIndexes(files);
-    if (!agree(applied)) {
+    if (new HashSet<>(applied).size() > 1) {
       faults.add(
           "the servers have not caught up with each other; their applied indexes are " + applied);
     }

@@ -4,6 +4,8 @@ import holdfast.util.StandardOutput;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /// Prints the commentary of a drill, in colour on a terminal. Thread-safe.
 public final class Narrator {
@@ -14,9 +16,12 @@ public final class Narrator {
   private static final String GREEN = "\u001b[32m";
   private static final String CYAN = "\u001b[36m";
 
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+
   private final PrintWriter out;
   private final boolean coloured;
   private boolean muted;
+  private volatile long printedAt = System.nanoTime();
 
   public Narrator(PrintWriter out, boolean coloured) {
     this.out = out;
@@ -67,11 +72,29 @@ public final class Narrator {
             paint(DIM, "delivered in " + took.toMillis() + " ms")));
   }
 
+  /// Starts a thread that prints `activity` whenever nothing was printed for `SILENCE_MAX`. The
+  /// caller ends it with an interrupt.
+  Thread reportSilences(Supplier<String> activity) {
+    return Thread.ofPlatform().name("narrator").daemon().start(() -> report(activity));
+  }
+
+  private void report(Supplier<String> activity) {
+    while (!Thread.interrupted()) {
+      long remainingNanos = printedAt + SILENCE_MAX.toNanos() - System.nanoTime();
+      if (remainingNanos > 0) {
+        LockSupport.parkNanos(remainingNanos);
+      } else {
+        aside(activity.get() + " ...");
+      }
+    }
+  }
+
   private String paint(String colour, String text) {
     return coloured ? colour + text + RESET : text;
   }
 
   private synchronized void print(String line) {
+    printedAt = System.nanoTime();
     if (!muted) {
       out.println(line);
       out.flush();

@@ -25,6 +25,12 @@ public final class Poll {
   /// after the deadline.
   public static <T, E extends Exception> Optional<T> until(Duration timeout, Probe<T, E> probe)
       throws E, InterruptedException {
+    return until(timeout, INTERVAL, probe);
+  }
+
+  /// Like [#until(Duration, Probe)], with `interval` between two polls.
+  public static <T, E extends Exception> Optional<T> until(
+      Duration timeout, Duration interval, Probe<T, E> probe) throws E, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       boolean isLast = System.nanoTime() - deadline >= 0;
@@ -32,7 +38,7 @@ public final class Poll {
       if (found.isPresent() || isLast) {
         return found;
       }
-      Thread.sleep(INTERVAL);
+      Thread.sleep(interval);
     }
   }
 }

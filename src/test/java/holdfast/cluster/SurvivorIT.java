@@ -5,20 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import holdfast.demo.Narrator;
+import holdfast.demo.LastSurvivor;
 import holdfast.protocol.RawClient;
-import holdfast.tools.LastSurvivor;
-import holdfast.tools.SplitBrain;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// Tests `survivor.takeover` on real servers. Runs a few rounds of `kill-two-of-three.sh` and
-/// `split-brain.sh`, and checks what operators and clients see.
+/// Tests `survivor.takeover` on real servers. Checks what operators and clients see.
 @Tag("slow")
 final class SurvivorIT {
   private static final String ROOM = "#ledger";
@@ -73,21 +68,6 @@ final class SurvivorIT {
     assertEquals(first, Histories.read(servers, 2, who, room));
     assertEquals(first, Histories.read(servers, 3, who, room));
     return first.stream().map(Histories.Message::text).toList();
-  }
-
-  @Tag("nightly")
-  @Test
-  void killingTwoOfThreeServersInSequenceLosesDuplicatesAndReordersNothing() throws Exception {
-    StringWriter output = new StringWriter();
-    Narrator narrator = new Narrator(new PrintWriter(output), false);
-    assertTrue(LastSurvivor.run(2, 4, List.of(), narrator), output::toString);
-  }
-
-  @Test
-  void writesOnBothSidesOfASplitSurvive() throws Exception {
-    StringWriter output = new StringWriter();
-    Narrator narrator = new Narrator(new PrintWriter(output), false);
-    assertTrue(SplitBrain.run(1, 20, List.of(), narrator), output::toString);
   }
 
   @Tag("nightly")

@@ -20,6 +20,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// setup_distributed.sh and the launcher in a temporary directory, with a fake java and a fake
 /// Maven that print their arguments.
@@ -140,6 +142,21 @@ final class SetupScriptTest {
     assertEquals(
         "status --json --set a=b --config ~/project/servers.properties",
         arguments(run("status", "--json", "--set", "a=b")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill-two-of-five", "kill-two-of-three", "split-brain"})
+  void drillHasHelpWithoutABuildAndRunsThroughTheLauncher(String name) throws Exception {
+    String script = "test-scripts/" + name + ".sh";
+    program("project/" + script, Files.readString(Path.of(script)));
+    Result help = finish(startAs("project/" + script, Map.of(), "--help"));
+    assertEquals(0, help.status());
+    assertTrue(help.out().contains(script + " [ROUNDS]"), help.out());
+    assertTrue(Files.notExists(temp.resolve("builds")));
+    isBuilt();
+    assertEquals(
+        "drill " + name + " 2 --config ~/project/servers.properties",
+        arguments(finish(startAs("project/" + script, Map.of(), "2"))));
   }
 
   @Test

@@ -1,13 +1,7 @@
-package holdfast.tools;
+package holdfast.demo;
 
 import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
-import holdfast.demo.ClusterDrill;
-import holdfast.demo.DrillException;
-import holdfast.demo.LocalCluster;
-import holdfast.demo.LossCheck;
-import holdfast.demo.Narrator;
-import holdfast.demo.ProxyNetwork;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.Poll;
 import holdfast.replication.log.Member;
@@ -18,21 +12,17 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 
 /// The check behind test-scripts/split-brain.sh. Each round kills one of three servers and
 /// disconnects the other two until both continue alone. It then writes on both sides, reconnects
 /// them, and verifies that all three servers have every message exactly once.
 public final class SplitBrain {
   private static final int SERVERS = 3;
-
-  private static final Duration START_MAX = Duration.ofSeconds(60);
 
   private final ClusterDrill drill;
   private final ProxyNetwork network;
@@ -48,15 +38,12 @@ public final class SplitBrain {
     this.messages = messages;
   }
 
-  /// `[ROUNDS] [--messages N] [--set KEY=VALUE]...`
-  public static void main(String[] arguments) throws Exception {
-    CheckProgram.run(arguments, 5, "--messages", 50, SplitBrain::run);
-  }
-
   /// Runs the check. Returns true if all rounds succeeded.
   ///
+  /// @param rounds empty for as many as fit into about a minute
   /// @param messages number of messages that each user writes on each side in a round
-  public static boolean run(int rounds, int messages, List<String> sets, Narrator narrator)
+  public static boolean run(
+      Optional<Integer> rounds, int messages, List<String> sets, Narrator narrator)
       throws IOException, ConfigException, InterruptedException, SQLException {
     List<String> all = new ArrayList<>(List.of(LastSurvivor.TAKEOVER));
     all.addAll(sets);
@@ -67,27 +54,21 @@ public final class SplitBrain {
     }
   }
 
-  private boolean run(int number) throws IOException, InterruptedException, SQLException {
+  private boolean run(Optional<Integer> number)
+      throws IOException, InterruptedException, SQLException {
     narrator.chapter(
         "Three servers in %s. Each round kills one, disconnects the other two from each other, lets users"
                 .formatted(drill.cluster().directory())
             + " write on both sides, and reconnects all.");
-    boolean passed =
-        rounds.run(
-            number,
-            () -> {
-              for (Member member : drill.cluster().members()) {
-                network.start(member.id());
-              }
-              drill.awaitAllUp();
-            },
-            this::round);
-    if (passed) {
-      narrator.good(
-          "%d rounds: every message of both sides exists exactly once on all three servers"
-              .formatted(number));
-    }
-    return passed;
+    return rounds.run(
+        number,
+        () -> {
+          for (Member member : drill.cluster().members()) {
+            network.start(member.id());
+          }
+          drill.awaitAllUp();
+        },
+        this::round);
   }
 
   private boolean round(int round)
@@ -128,14 +109,7 @@ public final class SplitBrain {
   /// Waits until the remaining two servers are the only voters. Only then may either continue
   /// alone.
   private void awaitPairWithout(ServerId third) throws InterruptedException, DrillException {
-    boolean gone =
-        Poll.until(
-                START_MAX,
-                () -> drill.status().primary().filter(primary -> isPairWithout(primary, third)))
-            .isPresent();
-    if (!gone) {
-      throw new DrillException("server " + third + " is dead but still a voter");
-    }
+    drill.awaitPrimary("server " + third + " to lose its vote", p -> isPairWithout(p, third));
   }
 
   private static boolean isPairWithout(ClusterStatus.Response primary, ServerId third) {
@@ -147,13 +121,14 @@ public final class SplitBrain {
 
   private boolean conclude(int round, Member left, Member right)
       throws InterruptedException, DrillException, SQLException {
-    SortedMap<ServerId, Path> files = drill.cluster().databases();
     // Messages of the losing timeline get new seqs, in the same order.
-    LossCheck.Report report = LossCheck.compareSettled(files, List.of(), START_MAX);
+    LossCheck.Report report = drill.compare(List.of());
     List<String> faults = rounds.faults(report);
     // The databases may have been equal just before the last messages were committed to them.
-    Path file = files.get(left.id());
-    if (Poll.until(START_MAX, () -> Optional.of(missing(file)).filter(List::isEmpty)).isEmpty()) {
+    Path file = drill.cluster().databases().get(left.id());
+    if (Poll.until(
+            ClusterDrill.STALL_TIMEOUT, () -> Optional.of(missing(file)).filter(List::isEmpty))
+        .isEmpty()) {
       faults.addAll(missing(file));
     }
     String line =

@@ -1,13 +1,10 @@
-package holdfast.tools;
+package holdfast.demo;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.client.ChatClient;
 import holdfast.client.DirectClient;
-import holdfast.demo.DrillException;
-import holdfast.demo.LossCheck;
-import holdfast.demo.SteadyLoad;
 import holdfast.replication.log.Member;
 import java.io.IOException;
 import java.time.Duration;

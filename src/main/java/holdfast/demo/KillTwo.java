@@ -1,11 +1,7 @@
-package holdfast.tools;
+package holdfast.demo;
 
 import holdfast.config.ConfigException;
-import holdfast.demo.ClusterDrill;
 import holdfast.demo.ClusterDrill.Failover;
-import holdfast.demo.DrillException;
-import holdfast.demo.LossCheck;
-import holdfast.demo.Narrator;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -13,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// The check behind test-scripts/kill-two-of-five.sh. Each round kills two of five servers under
 /// load, restarts them, and compares all five databases.
@@ -29,6 +26,7 @@ public final class KillTwo {
   private final Narrator narrator;
   private final Rounds rounds;
   private final List<Duration> waits = new ArrayList<>();
+  private int crashes;
   private long terms;
 
   private KillTwo(ClusterDrill drill, Narrator narrator) {
@@ -37,14 +35,12 @@ public final class KillTwo {
     this.rounds = new Rounds(drill, narrator);
   }
 
-  /// `[ROUNDS] [--writers N] [--set KEY=VALUE]...`
-  public static void main(String[] arguments) throws Exception {
-    CheckProgram.run(arguments, 10, "--writers", 10, KillTwo::run);
-  }
-
   /// Runs the check. Returns true if all rounds succeeded. A slow failover passes as long as writes
   /// resume within 30 s.
-  public static boolean run(int rounds, int writers, List<String> sets, Narrator narrator)
+  ///
+  /// @param rounds empty for as many as fit into about a minute
+  public static boolean run(
+      Optional<Integer> rounds, int writers, List<String> sets, Narrator narrator)
       throws IOException, ConfigException, InterruptedException, SQLException {
     try (ClusterDrill drill = ClusterDrill.of(SERVERS, sets);
         var _ = drill.cluster().closeOnSignal(narrator)) {
@@ -52,7 +48,7 @@ public final class KillTwo {
     }
   }
 
-  private boolean run(int number, int writers)
+  private boolean run(Optional<Integer> number, int writers)
       throws IOException, InterruptedException, SQLException {
     narrator.chapter(
         "Five servers in %s, %d writers. Each round kills the primary and then its successor"
@@ -67,7 +63,7 @@ public final class KillTwo {
             },
             this::round);
     if (passed) {
-      conclude(number);
+      conclude();
     }
     return passed;
   }
@@ -97,6 +93,7 @@ public final class KillTwo {
             report.faults().isEmpty() ? "equal on all five" : "WITH FAULTS");
     for (Failover failover : List.of(first, second)) {
       waits.addAll(failover.waits());
+      crashes++;
       terms += failover.terms();
     }
     if (!rounds.report(line, report.faults())) {
@@ -106,9 +103,7 @@ public final class KillTwo {
     return true;
   }
 
-  private void conclude(int rounds) {
-    narrator.good(
-        "%d rounds: no acknowledged message lost, duplicated or reordered".formatted(rounds));
+  private void conclude() {
     narrator.say(
         String.format(
             Locale.ROOT,
@@ -118,7 +113,7 @@ public final class KillTwo {
             Failover.MEDIAN_TARGET.toMillis(),
             Collections.max(waits).toMillis(),
             Failover.LONGEST_TARGET.toMillis(),
-            2 * rounds,
+            crashes,
             terms));
   }
 }

@@ -1,11 +1,6 @@
-package holdfast.tools;
+package holdfast.demo;
 
-import holdfast.demo.ClusterDrill;
-import holdfast.demo.DrillException;
-import holdfast.demo.LossCheck;
-import holdfast.demo.Narrator;
 import holdfast.operate.ClusterStatus;
-import holdfast.operate.Poll;
 import holdfast.replication.log.Member;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +17,11 @@ import java.util.Optional;
 /// Runs the rounds of a check, and stops at the first failure. After a failure, logs and databases
 /// are kept for analysis.
 final class Rounds {
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  /// Unless the number of rounds is given, a round starts only if it should end within this time.
+  private static final Duration DEFAULT_DURATION = Duration.ofSeconds(75);
+
+  /// The usual duration of a round on two cores.
+  private static final long ROUND_SECONDS = 20;
 
   private final ClusterDrill drill;
   private final Narrator narrator;
@@ -46,19 +45,37 @@ final class Rounds {
   }
 
   /// Returns true if all rounds succeeded.
-  boolean run(int rounds, Preparation preparation, Round round)
+  ///
+  /// @param rounds empty for as many as fit into `DEFAULT_DURATION`, but at least one
+  boolean run(Optional<Integer> rounds, Preparation preparation, Round round)
       throws IOException, InterruptedException, SQLException {
+    narrator.say(
+        rounds
+            .map(n -> "This takes about %d s on two cores.".formatted((n + 1L) * ROUND_SECONDS))
+            .orElse("This takes about a minute. For a longer run, pass the number of rounds."));
+    long deadline = System.nanoTime() + DEFAULT_DURATION.toNanos();
+    Thread reporter =
+        narrator.reportSilences(() -> drill.progress().current().orElse("still running"));
     try {
       preparation.run();
-      for (int number = 1; number <= rounds; number++) {
-        if (!round.run(number)) {
+      int done = 0;
+      for (boolean more = true; more; ) {
+        long begun = System.nanoTime();
+        if (!round.run(++done)) {
           return keepFiles();
         }
+        long now = System.nanoTime();
+        more = rounds.isPresent() ? done < rounds.get() : now - begun < deadline - now;
       }
+      narrator.good(
+          "%d %s: no acknowledged message lost, duplicated or reordered"
+              .formatted(done, done == 1 ? "round" : "rounds"));
       return true;
     } catch (DrillException e) {
       narrator.bad("FAILED: " + e.getMessage());
       return keepFiles();
+    } finally {
+      reporter.interrupt();
     }
   }
 
@@ -80,36 +97,34 @@ final class Rounds {
   }
 
   /// Waits until `messages` more messages are acknowledged.
-  void awaitMessages(int messages) throws InterruptedException, DrillException, SQLException {
-    int wanted = drill.acknowledged().count() + messages;
-    await("%d more messages".formatted(messages), () -> drill.acknowledged().count() >= wanted);
+  void awaitMessages(int messages) throws InterruptedException, DrillException {
+    long wanted = (long) drill.acknowledged().count() + messages;
+    drill.progress().await("more messages", () -> wanted - drill.acknowledged().count());
   }
 
   /// Waits until the cluster tolerates at least `failures` failures. Returns the primary's status.
   ClusterStatus.Response awaitTolerated(int failures) throws InterruptedException, DrillException {
-    return Poll.until(
-            TIMEOUT,
-            () -> drill.status().primary().filter(p -> p.status().failuresTolerated() >= failures))
-        .orElseThrow(
-            () -> new DrillException("the cluster does not tolerate " + failures + " failures"));
+    return drill.awaitPrimary(
+        "the cluster to tolerate another failure", p -> p.status().failuresTolerated() >= failures);
   }
 
   /// Waits until server `member` reports that it continues alone.
-  void awaitSolo(Member member) throws InterruptedException, DrillException, SQLException {
-    await(
-        "server " + member.id() + " to continue alone",
-        () -> drill.status().of(member).filter(response -> response.status().solo()).isPresent());
+  void awaitSolo(Member member) throws InterruptedException, DrillException {
+    drill
+        .progress()
+        .await(
+            "server " + member.id() + " to continue alone",
+            () -> drill.status().of(member).filter(own -> own.status().solo()).isPresent() ? 0 : 1);
   }
 
   /// Waits until all rescued writes from other timelines have been replayed.
-  void awaitRescued() throws InterruptedException, DrillException, SQLException {
-    await(
-        "the replay of all rescued writes",
-        () -> rows("SELECT count(*) FROM rescued WHERE done = 0") == 0);
+  void awaitRescued() throws InterruptedException, DrillException {
+    String waiting = "SELECT count(*) FROM rescued WHERE done = 0";
+    drill.progress().await("the replay of all rescued writes", () -> rows(waiting));
   }
 
   /// Returns the faults in `report`, plus one if any rescued writes could not be replayed.
-  List<String> faults(LossCheck.Report report) throws SQLException {
+  List<String> faults(LossCheck.Report report) {
     List<String> faults = new ArrayList<>(report.faults());
     long unreplayable = rows("SELECT count(*) FROM unreplayable");
     if (unreplayable > 0) {
@@ -118,7 +133,7 @@ final class Rounds {
     return faults;
   }
 
-  private long rows(String query) throws SQLException {
+  private long rows(String query) {
     long rows = 0;
     for (Path main : drill.cluster().databases().values()) {
       Path file = main.resolveSibling("rescued.db");
@@ -135,18 +150,5 @@ final class Rounds {
       }
     }
     return rows;
-  }
-
-  private interface Condition {
-    boolean holds() throws SQLException, InterruptedException;
-  }
-
-  private static void await(String what, Condition condition)
-      throws InterruptedException, DrillException, SQLException {
-    if (Poll.until(TIMEOUT, () -> condition.holds() ? Optional.of(what) : Optional.empty())
-        .isEmpty()) {
-      throw new DrillException(
-          "timed out waiting for %s after %d s".formatted(what, TIMEOUT.toSeconds()));
-    }
   }
 }

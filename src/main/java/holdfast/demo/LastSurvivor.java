@@ -1,11 +1,7 @@
-package holdfast.tools;
+package holdfast.demo;
 
 import holdfast.config.ConfigException;
-import holdfast.demo.ClusterDrill;
 import holdfast.demo.ClusterDrill.Failover;
-import holdfast.demo.DrillException;
-import holdfast.demo.LossCheck;
-import holdfast.demo.Narrator;
 import holdfast.operate.ClusterStatus;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -16,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /// The check behind test-scripts/kill-two-of-three.sh. Each round kills two of three servers under
 /// load, one after the other, until the third continues alone. Then it restarts them and compares
@@ -44,14 +41,12 @@ public final class LastSurvivor {
     this.rounds = new Rounds(drill, narrator);
   }
 
-  /// `[ROUNDS] [--writers N] [--set KEY=VALUE]...`
-  public static void main(String[] arguments) throws Exception {
-    CheckProgram.run(arguments, 10, "--writers", 10, LastSurvivor::run);
-  }
-
   /// Runs the check. Returns true if all rounds succeeded. A slow failover passes as long as writes
   /// resume within 30 s.
-  public static boolean run(int rounds, int writers, List<String> sets, Narrator narrator)
+  ///
+  /// @param rounds empty for as many as fit into about a minute
+  public static boolean run(
+      Optional<Integer> rounds, int writers, List<String> sets, Narrator narrator)
       throws IOException, ConfigException, InterruptedException, SQLException {
     List<String> all = new ArrayList<>(List.of(TAKEOVER));
     all.addAll(sets);
@@ -61,7 +56,7 @@ public final class LastSurvivor {
     }
   }
 
-  private boolean run(int number, int writers)
+  private boolean run(Optional<Integer> number, int writers)
       throws IOException, InterruptedException, SQLException {
     narrator.chapter(
         "Three servers in %s, %d writers. Each round kills two, one after the other (kill -9): the"
@@ -76,7 +71,7 @@ public final class LastSurvivor {
             },
             this::round);
     if (passed) {
-      conclude(number);
+      conclude();
     }
     return passed;
   }
@@ -129,7 +124,7 @@ public final class LastSurvivor {
   /// Restarts both servers, in a different order each round. The server that was killed first lacks
   /// later writes and must not become primary.
   private void restartBoth(int round, ServerId killedFirst, ServerId killedLast)
-      throws IOException, InterruptedException, DrillException, SQLException {
+      throws IOException, InterruptedException, DrillException {
     switch (round % 3) {
       case 0 -> {
         drill.restart(List.of(killedLast));
@@ -160,9 +155,7 @@ public final class LastSurvivor {
         .orElseThrow();
   }
 
-  private void conclude(int rounds) {
-    narrator.good(
-        "%d rounds: no acknowledged message lost, duplicated or reordered".formatted(rounds));
+  private void conclude() {
     narrator.say(
         String.format(
             Locale.ROOT,

@@ -1,0 +1,57 @@
+package holdfast.command;
+
+import holdfast.console.TerminalWriter;
+import holdfast.demo.KillTwo;
+import holdfast.demo.LastSurvivor;
+import holdfast.demo.Narrator;
+import holdfast.demo.SplitBrain;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/// The `drill` command, behind the scripts that kill two servers. It is part of the program so that
+/// its servers inherit the launcher's jar, JVM flags and start-up cache.
+@Command(
+    name = "drill",
+    hidden = true,
+    description =
+        "Kill or partition servers of a temporary cluster, and verify that nothing was lost.",
+    footer = {"", "Used by the scripts in test-scripts.", "Example: drill kill-two-of-five 10"},
+    mixinStandardHelpOptions = true)
+final class DrillCommand extends ConfiguredCommand {
+  private static final String NAMES = "kill-two-of-five, kill-two-of-three or split-brain";
+
+  @Parameters(index = "0", paramLabel = "NAME", description = NAMES + ".")
+  private String name = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "ROUNDS",
+      description = "Default: as many as fit into about a minute.")
+  private Optional<Integer> rounds = Optional.empty();
+
+  @Option(names = "--writers", paramLabel = "N", description = "For kill-two (default: 10).")
+  private int writers = 10;
+
+  @Option(names = "--messages", paramLabel = "N", description = "For split-brain (default: 50).")
+  private int messages = 50;
+
+  @Override
+  public Integer call() throws Exception {
+    if (rounds.orElse(1) < 1 || writers < 1 || messages < 1) {
+      throw new ParameterException(spec.commandLine(), "ROUNDS and N must be at least 1");
+    }
+    Narrator narrator = Narrator.onTerminal(TerminalWriter.unfiltered(spec.commandLine().getOut()));
+    boolean passed =
+        switch (name) {
+          case "kill-two-of-five" -> KillTwo.run(rounds, writers, options.sets(), narrator);
+          case "kill-two-of-three" -> LastSurvivor.run(rounds, writers, options.sets(), narrator);
+          case "split-brain" -> SplitBrain.run(rounds, messages, options.sets(), narrator);
+          default -> throw new ParameterException(spec.commandLine(), "NAME must be " + NAMES);
+        };
+    return passed ? 0 : ExitStatus.FAILED;
+  }
+}
