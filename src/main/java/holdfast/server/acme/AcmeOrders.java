@@ -72,6 +72,9 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   /// only restarting.
   private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(1);
 
+  /// How long a starting server may take to report its web URL.
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
+
   /// Timeout for each step at the CA.
   private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
 
@@ -224,7 +227,7 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   private Optional<String> restartWarning(Optional<X509Certificate> used) {
     String outdated =
         views.current().servers().stream()
-            .filter(server -> server.up() && !server.web().equals(config.webUrl(server.member())))
+            .filter(server -> hasOtherUrl(server) && !isStarting(server, now()))
             .map(ServerStatus::serverId)
             .collect(Collectors.joining(", "));
     return outdated.isEmpty() || !isFirst(used)
@@ -234,10 +237,21 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
                 .formatted(names().getFirst(), outdated));
   }
 
+  private boolean hasOtherUrl(ServerStatus server) {
+    return server.up() && !server.web().equals(config.webUrl(server.member()));
+  }
+
+  /// Returns true if `server` may lack a web URL only because it has not opened its port yet.
+  static boolean isStarting(ServerStatus server, Instant now) {
+    long since = now.minus(START_TIMEOUT).toEpochMilli();
+    return server.web().isEmpty() && server.vitals().map(own -> own.upSince() > since).orElse(true);
+  }
+
   /// Returns true if the first certificate order must wait, either because a server still has
   /// outdated web settings, or because a server is down and may be restarting.
   private boolean awaitsRestart(Optional<X509Certificate> used) {
-    boolean isOutdated = restartWarning(used).isPresent();
+    boolean isOutdated =
+        isFirst(used) && views.current().servers().stream().anyMatch(this::hasOtherUrl);
     if (isOutdated
         || !isFirst(used)
         || views.current().servers().stream().allMatch(ServerStatus::up)) {

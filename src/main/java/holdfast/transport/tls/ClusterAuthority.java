@@ -71,9 +71,9 @@ import org.bouncycastle.util.IPAddress;
 /// the secret can issue certificates in the cluster's name.
 ///
 /// The authorities before and after a secret rotation have the same name, so clients such as
-/// OpenSSL can tell them apart only by key identifiers (RFC 5280 §4.2.1.1). The chain that browsers
-/// get outside a rotation has none: it must be identical in all releases, because a browser's
-/// security exception applies to exactly those bytes.
+/// OpenSSL can tell them apart only by key identifiers (RFC 5280 §4.2.1.1). The certificate for
+/// browsers should not change between releases, because a browser's security exception applies to
+/// exactly those bytes.
 public final class ClusterAuthority {
   /// How long an issued certificate is valid.
   static final Duration LIFETIME = Duration.ofDays(90);
@@ -329,11 +329,8 @@ public final class ClusterAuthority {
       extensions.addExtension(
           Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth));
       extensions.addExtension(Extension.subjectAlternativeName, false, names(hosts));
-      boolean isRotating = chain.size() > 1;
-      if (isRotating) {
-        addIssuerKeyId(extensions);
-        content.update(keyId());
-      }
+      addIssuerKeyId(extensions);
+      content.update(keyId());
       Instant begin = Instant.EPOCH.plus(BROWSER_PERIOD.multipliedBy(period));
       X509Certificate issued =
           sign(

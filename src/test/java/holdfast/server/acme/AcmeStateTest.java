@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.ServerStats;
+import holdfast.api.ServerStatus;
 import holdfast.chat.model.Digest;
 import holdfast.transport.tls.ClusterAuthority;
 import holdfast.transport.tls.KeySalt;
@@ -42,6 +44,36 @@ final class AcmeStateTest {
         .attempt(NAME, READY, NOW)
         .issued(IDENTITY.chain(), IDENTITY.key(), List.of(SECRET))
         .ended();
+  }
+
+  @Test
+  void aServerWithoutAWebUrlIsNotBlamedWhileItStarts() {
+    assertTrue(AcmeOrders.isStarting(startedNow(Optional.empty()), NOW.plusSeconds(5)));
+    assertFalse(AcmeOrders.isStarting(startedNow(Optional.empty()), NOW.plusSeconds(60)));
+    assertFalse(AcmeOrders.isStarting(startedNow(Optional.of("https://other")), NOW));
+  }
+
+  private static ServerStatus startedNow(Optional<String> web) {
+    ServerStats stats =
+        new ServerStats(NOW.toEpochMilli(), 0, 0, Optional.empty(), web, Optional.empty());
+    return new ServerStatus(
+        "2",
+        "host",
+        1,
+        2,
+        "BACKUP",
+        1,
+        true,
+        0,
+        0,
+        0,
+        true,
+        0,
+        0,
+        "",
+        Optional.of(stats),
+        Optional.empty(),
+        Optional.empty());
   }
 
   @Test

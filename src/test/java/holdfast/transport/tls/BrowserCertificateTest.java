@@ -39,7 +39,8 @@ final class BrowserCertificateTest {
         one.certificate(), authority("other secret").issueForBrowsers(HOSTS, NOW).certificate());
   }
 
-  /// Otherwise an upgrade would invalidate the browsers' security exceptions.
+  /// Otherwise an upgrade would invalidate the browsers' security exceptions. It last changed in
+  /// 1.3.1.
   @Test
   void chainIsIdenticalToThatOfEarlierReleases() throws Exception {
     List<String> hashes = new ArrayList<>();
@@ -49,7 +50,7 @@ final class BrowserCertificateTest {
     }
     assertEquals(
         List.of(
-            "e6353b7d506420f8f8603da309e68ba70495422bc1a5b24587e7c77bd77250a4",
+            "390370d14d07a1586fe86b6cc3095eaa8676a4a0d8dea4b20df7c35155f8c469",
             "7269d378a36f0eac2f8e7c1707ac4c6fa68985dfe7b9e1b08666390906e774a3"),
         hashes);
   }
@@ -76,6 +77,8 @@ final class BrowserCertificateTest {
     X509Certificate root = authority("secret").certificate();
     X509Certificate shown = authority("secret").issueForBrowsers(HOSTS, NOW).certificate();
     shown.verify(root.getPublicKey());
+    // Python 3.13 requires the authority key identifier.
+    assertTrue(shown.getNonCriticalExtensionOIDs().contains("2.5.29.35"));
     shown.checkValidity(Date.from(NOW));
     assertEquals(List.of("1.3.6.1.5.5.7.3.1"), shown.getExtendedKeyUsage());
     Duration life =
