@@ -48,7 +48,7 @@ final class AcceptLossCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = check.options.load();
-    Member member = config.server(server);
+    Member member = ClusterStatus.member(config, server);
     if (!yes) {
       printRisk(config);
       if (!check.isConfirmed("discard the corrupt log record of server " + server)) {
@@ -67,7 +67,7 @@ final class AcceptLossCommand implements Callable<Integer> {
     check.printLine(
         "The last writes before the corruption are lost unless another running server has them.");
     ClusterStatus status = ClusterStatus.queryCluster(config);
-    for (Member member : config.servers()) {
+    for (Member member : status.members(config)) {
       if (status.of(member).isEmpty()) {
         check.printLine(
             "Server %s does not answer. If you can, cancel this command and start that server, because it may have the lost writes. If it has them and returns only after this command, you will have to replace it."

@@ -259,7 +259,7 @@ final class BackupCommand extends ConfiguredCommand {
             .map(ClusterStatus.Response::member)
             .toList();
     return reachable.isEmpty() && server.isPresent()
-        ? List.of(config.server(server.get()))
+        ? List.of(ClusterStatus.member(config, server.get()))
         : reachable;
   }
 

@@ -86,7 +86,8 @@ final class BenchCommand implements Callable<Integer> {
     }
     if (config.isPresent()) {
       ServerConfig loaded = ServerConfig.load(config.get(), System.getenv(), sets);
-      measure(loaded.servers().stream().map(loaded::dialed).toList());
+      List<Member> members = ClusterStatus.queryCluster(loaded).members(loaded);
+      measure(members.stream().map(loaded::dialed).toList());
       return 0;
     }
     Narrator narrator = Narrator.onTerminal(TerminalWriter.unfiltered(spec.commandLine().getOut()));

@@ -85,7 +85,7 @@ class BootstrapCommand extends ConfiguredCommand {
 
   private void printRisk(ServerConfig config, ClusterStatus status) {
     List<Member> silent =
-        config.servers().stream().filter(member -> status.of(member).isEmpty()).toList();
+        status.members(config).stream().filter(member -> status.of(member).isEmpty()).toList();
     status.responses().getFirst().status().why().ifPresent(this::printLine);
     printLine(
         silent.isEmpty()

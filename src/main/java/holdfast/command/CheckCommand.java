@@ -159,9 +159,7 @@ final class CheckCommand extends ConfiguredCommand {
       ask(config, member, logIndex, comparison, failures);
     }
     List<Member> skipped =
-        status.view().map(ClusterStatus.Response::members).orElse(config.servers()).stream()
-            .filter(one -> status.of(one).isEmpty())
-            .toList();
+        status.members(config).stream().filter(one -> status.of(one).isEmpty()).toList();
     skipped.forEach(member -> printLine("server " + member.id() + ": no answer, skipped"));
     List<String> differences = comparison.differences();
     differences.forEach(this::printLine);

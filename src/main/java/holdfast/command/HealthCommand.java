@@ -65,7 +65,8 @@ final class HealthCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    Member member = id.isPresent() ? config.server(id.get()) : onlyLocalServer(config);
+    Member member =
+        id.isPresent() ? ClusterStatus.member(config, id.get()) : onlyLocalServer(config);
     AtomicReference<ServerHealth> last = new AtomicReference<>();
     Poll.until(
         waitTimeout.orElse(Duration.ZERO),

@@ -16,6 +16,7 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.Poll;
+import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.server.acme.AcmeState;
 import holdfast.storage.snapshot.DirectorySeeder;
@@ -89,7 +90,8 @@ final class InitCommand extends SetupCommand {
       throw new ConfigException(
           "%s cannot be changed by this user; run the command with sudo".formatted(file));
     }
-    String text = ServersFile.read(file);
+    String original = ServersFile.read(file);
+    String text = original;
     String wanted = validSettings(before, own, text);
     ClusterSecret secret = LocalSecret.forServer(before);
 
@@ -111,6 +113,12 @@ final class InitCommand extends SetupCommand {
     }
     Optional<String> signIn = admit(create);
     if (signIn.isEmpty()) {
+      if (!text.equals(original)) {
+        BackgroundProcess.stop(before, List.of(own), this::printLine);
+        ServersFile.write(file, original);
+        String command = Systemd.startCommand(before, List.of(own.id()));
+        printLine("%s is as it was before; %s starts the server".formatted(file, command));
+      }
       return ExitStatus.REJECTED;
     }
     if (!wanted.equals(text) || before.secret().isEmpty()) {

@@ -36,10 +36,10 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
 
   /// Returns each server's IRC address as the cluster reports it, or from the config file if the
   /// server is unreachable.
-  private List<Address> addresses() throws InterruptedException {
-    Optional<ClusterStatus.Response> view = ClusterStatus.queryCluster(config).view();
+  private List<Address> addresses(ClusterStatus status) {
+    Optional<ClusterStatus.Response> view = status.view();
     List<Address> addresses = new ArrayList<>();
-    for (Member server : config.servers()) {
+    for (Member server : status.members(config)) {
       view.flatMap(response -> response.row(server))
           .flatMap(ServerStatus::vitals)
           .map(vitals -> vitals.ircPort().stream().mapToInt(Long::intValue).findFirst())
@@ -51,7 +51,8 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
 
   /// @throws IOException if no server listens for IRC clients, or none answers
   void print() throws ConfigException, IOException, InterruptedException {
-    List<Address> addresses = addresses();
+    ClusterStatus status = ClusterStatus.queryCluster(config);
+    List<Address> addresses = addresses(status);
     if (addresses.isEmpty()) {
       throw new IOException(
           "no server listens for IRC clients: set irc.port=6697 in %s and restart the servers"
@@ -59,7 +60,7 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
     }
     // Clients try the first address first, so rotating the list spreads users across the servers.
     Collections.rotate(addresses, user.hashCode());
-    String pem = pem();
+    String pem = pem(status.members(config));
     if (!pem.isEmpty()) {
       Files.writeString(certificate, pem);
       out.println(
@@ -132,19 +133,19 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
   /// encrypt. During a secret rotation it omits the old CA, which clients would trust forever.
   ///
   /// @throws IOException if no server answers
-  private String pem() throws ConfigException, IOException {
+  private String pem(List<Member> members) throws ConfigException, IOException {
     if (config.secret().isEmpty()) {
       return "";
     }
-    KeySalt salt = new KeySalt(salt(), true);
+    KeySalt salt = new KeySalt(salt(members), true);
     byte[] key = config.secret().get().key(ClusterSecret.Use.AUTHORITY, salt.text());
     return ClusterAuthority.of(config.clusterName(), salt, key).pem();
   }
 
   /// Returns the cluster's salt from the first server that responds.
-  private String salt() throws ConfigException, IOException {
+  private String salt(List<Member> members) throws ConfigException, IOException {
     IOException last = new IOException("the config file lists no servers");
-    for (Member member : config.servers()) {
+    for (Member member : members) {
       try (DirectClient link = OperatorClient.connect(config, member)) {
         return link.ask(
                 new ClientRequest.Admin(RequestHeader.PLAIN, Optional.empty()),

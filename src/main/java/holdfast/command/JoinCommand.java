@@ -9,12 +9,14 @@ import holdfast.config.ServersFile;
 import holdfast.operate.BackgroundProcess;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
 import holdfast.server.LeftoverDirectories;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Directories;
 import holdfast.util.FileOwner;
-import holdfast.util.LocalHost;
 import holdfast.util.RootSafe;
 import holdfast.util.StandardOutput;
 import java.io.BufferedReader;
@@ -23,36 +25,42 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 
 /// The `join` command: sets up and starts a server on this machine after the cluster has added it.
 ///
-/// The machine may already hold the data of another cluster, because installing the package creates
-/// an empty cluster. If the other cluster has no accounts, its data directory is renamed. If it has
-/// accounts, the command changes nothing and fails.
+/// It decides everything before it changes anything. Two kinds of data are renamed: a cluster
+/// without accounts, such as the one that installing the package creates, and this server's data
+/// from before a restore.
 @Command(
     name = "join",
     description = "Join this machine to a cluster, using the line that `add` printed.",
     footer = {
       "",
-      "Stops this machine's server if it has no accounts, and renames its data. Then writes the "
+      "Waits up to a minute for a server of the cluster to confirm that the line is current.",
+      "Renames data that has no accounts, or that a restore has replaced. Then writes the "
           + "cluster's config file and secret, and starts the new server.",
       "The line contains the secret, and other users of this machine can see command arguments. "
           + "Omit LINE to read it from standard input instead.",
-      "Exit status: 0 done, 2 the line is invalid, 3 a server must be stopped first, 4 this machine "
-          + "lacks a file, or has data from another cluster and nothing was changed. Otherwise the exit status of up.",
+      "Exit status: 0 done, 2 the line is invalid, 3 a server must be stopped first, 4 the line is outdated or unconfirmed, or this machine "
+          + "is the wrong one, lacks a file, or has data from another cluster. Otherwise the exit status of up.",
       "Example: echo hf1.… | join"
     },
     mixinStandardHelpOptions = true)
-final class JoinCommand extends SetupCommand {
-  /// The settings that are carried over from this machine's previous config file, unless the
-  /// cluster's config file defines them too.
-  private static final List<String> KEPT_KEYS =
-      List.of("data.dir", "backup.dir", "backup.keep", "backup.hour");
+class JoinCommand extends SetupCommand {
+  private static final Duration CHECK_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+  /// How long to wait for a server that the line names. Tests shorten it.
+  Duration timeout = CHECK_TIMEOUT;
 
   @Parameters(
       paramLabel = "LINE",
@@ -65,78 +73,144 @@ final class JoinCommand extends SetupCommand {
     Enrollment enrollment = Enrollment.parse(line.isPresent() ? line.get() : read());
     ServerConfig before = options.loadForClient();
     Path file = RootSafe.resolve(options.file());
+    ServerId id = enrollment.id();
+    boolean hasData = LeftoverDirectories.isUsed(before.directory(id));
+    String text = enrollment.fileFor(ServersFile.read(file), hasData);
+    ServerConfig after =
+        ServerConfig.preview(options.file(), text, enrollment.secret(), options.sets());
+    Path own = after.directory(id);
+    Set<Path> present = new TreeSet<>(LeftoverDirectories.directories(before.dataDir()));
+    present.addAll(LeftoverDirectories.directories(after.dataDir()));
     boolean isMember = enrollment.isClusterOf(before);
-    Path moved = before.directory(enrollment.id());
-    Optional<Member> other =
-        before.servers().stream()
-            .filter(one ->
-                LocalHost.matches(one.host())
-                    && DirectorySummary.hasData(before.directory(one.id())))
-            .findFirst();
-    if (isMember
-        && other.isPresent()
-        && !enrollment.isMoved()
-        && !LocalHost.matches(enrollment.host())) {
-      printLine(
-          "nothing was changed: this line is for server %s at %s, but this machine has server %s"
-              .formatted(enrollment.id(), enrollment.host(), other.get().id()));
-      return ExitStatus.REJECTED;
+    boolean isUsed = isMember || present.stream().anyMatch(LeftoverDirectories::isUsed);
+    LineCheck check = confirm(enrollment, after, isUsed);
+    boolean isKept = check.owns(own);
+    if (!isKept) {
+      checkMayStartEmpty(enrollment, check, own);
+    } else if (!isMember && before.secret().isPresent()) {
+      throw rejected("the secret is outdated, either in this line or in " + before.secretFile());
     }
-    // A restore keeps the secret, so servers with the old data would run the old cluster again.
-    if (isMember && enrollment.cluster().filter(id -> holdsOtherThan(id, moved)).isPresent()) {
-      DirectorySeeder.checkStopped(moved);
-      printLine(
-          "renamed %s to %s: it held another cluster's data, such as from before a restore"
-              .formatted(moved, LeftoverDirectories.rename(moved)));
-    }
+    boolean isReplaced = isMember && !isKept && DirectorySummary.hasData(own);
+    List<Path> foreign =
+        present.stream().filter(one -> !isMember && !(isKept && one.equals(own))).toList();
+    requireNoAccounts(foreign, "nothing was changed");
     // A server without data finds the others only through its config file, so outdated lines there
     // must be replaced.
-    if (isMember
-        && !enrollment.isMoved()
-        && before.servers().stream().anyMatch(one -> one.id().equals(enrollment.id()))
-        && (DirectorySummary.hasData(moved) || enrollment.listsOnly(before.servers()))) {
-      printLine("server %s is already a member".formatted(enrollment.id()));
-      return start(enrollment.id(), file, before);
-    }
-    if (enrollment.isMoved() && !DirectorySummary.hasData(moved)) {
-      printLine(
-          "first move the data directory of server %s to %s".formatted(enrollment.id(), moved));
-      return ExitStatus.REJECTED;
-    }
-    // Find the data directories that another cluster left behind. If this machine already belongs
-    // to the cluster being joined, there are none: its directories are in use and must stay.
-    List<Path> unused =
+    boolean isConfigured =
         isMember
-            ? List.of()
-            : LeftoverDirectories.directories(before.dataDir()).stream()
-                .filter(directory -> !(enrollment.isMoved() && directory.equals(moved)))
-                .toList();
-    if (isAnyInUse(unused, "nothing was changed")) {
+            && own.equals(before.directory(id))
+            && (isKept
+                ? after.server(id).isIn(before.servers())
+                : after.servers().equals(before.servers()));
+    ServerConfig config = isConfigured ? before : after;
+    if (!canStart(id, file, config, before)) {
       return ExitStatus.REJECTED;
     }
-    if (!isMember) {
-      BackgroundProcess.stop(before, before.servers(), this::printLine);
+    if (isReplaced || (isKept && !isConfigured)) {
+      DirectorySeeder.checkStopped(own);
     }
-    for (Path directory : unused) {
+    for (Member one : before.servers()) {
+      if (isMember && !one.isIn(config.servers())) {
+        DirectorySeeder.checkStopped(before.directory(one.id()));
+      }
+    }
+
+    if (!isConfigured) {
+      BackgroundProcess.stop(
+          before, isMember ? List.of(after.server(id)) : before.servers(), this::printLine);
+    }
+    for (Path directory : foreign) {
       DirectorySeeder.checkStopped(directory);
     }
     // A user may have signed up before the server stopped.
     String restart =
         Systemd.startCommand(before, before.servers().stream().map(Member::id).toList());
-    if (isAnyInUse(unused, "the server was only stopped, and " + restart + " starts it again")) {
-      return ExitStatus.REJECTED;
+    requireNoAccounts(foreign, "the server was only stopped, and " + restart + " starts it again");
+    boolean isSecretInPlace = isConfigured || write(enrollment, file, text);
+    for (Path directory : isReplaced ? List.of(own) : foreign) {
+      String content = content(directory).orElse("no accounts");
+      Path renamed = LeftoverDirectories.rename(directory);
+      printLine("renamed %s to %s: it holds %s".formatted(directory, renamed, content));
     }
-    boolean isSecretInPlace = write(enrollment, file);
-    if (enrollment.isMoved()) {
+    if (isKept && enrollment.isMoved() && !DataDirectory.isLocked(own)) {
       // The moved data directory may belong to root, if the operator copied it here as root.
-      FileOwner.inherit(moved);
+      FileOwner.inherit(own);
+    } else if (isKept) {
+      printLine("server %s is already a member".formatted(id));
     }
-    for (Path directory : unused) {
-      printLine(
-          "renamed %s to %s: it held an unused cluster without accounts"
-              .formatted(directory, LeftoverDirectories.rename(directory)));
+    printLine("data.dir is " + config.dataDir());
+    printLine("backup.dir is " + config.backups().map(to -> "" + to.directory()).orElse("not set"));
+    return isSecretInPlace ? start(id, file, before) : ExitStatus.REJECTED;
+  }
+
+  /// Rejects a line that is outdated, or for another machine.
+  ///
+  /// @param isUsed whether this machine has something to lose, so that the line must be confirmed
+  private LineCheck confirm(Enrollment enrollment, ServerConfig config, boolean isUsed)
+      throws ConfigException, StoreException, InterruptedException {
+    ServerId id = enrollment.id();
+    Member own = config.server(id);
+    // Moved data identifies the machine, which may get its address later.
+    if (!config.isLocal(own)
+        && !(enrollment.isMoved() && DirectorySummary.hasData(config.directory(id)))) {
+      throw rejected(
+          "this line is for server %1$s at %2$s, which is not this machine. If the address is wrong, run `move %1$s HOST` on a machine of the cluster, and use the line that it prints. %3$s"
+              .formatted(id, own.host(), config.natAdvice(id.toString())));
     }
-    return isSecretInPlace ? start(enrollment.id(), file, before) : ExitStatus.REJECTED;
+    String others =
+        config.servers().stream()
+            .filter(one -> !one.equals(own))
+            .map(one -> "server %s at %s port %d".formatted(one.id(), one.host(), one.clientPort()))
+            .collect(Collectors.joining(" or "));
+    printLine("checking the line with %s, for up to %d s".formatted(others, timeout.toSeconds()));
+    long deadline = System.nanoTime() + timeout.toNanos();
+    LineCheck check = LineCheck.of(config, own, enrollment.cluster());
+    while (!check.isFinal() && System.nanoTime() - deadline < 0) {
+      Thread.sleep(CHECK_INTERVAL);
+      check = LineCheck.of(config, own, enrollment.cluster());
+    }
+    if (check.objection().isPresent()) {
+      throw rejected(
+          "this line is outdated: %s. `add` on a machine of the cluster prints a current line"
+              .formatted(check.objection().get()));
+    }
+    if (check.index().isEmpty() && isUsed) {
+      throw rejected(
+          "no server confirms that this line is current. First start %s (after a restore, the restored one), then run this command again"
+              .formatted(others));
+    }
+    if (check.index().isEmpty()) {
+      printLine("no server answers; joining anyway, as this machine has no data. Start " + others);
+    }
+    return check;
+  }
+
+  /// Fails unless the server may start empty. `own` has no data of the running cluster.
+  private static void checkMayStartEmpty(Enrollment enrollment, LineCheck check, Path own)
+      throws IOException, StoreException {
+    if (enrollment.isMoved()) {
+      throw rejected(
+          "first move the data directory of server %s to %s".formatted(enrollment.id(), own));
+    }
+    if (Files.isDirectory(own.getParent())) {
+      for (Path old : Directories.list(own.getParent())) {
+        if (old.toString().startsWith(own + ".") && check.owns(old)) {
+          throw rejected(
+              "this line is for the cluster in %s, and is outdated if a restore has replaced that cluster. Otherwise stop the server, move %s away, and give that directory its name"
+                  .formatted(old, own));
+        }
+      }
+    }
+    if (LeftoverDirectories.isUsed(own)
+        && (enrollment.cluster().isEmpty() || LeftoverDirectories.clusterOf(own).isEmpty())) {
+      throw rejected(
+          "cannot tell whether a restore has replaced the data in %s. If so, move that directory out of data.dir, and run this command again; otherwise see `status`"
+              .formatted(own));
+    }
+  }
+
+  private static StoreException rejected(String reason) {
+    return StoreException.rejected("nothing was changed: " + reason);
   }
 
   /// Returns the shell command that configures another machine and starts `server` there. It
@@ -161,17 +235,6 @@ final class JoinCommand extends SetupCommand {
             enrollment.line(), Systemd.manages(config.file()) ? "sudo " : "", spec.root().name());
   }
 
-  /// Returns whether `directory` has the data of another cluster than `clusterId`, or might have.
-  private static boolean holdsOtherThan(String clusterId, Path directory) {
-    try {
-      return DirectorySummary.inspect(directory)
-          .filter(found -> !found.clusterId().equals(clusterId))
-          .isPresent();
-    } catch (StoreException e) {
-      return true;
-    }
-  }
-
   private String read() throws IOException, ConfigException {
     if (StandardOutput.isTerminal()) {
       printLine("Paste the line that `add` printed (it begins with hf1.):");
@@ -185,26 +248,35 @@ final class JoinCommand extends SetupCommand {
     return line;
   }
 
-  /// Returns true, and prints why, if one of `directories` contains accounts, or might.
-  private boolean isAnyInUse(List<Path> directories, String outcome) {
+  /// Fails if one of `directories` contains accounts, or might.
+  private static void requireNoAccounts(List<Path> directories, String outcome)
+      throws StoreException {
     for (Path directory : directories) {
-      Optional<String> content;
-      try {
-        content =
-            DirectorySummary.inspect(directory)
-                .filter(summary -> summary.accounts() > 0)
-                .map(summary -> "a cluster with %,d accounts".formatted(summary.accounts()));
-      } catch (StoreException e) {
-        content = Optional.of("a database that cannot be read");
-      }
+      Optional<String> content = content(directory);
       if (content.isPresent()) {
-        printLine(
-            "%s: %s contains %s. To join all the same, stop its server, move that directory out of data.dir, and run this command again"
+        throw StoreException.rejected(
+            "%s: the line has another secret than this machine, and %s contains %s. To join all the same, stop its server, move that directory out of data.dir, and run this command again"
                 .formatted(outcome, directory, content.get()));
-        return true;
       }
     }
-    return false;
+  }
+
+  /// Describes the data in `directory`, or returns empty if it has no accounts.
+  private static Optional<String> content(Path directory) {
+    try {
+      long accounts =
+          DirectorySummary.inspect(directory).map(DirectorySummary::accounts).orElse(0L);
+      if (accounts == 0) {
+        return Optional.empty();
+      }
+      DirectorySummary.LaterMessages all = DirectorySummary.messagesAfter(directory, 0);
+      String newest =
+          all.messages() == 0 ? "" : ", the newest from " + HumanUnits.utc(all.newest());
+      return Optional.of(
+          "%,d accounts and %,d messages%s".formatted(accounts, all.messages(), newest));
+    } catch (StoreException e) {
+      return Optional.of("a database that cannot be read");
+    }
   }
 
   /// Writes the cluster's config file and secret. The secret ends up at the path given in the new
@@ -212,15 +284,15 @@ final class JoinCommand extends SetupCommand {
   ///
   /// @param file the real path of the config file
   /// @return false if the operator must move the secret to that path
-  private boolean write(Enrollment enrollment, Path file) throws IOException, ConfigException {
+  private boolean write(Enrollment enrollment, Path file, String text)
+      throws IOException, ConfigException {
     Path beside = file.resolveSibling("cluster.secret");
     backUp(file);
     backUp(beside);
     ClusterSecret secret = new ClusterSecret(enrollment.secret());
     // Write the secret first, because the config file is invalid without it.
     LocalSecret.write(beside, secret);
-    ServersFile.write(
-        file, ServersFile.withDefaults(enrollment.file(), ServersFile.read(file), KEPT_KEYS));
+    ServersFile.write(file, text);
     printLine(
         "wrote the cluster's configuration to %s; the previous file is kept as %s.old"
             .formatted(file, file.getFileName()));

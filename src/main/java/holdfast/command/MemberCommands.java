@@ -10,7 +10,6 @@ import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.ClusterStatus;
-import holdfast.operate.LocalAddresses;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
@@ -19,9 +18,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.replication.member.MemberChange;
 import holdfast.server.JoinClient;
-import holdfast.storage.snapshot.DirectorySummary;
-import holdfast.storage.sqlite.DataDirectory;
-import holdfast.storage.sqlite.StoreException;
+import holdfast.server.LeftoverDirectories;
 import holdfast.util.FileOwner;
 import holdfast.util.LocalHost;
 import java.io.IOException;
@@ -103,18 +100,12 @@ final class MemberCommands {
     }
 
     /// Returns the cluster's id, if a server that is running on this machine has it.
-    private static Optional<String> clusterId(ServerConfig config) {
-      for (Member own : LocalAddresses.localServers(config)) {
-        try {
-          if (DataDirectory.isLocked(config.directory(own.id()))) {
-            return DirectorySummary.inspect(config.directory(own.id()))
-                .map(DirectorySummary::clusterId);
-          }
-        } catch (IOException | StoreException e) {
-          // This user may not read the data. The line then works, but does not detect old data.
-        }
-      }
-      return Optional.empty();
+    static Optional<String> clusterId(ServerConfig config) throws InterruptedException {
+      return ClusterStatus.queryCluster(config).responses().stream()
+          .map(ClusterStatus.Response::member)
+          .filter(config::isLocal)
+          .flatMap(own -> LeftoverDirectories.clusterOf(config.directory(own.id())).stream())
+          .findFirst();
     }
 
     /// Lists the files that the other machine needs, but that `join` does not write.
@@ -329,6 +320,10 @@ final class MemberCommands {
           new MemberChange.Move(subject, there.host(), there.clientPort(), there.peerPort());
       ask(new ServerAdmin.MoveServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
       printLine("server %s now has the address %s.".formatted(subject, MemberReader.text(there)));
+      if (!hasRun(config)) {
+        print(config, there, Optional.empty());
+        return 0;
+      }
       String file = write(config, there, Optional.empty());
       dnsAdvice(config, subject, DnsChange.MOVE).ifPresent(this::printLine);
       if (!LocalHost.matches(there.host())) {
@@ -336,12 +331,21 @@ final class MemberCommands {
         printLine(
             "Move its data directory to %s on that machine, and delete the old copy. Then run this command there. It contains the cluster secret, so keep it private."
                 .formatted(directoryElsewhere(config)));
-        printLine("  " + JoinCommand.line(spec, config, there, file, true, Optional.empty()));
+        printLine("  " + JoinCommand.line(spec, config, there, file, true, clusterId(config)));
       } else {
         printLine("Start it there with its data directory, and delete the old copy:");
         printLine("  " + PrintedCommand.of(spec, "up " + subject));
       }
       return 0;
+    }
+
+    /// Returns false if the server has no data to move, as after a mistyped address in `add`. Only
+    /// the stored members have keys; without them, a server that lacks a vote counts as new.
+    private boolean hasRun(ServerConfig config) throws InterruptedException {
+      return Stream.concat(
+              ClusterStatus.queryCluster(config).members(config).stream(),
+              ClusterStatus.storedMembers(config).orElse(List.of()).stream())
+          .anyMatch(one -> one.id().equals(subject) && (one.voter() || one.key().isPresent()));
     }
 
     /// Returns the server's directory on a machine that is set up like this one. A directory next

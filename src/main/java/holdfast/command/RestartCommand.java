@@ -117,7 +117,7 @@ final class RestartCommand extends ConfiguredCommand {
         SYNC_TIMEOUT,
         () -> {
           ClusterStatus status = ClusterStatus.queryCluster(config);
-          Optional<Member> next = RestartOrder.next(remaining, config.servers(), status);
+          Optional<Member> next = RestartOrder.next(remaining, status.members(config), status);
           String reason = RestartOrder.reason(status);
           if (next.isEmpty()
               && System.nanoTime() - reportAfter >= 0

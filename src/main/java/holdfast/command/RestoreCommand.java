@@ -6,6 +6,7 @@ import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.BackgroundProcess;
+import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.NewCluster;
 import holdfast.operate.OperatorLock;
@@ -175,21 +176,14 @@ final class RestoreCommand extends ConfiguredCommand {
   }
 
   /// Prints and returns the servers of the new cluster. The config file may be outdated, so old
-  /// data takes precedence. Data that knows no server at this machine's configured addresses is
-  /// ignored, because it was copied from elsewhere.
+  /// data takes precedence.
   private List<Member> printServers(ServerConfig config) throws ConfigException {
     List<Member> here = LocalAddresses.localServers(config, List.of());
-    Optional<List<Member>> known =
+    Stream<Membership> stored =
         Stream.concat(here.stream().map(own -> config.directory(own.id())), sources.stream())
             .filter(directory -> members == Members.DATA && Files.isDirectory(directory))
-            .flatMap(directory -> LeftoverDirectories.latestMembership(directory).stream())
-            .max(Comparator.comparingLong(Membership::index))
-            .map(Membership::members)
-            .filter(all ->
-                here.stream()
-                    .anyMatch(own ->
-                        all.stream()
-                            .anyMatch(one -> one.id().equals(own.id()) && one.sameAddress(own))));
+            .flatMap(directory -> LeftoverDirectories.latestMembership(directory).stream());
+    Optional<List<Member>> known = ClusterStatus.newest(config, stored);
     List<Member> servers = members == Members.LOCAL ? here : known.orElse(config.servers());
     printLine(
         "servers of the new cluster, from %s (--members changes that):"
@@ -207,7 +201,9 @@ final class RestoreCommand extends ConfiguredCommand {
 
   /// Makes the config file list `servers`, because a restored server reads its members from there.
   private ServerConfig configure(ServerConfig config, List<Member> servers)
-      throws IOException, ConfigException {
+      throws IOException, ConfigException, StoreException {
+    // Fails if a server is running, before the file changes.
+    var _ = NewCluster.onThisMachine(config);
     if (lines(servers).equals(lines(config.servers()))) {
       return config;
     }

@@ -26,24 +26,7 @@ abstract class SetupCommand extends ConfiguredCommand {
   final int start(ServerId id, Path file, ServerConfig before)
       throws ConfigException, IOException, InterruptedException {
     ServerConfig config = options.load();
-    Optional<String> serviceUser = serviceUser(file, config, before);
-    Path existing = Disks.nearestExisting(config.dataDir());
-    // Do not create the data directory as root, but ask the operator to create it. Its path comes
-    // from the config file, which the service user can edit. That user could otherwise gain
-    // ownership of a directory from which root runs programs.
-    if (serviceUser.isPresent() && !FileOwner.ownerForRoot(existing).equals(serviceUser)) {
-      printLine(
-          "the data directory must belong to %s: run `sudo install -d -m 700 -o %1$s %s`, then run this command again"
-              .formatted(serviceUser.get(), config.dataDir()));
-      return ExitStatus.REJECTED;
-    }
-    Map<String, Path> missing = new TreeMap<>(config.otherFiles());
-    missing.values().removeIf(Files::exists);
-    if (!missing.isEmpty()) {
-      printLine(
-          "server %s was not started. Copy these files from another machine, make them readable by the server, and run this command again:"
-              .formatted(id));
-      missing.forEach((key, path) -> printLine("  %s (%s)".formatted(path, key)));
+    if (!canStart(id, file, config, before)) {
       return ExitStatus.REJECTED;
     }
     if (!config.isLocal(config.server(id))) {
@@ -53,6 +36,37 @@ abstract class SetupCommand extends ConfiguredCommand {
               .formatted(config.server(id).host(), config.natAdvice(id.toString())));
       return 0;
     }
+    return launch(config, id, serviceUser(file, config, before));
+  }
+
+  /// Returns false, and prints what to do, if this machine lacks something that `config` needs.
+  final boolean canStart(ServerId id, Path file, ServerConfig config, ServerConfig before)
+      throws IOException {
+    Optional<String> serviceUser = serviceUser(file, config, before);
+    Path existing = Disks.nearestExisting(config.dataDir());
+    // Do not create the data directory as root, but ask the operator to create it. Its path comes
+    // from the config file, which the service user can edit. That user could otherwise gain
+    // ownership of a directory from which root runs programs.
+    if (serviceUser.isPresent() && !FileOwner.ownerForRoot(existing).equals(serviceUser)) {
+      printLine(
+          "the data directory must belong to %s: run `sudo install -d -m 700 -o %1$s %s`, then run this command again"
+              .formatted(serviceUser.get(), config.dataDir()));
+      return false;
+    }
+    Map<String, Path> missing = new TreeMap<>(config.otherFiles());
+    missing.values().removeIf(Files::exists);
+    if (!missing.isEmpty()) {
+      printLine(
+          "server %s was not started. Copy these files from another machine, make them readable by the server, and run this command again:"
+              .formatted(id));
+      missing.forEach((key, path) -> printLine("  %s (%s)".formatted(path, key)));
+    }
+    return missing.isEmpty();
+  }
+
+  /// Starts the server's process, and returns the exit status.
+  int launch(ServerConfig config, ServerId id, Optional<String> serviceUser)
+      throws IOException, InterruptedException {
     if (Systemd.manages(config.file())) {
       Systemd.start(config, id);
       printLine("server %s is running; see `status`".formatted(id));

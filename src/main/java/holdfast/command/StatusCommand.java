@@ -4,6 +4,7 @@ import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.Systemd;
 import holdfast.operate.UnreachableServers;
+import holdfast.replication.log.Member;
 import holdfast.util.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -91,8 +92,11 @@ final class StatusCommand extends ConfiguredCommand {
   /// Returns the table, followed by the summary, warnings, and any known reasons why servers are
   /// unreachable.
   static String text(CommandSpec spec, ServerConfig config, ClusterStatus status) {
-    List<UnreachableServers.Cause> causes =
-        UnreachableServers.causes(config, config.servers(), status);
+    // The file may add servers that are not members, such as one that exited after its removal.
+    List<Member> servers = new ArrayList<>(status.members(config));
+    servers.removeIf(one -> config.servers().stream().map(Member::id).anyMatch(one.id()::equals));
+    servers.addAll(0, config.servers());
+    List<UnreachableServers.Cause> causes = UnreachableServers.causes(config, servers, status);
     List<String> sentences = new ArrayList<>(StatusTable.messages(config, status, causes));
     causes.forEach(cause -> sentences.add(cause.sentence()));
     UnreachableServers.withOldSecret(status).ifPresent(sentences::add);

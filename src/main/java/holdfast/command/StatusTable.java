@@ -39,7 +39,7 @@ final class StatusTable {
   private StatusTable() {}
 
   /// Formats the table, using the most reliable STATUS response. If no server responded, the table
-  /// lists the servers in the config file.
+  /// lists the members that this machine knows.
   ///
   /// @param causes why servers are unreachable
   /// @param nowMs current time, in milliseconds since the epoch
@@ -52,7 +52,7 @@ final class StatusTable {
     text.append(row("id", "address", "role", "up", "applied", "lag", "clients", "free"));
     Optional<ClusterStatus.Response> view = status.view();
     if (view.isEmpty()) {
-      for (Member member : config.servers()) {
+      for (Member member : status.members(config)) {
         String state =
             status.busy().contains(member.id())
                 ? "BUSY"
@@ -175,10 +175,7 @@ final class StatusTable {
             || cause(server, causes).filter(UnreachableServers.Cause::runs).isPresent()
             || server.why().filter(why -> !why.meansDown()).isPresent();
     return downRow(
-        server.serverId(),
-        server.host(),
-        server.clientPort(),
-        !server.voter() ? "LEARNER" : runs ? "NO LINK" : "DOWN");
+        server.serverId(), server.host(), server.clientPort(), runs ? "NO LINK" : "DOWN");
   }
 
   private static Optional<UnreachableServers.Cause> cause(

@@ -60,7 +60,7 @@ final class SurvivorCommand extends ConfiguredCommand {
       @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
       throws Exception {
     ServerConfig config = options.load();
-    Member member = config.server(survivor);
+    Member member = ClusterStatus.member(config, survivor);
     if (!yes) {
       printPossibleLosses(config, survivor);
       if (!isConfirmed("let server " + survivor + " continue alone")) {
@@ -84,13 +84,11 @@ final class SurvivorCommand extends ConfiguredCommand {
       throws InterruptedException {
     ClusterStatus status = ClusterStatus.queryCluster(config);
     String silent =
-        config.servers().stream()
+        status.members(config).stream()
             .filter(member -> status.of(member).isEmpty())
             .map(member -> "server " + member.id())
             .collect(Collectors.joining(", "));
-    printLine(
-        "no answer from: "
-            + (silent.isEmpty() ? "none; all configured servers are reachable" : silent));
+    printLine("no answer from: " + (silent.isEmpty() ? "none; all servers are reachable" : silent));
     printLine(
         "If you can start an unreachable server, do that instead: a majority of the servers continues without any loss.");
     printLine(
@@ -115,7 +113,7 @@ final class SurvivorCommand extends ConfiguredCommand {
       @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
       throws Exception {
     ServerConfig config = options.load();
-    try (DirectClient link = OperatorClient.connect(config, config.server(server))) {
+    try (DirectClient link = OperatorClient.connect(config, ClusterStatus.member(config, server))) {
       long last = list(link, server, json);
       if (!forget || last == 0) {
         return 0;

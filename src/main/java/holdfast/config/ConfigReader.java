@@ -44,10 +44,17 @@ final class ConfigReader {
   /// Returns all settings that are present, in the order in which they first appear.
   static Map<String, ConfigValue> read(
       Path file, Map<String, String> environment, List<String> sets) throws ConfigException {
-    Map<String, ConfigValue> given = fromFile(file, false);
+    return read(file, text(file), environment, sets);
+  }
+
+  /// Returns the settings as if `file` contained `text`.
+  static Map<String, ConfigValue> read(
+      Path file, String text, Map<String, String> environment, List<String> sets)
+      throws ConfigException {
+    Map<String, ConfigValue> given = fromFile(file, text, false);
     Path local = localFile(file);
     if (Files.exists(local)) {
-      given.putAll(fromFile(local, true));
+      given.putAll(fromFile(local, text(local), true));
     }
     // Sorted, so that the same error is always reported first if there are several.
     for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
@@ -74,11 +81,11 @@ final class ConfigReader {
 
   /// @param isLocal true for this machine's `local.properties`, and false for the shared config
   ///   file
-  private static Map<String, ConfigValue> fromFile(Path file, boolean isLocal)
+  private static Map<String, ConfigValue> fromFile(Path file, String text, boolean isLocal)
       throws ConfigException {
     Map<String, ConfigValue> given = new LinkedHashMap<>();
     int number = 0;
-    for (String raw : text(file).split("\n", -1)) {
+    for (String raw : text.split("\n", -1)) {
       number++;
       String line = raw.strip();
       if (line.isEmpty() || line.startsWith("#") || line.startsWith("!")) {

@@ -1,6 +1,5 @@
 package holdfast.config;
 
-import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.util.TextFile;
 import java.io.ByteArrayInputStream;
@@ -12,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,19 +31,35 @@ public record Enrollment(
   private static final Pattern TEXT =
       Pattern.compile("(\\d{1,4}) (true|false) ([^\n]*)\n(?:#([0-9a-f]{32})\n)?(?s:(.*))");
 
-  public Enrollment(ServerId id, boolean isMoved, String secret, String file) {
-    this(id, isMoved, secret, file, Optional.empty());
-  }
+  /// The settings that a machine keeps if the cluster's config file lacks them.
+  private static final List<String> KEPT_KEYS =
+      List.of("data.dir", "backup.dir", "backup.keep", "backup.hour");
+
+  /// The directories that the config files of the Debian package and the archive name.
+  private static final List<String> PACKAGED =
+      List.of("/var/lib/holdfast", "/var/backups/holdfast", "backup");
 
   public static Enrollment of(
       ServerId id, boolean isMoved, ClusterSecret secret, String file, Optional<String> cluster) {
     return new Enrollment(id, isMoved, secret.text(), file, cluster);
   }
 
-  /// Returns the host of server `id`, or an empty string if the file does not list it.
-  public String host() {
-    Matcher line = Pattern.compile("(?m)^server\\." + id + "=\\[?(.*?)]?:\\d+:\\d+$").matcher(file);
-    return line.find() ? line.group(1) : "";
+  /// Returns the config text for a machine whose present text is `own`. Directories that its
+  /// operator chose stay, and the packages' defaults yield to the cluster's settings.
+  ///
+  /// @param hasData whether the server has data there, so that even a default `data.dir` must stay
+  public String fileFor(String own, boolean hasData) {
+    String text = ServersFile.withDefaults(file, own, KEPT_KEYS);
+    for (ConfigKey setting : List.of(ConfigKey.DATA_DIR, ConfigKey.BACKUP_DIR)) {
+      String key = setting.key();
+      String value = ServersFile.valueOf(key, own).orElse(setting.defaultValue());
+      boolean isChosen = !value.equals(setting.defaultValue()) && !PACKAGED.contains(value);
+      if ((isChosen || (hasData && setting == ConfigKey.DATA_DIR))
+          && !ServersFile.valueOf(key, text).orElse(setting.defaultValue()).equals(value)) {
+        text = ServersFile.with(text, key::equals, Map.of(key, value));
+      }
+    }
+    return text;
   }
 
   /// Returns true if the machine with `config` already has this cluster's secret.
@@ -53,11 +69,6 @@ public record Enrollment(
     } catch (ConfigException e) {
       return false;
     }
-  }
-
-  /// Returns true if the config file lists exactly these servers.
-  public boolean listsOnly(List<Member> servers) {
-    return file.equals(ServersFile.withServers(file, servers));
   }
 
   /// Encodes this enrollment as one line. Anyone who has the line can join the cluster and read all

@@ -115,6 +115,16 @@ public record ServerConfig(
     return new Loader(file, ConfigReader.read(file, environment, sets), false).config();
   }
 
+  /// Returns the configuration that writing `text` to `file`, and installing `secret`, would give.
+  public static ServerConfig preview(Path file, String text, String secret, List<String> sets)
+      throws ConfigException {
+    Map<String, ConfigValue> all = ConfigReader.read(file, text, System.getenv(), sets);
+    String key = ConfigKey.CLUSTER_SECRET.key();
+    all.put(key, new ConfigValue(key, secret, "the join line"));
+    all.remove(ConfigKey.CLUSTER_SECRET_FILE.key());
+    return new Loader(file, all, true).config();
+  }
+
   /// Returns the server with this ID.
   ///
   /// @throws ConfigException listing the configured IDs, if there is no such server

@@ -87,6 +87,11 @@ public final class ServersFile {
     return added.isEmpty() ? text : text.stripTrailing() + "\n" + String.join("\n", added) + "\n";
   }
 
+  /// Returns the value of `key` in the config text.
+  static Optional<String> valueOf(String key, String text) {
+    return lineOf(key, text).map(line -> line.substring(line.indexOf('=') + 1).strip());
+  }
+
   private static Optional<String> lineOf(String key, String text) {
     return text.lines().filter(line -> line.split("=", 2)[0].strip().equals(key)).findFirst();
   }

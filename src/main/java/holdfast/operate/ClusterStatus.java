@@ -8,16 +8,20 @@ import holdfast.api.ServerStatus;
 import holdfast.client.ChatException;
 import holdfast.client.DirectClient;
 import holdfast.client.HostPort;
+import holdfast.config.ConfigException;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
+import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
+import holdfast.server.LeftoverDirectories;
 import holdfast.transport.tls.ServerTrust;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -156,9 +160,48 @@ public record ClusterStatus(
     return of(responses, members, access, failures);
   }
 
-  /// Queries the cluster with the default timeout.
+  /// Queries the cluster with the default timeout. If no server of the config file responds,
+  /// queries the other members that this machine's data knows.
   public static ClusterStatus queryCluster(ServerConfig config) throws InterruptedException {
-    return queryCluster(config, RESPONSE_TIMEOUT);
+    ClusterStatus status = queryCluster(config, RESPONSE_TIMEOUT);
+    List<Member> known = status.members(config);
+    boolean isListed = known.stream().allMatch(one -> one.isIn(config.servers()));
+    return isListed || status.view().isPresent()
+        ? status
+        : queryCluster(config, known, RESPONSE_TIMEOUT);
+  }
+
+  /// Returns the members according to the cluster, or else this machine's data, or else the config
+  /// file. Commands use this method, because the file's lines for other machines may be outdated.
+  public List<Member> members(ServerConfig config) {
+    return view().map(Response::members).or(() -> storedMembers(config)).orElse(config.servers());
+  }
+
+  /// Returns one of the [#members]. A server on this machine needs no query, because it listens at
+  /// its address in the config file.
+  public static Member member(ServerConfig config, ServerId id)
+      throws ConfigException, InterruptedException {
+    boolean isLocal =
+        config.servers().stream().anyMatch(one -> one.id().equals(id) && config.isLocal(one));
+    List<Member> known = isLocal ? List.of() : queryCluster(config).members(config);
+    Optional<Member> found = known.stream().filter(one -> one.id().equals(id)).findFirst();
+    return found.isPresent() ? found.get() : config.server(id);
+  }
+
+  /// Returns the members according to this machine's data, with their keys.
+  public static Optional<List<Member>> storedMembers(ServerConfig config) {
+    Stream<Path> directories = config.servers().stream().map(one -> config.directory(one.id()));
+    return newest(
+        config, directories.flatMap(one -> LeftoverDirectories.sharedMembership(one).stream()));
+  }
+
+  /// Returns the members of the newest of `stored`. Data that knows no server at this machine's
+  /// configured addresses is ignored, because it was copied from elsewhere.
+  public static Optional<List<Member>> newest(ServerConfig config, Stream<Membership> stored) {
+    return stored
+        .max(Comparator.comparingLong(Membership::index))
+        .map(Membership::members)
+        .filter(all -> LocalAddresses.localServers(config).stream().anyMatch(own -> own.isIn(all)));
   }
 
   /// Queries the servers in the config file, and then any members that the cluster reports at other
@@ -189,10 +232,7 @@ public record ClusterStatus(
     List<Member> others =
         status.view().map(Response::members).orElse(List.of()).stream()
             .filter(member -> status.of(member).isEmpty())
-            .filter(member ->
-                members.stream()
-                    .noneMatch(
-                        asked -> asked.id().equals(member.id()) && asked.sameAddress(member)))
+            .filter(member -> !member.isIn(members))
             .toList();
     if (others.isEmpty()) {
       return status;

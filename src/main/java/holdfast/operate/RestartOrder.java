@@ -23,10 +23,10 @@ public final class RestartOrder {
   /// Returns a server from `remaining` that can be stopped now. Servers that the cluster does not
   /// currently depend on come first, and the primary comes last.
   ///
-  /// @param configured the servers in the config file
+  /// @param members the cluster's members
   public static Optional<Member> next(
-      List<Member> remaining, List<Member> configured, ClusterStatus status) {
-    if (configured.size() == 1 && status.responses().isEmpty()) {
+      List<Member> remaining, List<Member> members, ClusterStatus status) {
+    if (members.size() == 1 && status.responses().isEmpty()) {
       // The only server does not respond, possibly because it still listens at its old address.
       // There is no other server to ask about it, so restart it.
       return Optional.of(remaining.getFirst());

@@ -1,6 +1,8 @@
 package holdfast.server;
 
+import holdfast.chat.Command;
 import holdfast.config.ServerConfig;
+import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
@@ -13,6 +15,7 @@ import holdfast.util.Directories;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import holdfast.wire.CommandCodec;
+import holdfast.wire.CommandCodec.UnreadableCommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,9 +120,21 @@ public final class LeftoverDirectories {
         .anyMatch(config::isLocal);
   }
 
-  /// Renames a directory in which no server runs, and returns its new name.
+  /// Renames a directory in which no server runs, and returns its new name. Operators may delete
+  /// what is named `unused`, so only a certain leftover gets that name. After a crash, the log may
+  /// hold accounts that the database lacks.
   public static Path rename(Path directory) throws IOException {
-    Path target = Files.move(directory, newName(directory));
+    boolean isLeftover;
+    try {
+      isLeftover =
+          wasAlone(directory)
+              && DirectorySummary.inspect(directory)
+                  .filter(found -> found.accounts() == 0 && found.applied() == found.logEntries())
+                  .isPresent();
+    } catch (StoreException e) {
+      isLeftover = false;
+    }
+    Path target = Files.move(directory, newName(directory, isLeftover ? ".unused-" : ".old-"));
     DataDirectory.sync(target.getParent());
     return target;
   }
@@ -127,7 +142,7 @@ public final class LeftoverDirectories {
   /// Moves the database and the log out of a starting server's directory, and returns their new
   /// location. The directory itself stays, because it contains the server's pid file and output.
   static Path moveOut(DataDirectory data) throws IOException {
-    Path target = OwnerOnly.createDirectories(newName(data.directory()));
+    Path target = OwnerOnly.createDirectories(newName(data.directory(), ".unused-"));
     DataDirectory.sync(target.getParent());
     // Move the log last. If the server crashes halfway, the next start rebuilds the database from
     // the log and retries the move.
@@ -146,8 +161,8 @@ public final class LeftoverDirectories {
     return target;
   }
 
-  private static Path newName(Path directory) {
-    String name = directory.getFileName() + ".unused-" + STAMP.format(Instant.now());
+  private static Path newName(Path directory, String label) {
+    String name = directory.getFileName() + label + STAMP.format(Instant.now());
     Path free = directory.resolveSibling(name);
     for (int number = 2; Files.exists(free); number++) {
       free = directory.resolveSibling(name + "-" + number);
@@ -162,9 +177,33 @@ public final class LeftoverDirectories {
     return all.isEmpty() || !isUsed(directory) ? Optional.empty() : Optional.of(all.getLast());
   }
 
+  /// Returns the latest membership in the log of `directory` that shows another server. It does not
+  /// open the database, which could disturb a starting server.
+  public static Optional<Membership> sharedMembership(Path directory) {
+    return memberships(directory).reversed().stream()
+        .filter(list -> !isOnly(directory, list))
+        .findFirst();
+  }
+
+  /// Returns the id of the cluster that `directory` belongs to. It is read from the log's header or
+  /// first entry, so it is known even if the database is corrupt.
+  public static Optional<String> clusterOf(Path directory) {
+    try {
+      LogFiles files = LogFiles.inspect(directory, _ -> Optional.empty());
+      String id = files.cluster().id();
+      List<LogEntry> first = id.isEmpty() ? files.read(1, 1, Long.MAX_VALUE) : List.of();
+      return !first.isEmpty()
+              && CommandCodec.decode(first.getFirst().command()) instanceof Command.Found found
+          ? Optional.of(found.clusterId())
+          : Optional.of(id).filter(_ -> !id.isEmpty());
+    } catch (IOException | DiskFailedException | UnreadableCommandException e) {
+      return Optional.empty();
+    }
+  }
+
   /// Returns true if `directory` must not be treated as a leftover: it has accounts, its cluster
   /// has had other members, or it cannot be read.
-  private static boolean isUsed(Path directory) {
+  public static boolean isUsed(Path directory) {
     try {
       return DirectorySummary.inspect(directory)
           .map(summary -> summary.accounts() > 0 || !wasAlone(directory))

@@ -116,6 +116,11 @@ final class InitIT {
       assertFalse(client.ok("LOGIN", "{'token':'%s'}".formatted(token)).has("administrator"));
       client.ok("KICK", "{'room':'#general','username':'anna'}");
     }
+
+    String live = Files.readString(servers.file(1));
+    Commands.ok(servers, "down");
+    assertEquals(4, Commands.run(servers, "init", host, url, "bob").status());
+    assertEquals(live, Files.readString(servers.file(1)));
     servers.passed();
   }
 }

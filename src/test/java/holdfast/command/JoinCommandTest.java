@@ -6,13 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import holdfast.config.ClusterSecret;
 import holdfast.config.Enrollment;
-import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
 import holdfast.protocol.TestServers;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.util.Facts;
 import holdfast.util.Processes;
 import java.io.ByteArrayInputStream;
@@ -26,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,20 +32,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/// Tests the `join` command on a new machine, and on one that has run its own cluster.
+/// Tests the `join` command on a new machine, and on one that has run its own cluster. No server
+/// answers here; [JoinTableTest] has running ones.
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class JoinCommandTest {
   private static final Enrollment GIVEN =
-      new Enrollment(
+      enrollment(
           new ServerId(4),
           false,
           "a secret of the others",
           """
           # The same on all machines.
-          server.1=10.0.0.1:8091:8081
-          server.4=10.0.0.4:8091:8081
+          server.1=127.0.0.1:1:2
+          server.4=127.0.0.1:3:4
           backup.dir=/srv/backup
           http.address=0.0.0.0
           web.url=https://chat.example.org
@@ -57,14 +58,34 @@ final class JoinCommandTest {
 
   private final StringWriter printed = new StringWriter();
 
+  private static Enrollment enrollment(ServerId id, boolean isMoved, String secret, String file) {
+    return new Enrollment(id, isMoved, secret, file, Optional.empty());
+  }
+
+  /// Runs `join`, but starts no process.
+  static int join(Path file, Duration timeout, StringWriter printed, String... arguments) {
+    JoinCommand join =
+        new JoinCommand() {
+          @Override
+          int launch(ServerConfig config, ServerId id, Optional<String> serviceUser) {
+            printLine("launched " + id);
+            return 0;
+          }
+        };
+    join.timeout = timeout;
+    CommandLine command = HoldfastCommand.commandLine().addSubcommand("dry-join", join);
+    command.setOut(new PrintWriter(printed, true));
+    command.setErr(new PrintWriter(printed, true));
+    return command.execute(
+        Stream.concat(Stream.of("dry-join", "--config=" + file), Stream.of(arguments))
+            .toArray(String[]::new));
+  }
+
   private int join(String line) {
     InputStream before = System.in;
     try {
       System.setIn(new ByteArrayInputStream(line.getBytes(StandardCharsets.UTF_8)));
-      CommandLine command = HoldfastCommand.commandLine();
-      command.setOut(new PrintWriter(printed, true));
-      command.setErr(new PrintWriter(printed, true));
-      return command.execute("join", "--config=" + file());
+      return join(file(), Duration.ZERO, printed);
     } finally {
       System.setIn(before);
     }
@@ -85,28 +106,38 @@ final class JoinCommandTest {
     assertEquals("a secret of the others\n", Files.readString(secret));
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(secret)));
     assertTrue(ServerConfig.load(file(), Map.of(), List.of()).secret().isPresent());
-    assertTrue(printed.toString().contains("`holdfast up --config " + file()), printed::toString);
-
-    String before = Files.readString(file());
-    printed.getBuffer().setLength(0);
-    assertEquals(0, join(GIVEN.line() + "\n"), printed::toString);
-    assertTrue(
-        printed.toString().contains("server 4 is already a member\nstart it: `holdfast up"),
-        printed::toString);
-    assertEquals(before, Files.readString(file()));
+    Facts.assertMentions(printed.toString(), "launched 4");
   }
 
-  /// `restore` prints such a line.
-  @Test
-  void aMemberWithoutDataGetsTheCurrentServers() throws Exception {
-    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\n");
-    assertEquals(0, join(GIVEN.line()), printed::toString);
-    String current = GIVEN.file().replace("server.1=10.0.0.1", "server.2=10.0.0.2");
+  @ParameterizedTest
+  @CsvSource({
+    "disk/data, disk/backups, disk/data, disk/backups",
+    "data, backup, theirs, /srv/backup",
+    "disk/data, /var/backups/holdfast, disk/data, /srv/backup"
+  })
+  void chosenDirectoriesStayAndDefaultsYield(
+      String data, String backups, String dataAfter, String backupsAfter) throws Exception {
+    Files.writeString(
+        file(),
+        "server.1=127.0.0.1:8091:8081\ndata.dir=%s\nbackup.dir = %s\n".formatted(data, backups));
+    String cluster = GIVEN.file() + "data.dir=theirs\n";
     assertEquals(
-        0,
-        join(new Enrollment(GIVEN.id(), false, GIVEN.secret(), current).line()),
-        printed::toString);
-    assertEquals(current, Files.readString(file()));
+        0, join(enrollment(GIVEN.id(), false, GIVEN.secret(), cluster).line()), printed::toString);
+    ServerConfig config = ServerConfig.load(file(), Map.of(), List.of());
+    assertEquals(directory.resolve(dataAfter), config.dataDir());
+    assertEquals(directory.resolve(backupsAfter), config.backups().orElseThrow().directory());
+    Facts.assertMentions(
+        printed.toString(),
+        config.dataDir().toString(),
+        directory.resolve(backupsAfter).toString());
+  }
+
+  @Test
+  void thePackagesDataDirectoryStaysOnlyIfItHasData() {
+    Enrollment line = enrollment(GIVEN.id(), false, GIVEN.secret(), "data.dir=/srv\n");
+    String own = "data.dir=/var/lib/holdfast\n";
+    assertEquals(line.file(), line.fileFor(own, false));
+    assertEquals(own, line.fileFor(own, true));
   }
 
   @Test
@@ -121,7 +152,7 @@ final class JoinCommandTest {
         oidc.allow=any
         oidc.secret.file=oidc.secret
         """;
-    String line = new Enrollment(GIVEN.id(), false, GIVEN.secret(), GIVEN.file() + settings).line();
+    String line = enrollment(GIVEN.id(), false, GIVEN.secret(), GIVEN.file() + settings).line();
     assertEquals(4, join(line), printed::toString);
     for (String name : List.of("chain.pem", "key.pem", "oidc.secret")) {
       Facts.assertMentions(printed.toString(), directory.resolve(name).toString());
@@ -135,20 +166,21 @@ final class JoinCommandTest {
     assumeTrue(System.getProperty("user.name").equals("root"));
     UserPrincipal service =
         directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
-    Files.setOwner(Files.createDirectory(directory.resolve("lib")), service);
+    Files.setOwner(Files.createDirectory(directory.resolve("data")), service);
     String backups = "backup.dir=backups\nbackup.keep=30\n";
-    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\ndata.dir=lib\n" + backups);
-    String cluster = "server.4=10.0.0.4:8091:8081\ndata.dir=srv\n";
-    Enrollment enrollment = new Enrollment(new ServerId(4), false, GIVEN.secret(), cluster);
+    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\ndata.dir=data\n" + backups);
+    String cluster = "server.4=127.0.0.1:3:4\ndata.dir=srv\n";
+    Enrollment enrollment = enrollment(new ServerId(4), false, GIVEN.secret(), cluster);
     Path data = directory.resolve("srv");
 
     assertEquals(4, join(enrollment.line()), printed::toString);
-    assertEquals(cluster + backups, Files.readString(file()));
+    assertFalse(Files.exists(directory.resolve("cluster.secret")));
     assertTrue(printed.toString().contains("-o nobody " + data), printed::toString);
     assertFalse(Files.exists(data));
 
     Files.setOwner(Files.createDirectory(data), service);
     assertEquals(0, join(enrollment.line()), printed::toString);
+    assertEquals(cluster + backups, Files.readString(file()));
   }
 
   /// Gives the config directory to `nobody`, as the package gives it to the service user.
@@ -214,9 +246,7 @@ final class JoinCommandTest {
     Path target = Files.writeString(roots.resolve("private"), "a private line of root\n");
     String cluster = GIVEN.file() + "cluster.secret.file=" + target + "\n";
     assertEquals(
-        4,
-        join(new Enrollment(GIVEN.id(), false, GIVEN.secret(), cluster).line()),
-        printed::toString);
+        4, join(enrollment(GIVEN.id(), false, GIVEN.secret(), cluster).line()), printed::toString);
     assertEquals("a private line of root\n", Files.readString(target));
   }
 
@@ -227,79 +257,9 @@ final class JoinCommandTest {
     Facts.assertMentions(printed.toString(), "-o nobody " + roots);
   }
 
-  /// Uses the line that `move` prints.
-  @Test
-  void movedServerKeepsItsData() throws Exception {
-    Path data;
-    try (TestServers servers = TestServers.start(directory, 1)) {
-      servers.primary();
-      data = ServerConfig.load(file(), Map.of(), List.of()).directory(new ServerId(1));
-    }
-    Enrollment moved =
-        new Enrollment(
-            new ServerId(1), true, "a secret of the others", "server.1=10.0.0.1:8091:8081\n");
-    assertEquals(0, join(moved.line()), printed::toString);
-    assertTrue(Files.exists(data.resolve("holdfast.db")));
-    assertTrue(Files.readString(file()).contains("server.1=10.0.0.1:8091:8081\n"));
-    Enrollment missing = new Enrollment(new ServerId(2), true, "a secret of the others", "");
-    assertEquals(4, join(missing.line()), printed::toString);
-    assertTrue(printed.toString().contains("first move the data directory of server 2 to "));
-  }
-
-  @Test
-  void aLineRenamesOnlyDataOfAnotherClusterWithTheSameSecret() throws Exception {
-    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\n");
-    assertEquals(0, join(GIVEN.line()), printed::toString);
-    Path source = Files.createDirectory(directory.resolve("source"));
-    try (TestServers servers = TestServers.start(source, 1)) {
-      servers.newUser("old");
-    }
-    Path data = Files.createDirectories(directory.resolve("data")).resolve("server-4");
-    Files.move(source.resolve("data/server-1"), data);
-    String cluster = DirectorySummary.inspect(data).orElseThrow().clusterId();
-
-    assertEquals(0, join(restoredAs(cluster)), printed::toString);
-    assertTrue(Files.exists(data));
-    Enrollment unrelated =
-        new Enrollment(
-            GIVEN.id(),
-            false,
-            "a secret of a third cluster",
-            GIVEN.file(),
-            Optional.of("0".repeat(32)));
-    assertEquals(4, join(unrelated.line()), printed::toString);
-    assertTrue(Files.exists(data));
-    assertEquals(0, join(restoredAs("0".repeat(32))), printed::toString);
-    assertFalse(Files.exists(data));
-    try (Stream<Path> all = Files.list(data.getParent())) {
-      assertEquals(1, all.filter(kept -> Files.exists(kept.resolve("holdfast.db"))).count());
-    }
-  }
-
-  private static String restoredAs(String cluster) {
-    return new Enrollment(GIVEN.id(), false, GIVEN.secret(), GIVEN.file(), Optional.of(cluster))
-        .line();
-  }
-
-  @Test
-  void anotherServersLineChangesNothingOnAMember() throws Exception {
-    try (TestServers servers = TestServers.start(directory, 1)) {
-      servers.primary();
-    }
-    String before = Files.readString(file());
-    ClusterSecret secret = LocalSecret.forCommand(ServerConfig.load(file(), Map.of(), List.of()));
-    assertEquals(
-        4,
-        join(Enrollment.of(GIVEN.id(), false, secret, GIVEN.file(), Optional.empty()).line()),
-        printed::toString);
-    Facts.assertMentions(printed.toString(), "server 4", "10.0.0.4", "server 1");
-    assertEquals(before, Files.readString(file()));
-  }
-
   @Test
   void aClusterOnTheNetworkAddsNoLoopbackAddress() throws Exception {
-    Files.writeString(file(), "server.1=127.0.0.1:8091:8081\n");
-    assertEquals(0, join(GIVEN.line()), printed::toString);
+    Files.writeString(file(), "server.1=192.0.2.1:8091:8081\ncluster.secret=" + GIVEN.secret());
     CommandLine command = HoldfastCommand.commandLine();
     command.setErr(new PrintWriter(printed, true));
     assertEquals(2, command.execute("add", "5", "127.0.0.1", "--config=" + file()));
@@ -356,7 +316,7 @@ final class JoinCommandTest {
     assertEquals(0, join(GIVEN.line()), printed::toString);
     assertFalse(Files.exists(data));
     try (Stream<Path> all = Files.list(data.getParent())) {
-      assertEquals(1, all.filter(kept -> Files.exists(kept.resolve("holdfast.db"))).count());
+      assertEquals(1, all.filter(kept -> kept.toString().startsWith(data + ".unused-")).count());
     }
   }
 }

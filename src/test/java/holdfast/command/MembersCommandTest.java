@@ -52,6 +52,13 @@ final class MembersCommandTest {
           DirectorySummary.inspect(directory.resolve("data/server-1")).orElseThrow().clusterId(),
           line.cluster().orElseThrow());
       assertEquals(Files.readString(directory.resolve("servers.properties")), line.file());
+
+      // The address was mistyped. The server has never run, so it has no directory to move.
+      assertEquals(4, run("add", "2", "127.0.0.3", "--set=local.server=1"), printed::toString);
+      assertMentions(printed.toString(), "move");
+      assertEquals(0, run("move", "2", "127.0.0.3", "--set=local.server=1"), printed::toString);
+      assertFalse(
+          Enrollment.parse(printed.toString().replaceAll("(?s).*echo (\\S+) .*", "$1")).isMoved());
     }
   }
 
@@ -212,7 +219,7 @@ final class MembersCommandTest {
           .pollInterval(Duration.ofMillis(100))
           .until(() -> {
             assertEquals(0, run("status"), printed::toString);
-            return printed.toString().contains("LEARNER");
+            return printed.toString().lines().anyMatch(row -> row.matches(" 4 .* DOWN .*"));
           });
 
       String elsewhere = "127.0.0.1:%d:%d".formatted(ports.get(0), ports.get(2));

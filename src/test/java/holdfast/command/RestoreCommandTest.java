@@ -187,6 +187,10 @@ final class RestoreCommandTest {
     try (TestServers servers = TestServers.start(directory, 3)) {
       servers.newUser("alice");
       assertEquals(0, run(directory, "backup", backup), printed::toString);
+      String lines = Files.readString(directory.resolve("servers.properties"));
+      assertEquals(
+          3, run(directory, "restore", backup, "--yes", "--members=local", "--set=local.server=1"));
+      assertEquals(lines, Files.readString(directory.resolve("servers.properties")));
     }
     Path file = directory.resolve("servers.properties");
     String current = Files.readString(file);
@@ -204,6 +208,26 @@ final class RestoreCommandTest {
     assertEquals(
         current.lines().sorted().toList(), Files.readString(file).lines().sorted().toList());
     assertFalse(Files.exists(directory.resolve("data/server-9")));
+  }
+
+  @Test
+  void otherCommandsAlsoKnowTheMembersThatTheFileLacks() throws Exception {
+    try (TestServers servers = TestServers.start(directory, 3)) {
+      Path file = directory.resolve("servers.properties");
+      Files.writeString(file, Files.readString(file).replaceAll("server\\.[23]=.*", ""));
+      assertEquals(0, run(directory, "health", "3", "--live"), printed::toString);
+      servers.server(3).close();
+      assertEquals(1, run(directory, "survivor", "continue", "2"), printed::toString);
+      Facts.assertMentions(printed.toString(), "server 3");
+      // Now only the data of server 1 leads to server 2.
+      servers.server(1).close();
+      assertEquals(0, run(directory, "health", "2", "--live"), printed::toString);
+      servers.server(2).close();
+      assertEquals(1, run(directory, "check", "accept-loss", "2"), printed::toString);
+      Facts.assertMentions(printed.toString(), "Server 3");
+      assertEquals(1, run(directory, "status"), printed::toString);
+      Facts.assertMentions(printed.toString(), "127.0.0.1:" + servers.port(3));
+    }
   }
 
   @Test

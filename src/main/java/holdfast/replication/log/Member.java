@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import holdfast.util.Check;
 import holdfast.util.Max;
+import java.util.List;
 import java.util.Optional;
 
 /// A member of the cluster.
@@ -49,6 +50,11 @@ public record Member(
 
   public boolean sameAddress(Member other) {
     return host.equals(other.host) && clientPort == other.clientPort && peerPort == other.peerPort;
+  }
+
+  /// Returns whether `members` lists this server at this address.
+  public boolean isIn(List<Member> members) {
+    return members.stream().anyMatch(other -> id.equals(other.id) && sameAddress(other));
   }
 
   /// Returns whether the two members share a port on the same host.

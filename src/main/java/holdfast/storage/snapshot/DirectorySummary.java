@@ -16,8 +16,14 @@ import java.util.Optional;
 /// @param memberKey the identity of the directory
 /// @param keySalt see `Store.keySalt`
 /// @param logEntries the index of the last log entry
+/// @param applied the index of the last entry that the database contains
 public record DirectorySummary(
-    String clusterId, String keySalt, String memberKey, long logEntries, long accounts) {
+    String clusterId,
+    String keySalt,
+    String memberKey,
+    long logEntries,
+    long applied,
+    long accounts) {
   private static final int CACHE_KIB = 1024;
 
   /// Returns whether `directory` contains the data of a cluster, or an unreadable database.
@@ -86,6 +92,7 @@ public record DirectorySummary(
             state.keySalt(),
             log.memberKey(),
             log.last().index(),
+            state.position().index(),
             sqlite.number("SELECT count(*) FROM account")));
   }
 
