@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addElections, bestView, emptyModel, lastEntries, niceMaximum, record, roleOf, writeRates } from '../../../main/resources/holdfast/web/cluster/model.js';
+import { addElections, bestView, candidateSince, emptyModel, lastEntries, niceMaximum, record, roleOf, writeRates } from '../../../main/resources/holdfast/web/cluster/model.js';
 import { election, status } from './samples.js';
 
 test('the newest primary is preferred to a partitioned one', () => {
@@ -80,4 +80,14 @@ test('terms reported before a restart are kept, in local time', () => {
   addElections(model, '1', [election(1, '1', 100, { ended: 300, why: 'x' }), election(2, '2', 400)], 1_000);
   addElections(model, '1', [election(2, '2', 900)], 0);
   assert.deepEqual(model.reported[1], [election(1, '1', 1_100, { ended: 1_300, why: 'x' }), election(2, '2', 900)]);
+});
+
+test('a candidacy is counted from its beginning, not from the start of the server', () => {
+  const model = emptyModel();
+  for (const [time, role] of [[5_000, 'BACKUP'], [6_000, 'CANDIDATE'], [7_000, 'CANDIDATE']]) {
+    model.responses = { 1: { time, status: status({ upSince: 1_000 }) } };
+    model.responses[1].status.servers[0].role = role;
+    record(model, time);
+  }
+  assert.equal(candidateSince(model, '1'), 6_000);
 });

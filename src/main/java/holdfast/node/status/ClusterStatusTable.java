@@ -476,7 +476,7 @@ public final class ClusterStatusTable {
       return Optional.of(new Condition.Abstaining(self));
     }
     return oneWayLinks(membership, reachable)
-        .or(() -> Optional.of(new Condition.Electing(self, reachable, membership.quorum())));
+        .or(() -> Optional.of(new Condition.Electing(self, membership.quorum())));
   }
 
   /// Detects one-way connectivity: this server reaches the other voters, but they cannot reach it,

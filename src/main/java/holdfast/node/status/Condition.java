@@ -614,11 +614,13 @@ public sealed interface Condition {
     }
   }
 
-  record Electing(ServerId server, int reachable, int quorum) implements Condition {
+  /// The server has links to a quorum. They are not counted as reachable voters, because the link
+  /// to a stalled or partitioned server can still be open.
+  record Electing(ServerId server, int quorum) implements Condition {
     @Override
     public String text() {
-      return "an election is in progress among %d reachable voters (quorum %d)"
-          .formatted(reachable, quorum);
+      return "an election is in progress, and needs %d votes; if this lasts, look for a voter that is stalled or cut off"
+          .formatted(quorum);
     }
   }
 

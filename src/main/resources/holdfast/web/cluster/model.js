@@ -48,6 +48,12 @@ export function upSince(model, row) {
   return row.up_since && row.up_since + (model.offsets[row.server_id] ?? 0);
 }
 
+/** Returns when the page first saw a server's current candidacy, or undefined if it has not recorded it yet. */
+export function candidateSince(model, id) {
+  const part = model.lanes[id]?.at(-1);
+  return part?.role === 'CANDIDATE' ? part.from : undefined;
+}
+
 export function isFresh(response, now) {
   return Boolean(response) && now - response.time <= FRESH_MS;
 }

@@ -1,7 +1,7 @@
 // Renders the cluster page from the model. The demo adds its own controls.
 
 import { html, useState } from '/lib/preact.js';
-import { bestView, isFresh, lastEntries, rowOf, roleOf, SILENT, upSince } from './model.js';
+import { bestView, candidateSince, isFresh, lastEntries, rowOf, roleOf, SILENT, upSince } from './model.js';
 import { mergeTerms, termText } from './terms.js';
 import { Timeline } from './timeline.js';
 import { bytes, electionText, lag, opinions, ROLE_WORDS, healthSummary, formatDuration } from './words.js';
@@ -103,7 +103,8 @@ function Server({ row, hasPrimary, model, now, terms, actions }) {
   // The server's own report is more recent than the primary's view of it.
   const own = (isFresh(response, now) && rowOf(response.status, id)) || row;
   const tenure = terms.findLast(term => term.primary === id && term.end === null);
-  const since = role === 'PRIMARY' && tenure ? tenure.begin : upSince(model, own);
+  const begin = role === 'PRIMARY' && tenure ? tenure.begin : upSince(model, own);
+  const since = role === 'CANDIDATE' ? candidateSince(model, id) : begin;
   const isUp = role !== SILENT;
   return html`
     <tr role="row" class=${role.toLowerCase()}>
