@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { alphabetical, hasInTitle, nameForTitle, roomLabel, roomsCalled } from '../../../main/resources/holdfast/web/ui/titles.js';
+import { alphabetical, hasInTitle, nameForTitle, roomLabel, roomsCalled, roomsMatching } from '../../../main/resources/holdfast/web/ui/titles.js';
 
 const ROOMS = Object.entries({
   '#2': 'Проект 2',
@@ -52,4 +52,11 @@ test('the order of the list does not depend on the newest message', () => {
   const conversations = [['#z', 'Team 10'], ['#y', 'Team 9'], ['#x', 'Team 9'], ['#alpha', '']].map(([name, title]) => ({ name, title }));
   for (const list of [conversations, conversations.toReversed()])
     assert.deepEqual(alphabetical(list).map(one => one.name), ['#alpha', '#x', '#y', '#z']);
+});
+
+test('the best match for a part of a name or title comes first', () => {
+  const rooms = [...['#codes', '#design-old', '#design', '#help-desk'].map(room => ({ room })), { room: '#desk', posting: 'nobody' }, ...ROOMS];
+  const found = text => roomsMatching(text, rooms).map(one => one.room);
+  for (const text of ['des', '#des', ' Des']) assert.deepEqual(found(text), ['#design', '#design-old', '#desk', '#help-desk', '#codes']);
+  assert.deepEqual(['desk', 'schach cl', 'прое', 'Отдел 2'].map(text => found(text)[0]), ['#desk', '#schach-club', '#2', undefined]);
 });

@@ -45,8 +45,11 @@ final class WebPageAdminIT {
       anna.createAccount("anna");
       Commands.ok(servers, "user", "admin", "anna");
       anna.page().reload();
-      colleague = new ChatPage(browsers.open(browsers.phone(), invitationLink()));
+      String teamLink = invitationLink();
+      colleague = new ChatPage(browsers.open(browsers.phone(), teamLink));
       signUpSuggestsTheAccountName();
+      theLinkOpensTheChatForAMember(
+          teamLink, new ChatPage(browsers.open(browsers.phone(), teamLink)));
       aForgottenPasswordIsReset();
       anAnnouncementAndTheRecordAreShown();
       aRoomHasATitleAndBecomesReadOnly();
@@ -74,8 +77,9 @@ final class WebPageAdminIT {
     link(anna, "Invitations").tap();
     assertThat(anna.page().getByLabel("Anybody who can reach")).isChecked();
     anna.page().getByLabel("People invited by an administrator").check();
+    anna.page().getByLabel("Number of people").selectOption("10");
     anna.button("Create a link").tap();
-    anna.page().getByText("1 use left").waitFor();
+    anna.page().getByText("10 uses left").waitFor();
     screenshot(anna, "invitations");
     return anna.textbox("Invitation link").inputValue();
   }
@@ -87,6 +91,17 @@ final class WebPageAdminIT {
     screenshot(colleague, "sign-up");
     colleague.button("Create account").tap();
     assertThat(colleague.button("Settings of jorg.muller")).containsText("Jörg Müller");
+  }
+
+  private void theLinkOpensTheChatForAMember(String teamLink, ChatPage secondDevice) {
+    secondDevice.createAccount("jorg.muller");
+    link(secondDevice, "#general").tap();
+    secondDevice.log().getByText("This is the beginning").waitFor();
+    assertThat(secondDevice.page().getByRole(AriaRole.DIALOG)).hasCount(0);
+    secondDevice.page().close();
+    colleague.page().navigate(teamLink);
+    colleague.page().waitForURL("**/#/");
+    assertThat(link(colleague, "#general")).isVisible();
   }
 
   private void aForgottenPasswordIsReset() {

@@ -9,7 +9,7 @@ import { linkOrigin } from './links.js';
 import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
 import { Admin, Search } from './deferred.js';
-import { askInvitation } from './invitation.js';
+import { followInvitation } from './invitation.js';
 import { handleKey } from './keys.js';
 import { Mentions } from './mentions.js';
 import { followMessages, Offer, usePush } from './notifications.js';
@@ -54,7 +54,7 @@ export function Chat({ address }) {
   usePush();
 
   useEffect(() => {
-    if (page === 'join') askInvitation(code);
+    if (page === 'join') followInvitation();
     if (page === 'claim') go('#/', { replace: true });
   }, [page, code]);
 

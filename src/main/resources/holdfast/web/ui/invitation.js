@@ -2,60 +2,90 @@
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, errorMessage } from './client.js';
-import { conversationAddress, go } from './address.js';
+import { conversationAddress, go, parseAddress } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
-const NOT_VALID = 'This invitation is not valid or has expired. Ask for a new link.';
+const NOT_VALID = 'This invitation is not valid or has expired.';
 
-/** Looks up an invite code. Returns { room, text, error }, where `text` says who invites the user to which room. */
+const invitationText = ({ room, by, title }) => `${by ?? 'An operator'} invites you to ${title ?? room}`;
+
+/** Looks up an invite code. Returns { text, error }, where `text` says who invites the user to which room. */
 export function useInvitation(code) {
-  const [response, setResponse] = useState({ room: null, text: 'You are invited', error: null });
+  const [response, setResponse] = useState({ text: 'You are invited', error: null });
   useEffect(() => {
     if (!code) return;
+    const error = `${NOT_VALID} If you have an account, sign in. Otherwise, ask for a new link.`;
     client.request('INVITATION', { invite_code: code }).then(
-      ({ room, by, title }) => {
-        if (room) setResponse({ room, text: `${by ?? 'An operator'} invites you to ${title ?? room}`, error: null });
-      },
-      ({ code: why }) => why === 'INVITE_CODE_NEEDED' && setResponse(old => ({ ...old, error: NOT_VALID })),
+      found => found.room && setResponse({ text: invitationText(found), error: null }),
+      ({ code: why }) => why === 'INVITE_CODE_NEEDED' && setResponse(old => ({ ...old, error })),
     );
   }, [code]);
   return response;
 }
 
-let registeredWith = null; // The code used for sign-up. Signing up redeems it, so it is not offered again.
+let isSigningUp = false; // Signing up redeems the code, so it is not offered meanwhile.
 
-/** Creates an account with an invite code, and opens the code's room. */
+/**
+ * Creates an account with an invite code, and opens the code's room. A member who uses the link again, with their name
+ * and password, is signed in instead.
+ */
 export async function registerInvited(name, password, code, realName) {
-  const { room } = await client.request('INVITATION', { invite_code: code });
-  registeredWith = code;
   try {
-    await client.register(name, password, code, realName);
-    go(room ? conversationAddress(room) : '#/', { replace: true });
+    await signUp(name, password, code, realName);
   } catch (error) {
-    registeredWith = null;
-    throw error;
+    if (!['USERNAME_TAKEN', 'INVITE_CODE_NEEDED'].includes(error.code)) throw error;
+    await client.signIn(name, password).catch(() => Promise.reject(error));
   }
 }
 
-/** Asks the signed-in user to confirm before redeeming a code, because any website can open an invitation link. */
-export function askInvitation(code) {
-  if (code === registeredWith) return;
-  go('#/', { replace: true });
-  openDialog('Invitation to a room', html`<${Invitation} code=${code} />`);
+async function signUp(name, password, code, realName) {
+  const { room } = await client.request('INVITATION', { invite_code: code });
+  isSigningUp = true;
+  try {
+    await client.register(name, password, code, realName);
+    go(room ? conversationAddress(room) : '#/', { replace: true });
+  } finally {
+    isSigningUp = false;
+  }
 }
 
-function Invitation({ code }) {
-  const { room, text, error } = useInvitation(code);
+const showFailure = failure =>
+  toast(
+    failure.code === 'INVITE_CODE_NEEDED'
+      ? `${NOT_VALID} If it was for a room, ask for a new link.`
+      : errorMessage(failure),
+  );
+
+/**
+ * Follows the invitation link in the address for a signed-in user. The team's link has no room, and only opens the
+ * chat. Joining a room needs a confirmation, because any website can open such a link.
+ */
+export async function followInvitation() {
+  const { code } = parseAddress(location.hash);
+  if (!code || isSigningUp) return;
+  go('#/', { replace: true });
+  try {
+    const found = await client.request('INVITATION', { invite_code: code });
+    const { room } = found;
+    if (!room) return;
+    const { rooms } = await client.request('ROOMS', { pattern: room, limit: 1 });
+    if (rooms[0]?.member) return go(conversationAddress(room));
+    openDialog('Invitation to a room', html`<${Invitation} code=${code} room=${room} text=${invitationText(found)} />`);
+  } catch (failure) {
+    showFailure(failure);
+  }
+}
+
+function Invitation({ code, room, text }) {
   const join = async () => {
     closeDialog();
     try {
       await client.request('USE_INVITE_CODE', { invite_code: code }, { write: true });
-      if (room) go(conversationAddress(room));
+      go(conversationAddress(room));
     } catch (failure) {
-      toast(failure.code === 'INVITE_CODE_NEEDED' ? NOT_VALID : errorMessage(failure));
+      showFailure(failure);
     }
   };
-  if (error) return html`<p>${error}</p>`;
   return html`
     <p>${text}. Its members will see your name.</p>
     <div class="buttons"><button type="button" class="button primary" onClick=${join}>Join the room</button><button

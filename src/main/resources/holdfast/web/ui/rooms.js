@@ -6,7 +6,7 @@ import { conversationAddress, go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 import { count, Icon } from './parts.js';
 import { folded } from './folding.js';
-import { literalName, nameForTitle, roomsCalled } from './titles.js';
+import { literalName, nameForTitle, roomsCalled, roomsMatching } from './titles.js';
 
 const ROOMS_PAGE = 200;
 const ROOMS_MAX = 20_000; // Maximum number of rooms to load for matching titles.
@@ -100,11 +100,13 @@ export function Rooms() {
     if (!member) await client.joinRoom(room);
     enter(room);
   };
-  // As on IRC, joining a room that does not exist creates it.
+  // Joins the best match. If nothing matches, creates the room, as on IRC.
   const joinOrCreate = async () => {
-    const called = roomsCalled(text, await loadRooms(setRooms));
-    if (called.length > 1) return setError(`Several rooms are called “${text.trim()}”. Choose one from the list.`);
-    if (called.length === 1) return join(called[0]);
+    const all = await loadRooms(setRooms);
+    if (roomsCalled(text, all).length > 1)
+      return setError(`Several rooms are called “${text.trim()}”. Choose one from the list.`);
+    const [best] = roomsMatching(text, all);
+    if (best) return join(best);
     try {
       enter(await create(text, {}));
     } catch (failure) {
@@ -119,10 +121,11 @@ export function Rooms() {
   };
   const openForm = () => openDialog('Create a room', html`<${NewRoom} name=${text.trim()} />`);
   const exact = roomsCalled(text, rooms ?? []);
-  const similar = (rooms ?? [])
-    .filter(one => one.room.includes(typed.replace(/\s+/g, '-')) || folded(one.title ?? '').includes(typed))
-    .sort((a, b) => a.member - b.member || (b.invited ?? false) - (a.invited ?? false));
-  const matches = [...new Set([...exact, ...similar])];
+  const matches = typed
+    ? roomsMatching(text, rooms ?? [])
+    : (rooms ?? []).toSorted((a, b) => a.member - b.member || (b.invited ?? false) - (a.invited ?? false));
+  const best = typed && exact.length < 2 && matches[0];
+  const outcome = best ? `opens ${best.title ?? best.room}` : 'creates it';
   const shown = matches.slice(0, shownMax);
   return html`
     <form class="with-button" onSubmit=${submit}>
@@ -134,7 +137,8 @@ export function Rooms() {
     <ul class="choose">
       ${shown.map(one => html`
         <li key=${one.room}>
-          <button type="button" class="choice" onClick=${() => run(one.title ?? one.room, () => join(one))}>
+          <button type="button" class="choice ${one === best ? 'best' : ''}"
+            onClick=${() => run(one.title ?? one.room, () => join(one))}>
             <${RoomSummary} room=${one} />
             <small>${one.member ? 'Joined' : one.invited ? 'You are invited' :
               count(one.members, 'member')}</small>
@@ -143,7 +147,7 @@ export function Rooms() {
     </ul>
     ${matches.length > shown.length && html`<button type="button" class="button" onClick=${() => setShownMax(shownMax + SHOWN_STEP)}>Show more</button>`}
     ${rooms && (typed ? exact : shown).length === 0 && html`<p class="hint">
-      ${typed ? `There is no room ${literalName(text) ?? `“${text.trim()}”`} yet. “Join” creates it.` :
+      ${typed ? `There is no room ${literalName(text) ?? `“${text.trim()}”`} yet. “Join” ${outcome}.` :
         'There are no rooms yet. Enter a name to create the first one.'}</p>`}
     <footer class="dialog-foot">
       <button type="button" class="button" onClick=${openForm}><${Icon} name="plus" size=${16} />Create a room</button>

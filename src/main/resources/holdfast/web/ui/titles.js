@@ -34,6 +34,34 @@ export function roomsCalled(text, rooms) {
 }
 
 /**
+ * Returns the entries of `rooms` whose name or title contains the typed text, best match first: those of `roomsCalled`,
+ * then those that start with the text, then those with a word that does. Among equals, archived rooms come last, and
+ * shorter names first.
+ */
+export function roomsMatching(text, rooms) {
+  const words = label =>
+    folded(label)
+      .trim()
+      .replace(/^#\s*/, '')
+      .replace(/[\s-]+/g, ' ');
+  const typed = words(text);
+  const tests = [
+    label => label.startsWith(typed),
+    label => label.includes(` ${typed}`),
+    label => label.includes(typed),
+  ];
+  const ranked = rooms.map(one => {
+    const labels = [one.title ?? one.room, one.room].map(words);
+    const rank = tests.findIndex(test => labels.some(test));
+    return { one, rank, archived: Number(one.posting === 'nobody'), length: labels[0].length };
+  });
+  const similar = ranked
+    .filter(({ rank }) => rank >= 0)
+    .sort((a, b) => a.rank - b.rank || a.archived - b.archived || a.length - b.length);
+  return [...new Set([...roomsCalled(text, rooms), ...similar.map(({ one }) => one)])];
+}
+
+/**
  * Derives the name of a new room from its title: "Küche" becomes #kuche. `suffix` is appended if the title has
  * non-Latin letters or if `isTaken` is set: "Отдел 2" becomes #room-SUFFIX.
  */
