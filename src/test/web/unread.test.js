@@ -72,6 +72,7 @@ function check(model, { state }, context) {
       [all.length, mentions, alerts],
       `${name} ${context}`,
     );
+    assert.deepEqual([unread.forYou, unread.hasNews], [alerts.length, (model.muted.has(name) ? mentions : all).length > 0]);
     for (const root of model.messages[name].filter(one => !one.root)) {
       assert.deepEqual(unreadReplies(state, name, root.seq), mentions.filter(seq => model.messages[name][seq - 1].root === root));
     }
@@ -328,8 +329,7 @@ async function comeBack(seed) {
     checkRead();
     const list = root ? alice.state.open.thread : alice.state.open;
     assert.ok(list.messages.some(one => one.seq === news[0]), `the first new message is loaded after ${log.join(', ')}`);
-    if (!root || round === 0 || kind === 'long' || kind === 'reload')
-      assert.equal(list.messages.find(one => one.seq >= list.firstUnread)?.seq, news[0], `the divider after ${log.join(', ')}`);
+    assert.equal(list.messages.find(one => one.seq >= list.firstUnread)?.seq, news[0], `the divider after ${log.join(', ')}`);
     await watch(2 * RECONNECT_MS, true);
     checkRead();
     const isOnScreen = one => (one.root ?? null) === root;
@@ -480,6 +480,88 @@ test('a mention that was on the screen before it was listed is never unread', as
 
 test('an untracked @all is unread until the read position passes it', () => {
   const item = { conversation: ROOM, message: { seq: 2, sender: 'bob' }, isUnseen: false, isUntracked: true };
-  const at = readSeq => ({ conversations: [{ name: ROOM, readSeq, recentSeqs: [1, 2] }], mentions: { items: [item] }, preferences: {} });
+  const at = readSeq => ({ conversations: [{ name: ROOM, readSeq, recentSeqs: [1, 2] }], mentions: { items: [item] }, preferences: {}, invitedTo: [] });
   assert.deepEqual([alertCount(at(1)), alertCount(at(2))], [1, 0]);
+});
+
+test('an invitation needs attention until it is declined, even on another device', async () => {
+  const { clock, cluster, alice } = await twoPeople();
+  cluster.chat.write('bob', 'CREATE_ROOM', { room: '#launch' });
+  cluster.chat.write('bob', 'INVITE', { room: '#launch', username: 'alice' });
+  cluster.push();
+  await clock.advance(SETTLE_MS);
+  assert.deepEqual([alertCount(alice.state), unreadOf(alice.state, '#launch').hasNews], [1, true]);
+  cluster.chat.write('alice', 'LEAVE_ROOM', { room: '#launch' });
+  cluster.server(1).kill();
+  await clock.advance(2 * RECONNECT_MS);
+  assert.equal(alertCount(alice.state), 0);
+});
+
+const ABSENCES = { 'a short absence': SHORT_MS, 'a long absence': LONG_MS, 'a short absence whose events are late': SHORT_MS };
+
+for (const [absence, ms] of Object.entries(ABSENCES)) {
+  test(`a room or thread that is opened at the end of ${absence} starts at its first unread message`, async () => {
+    for (const [count, readElsewhere, root] of [[25, 0], [80, 0], [400, 0], [80, 10], [400, 330], [25, 0, 1], [180, 0, 1]]) {
+      const { clock, cluster, browsers, alice: before, within } = await twoPeople();
+      const { chat } = cluster;
+      chat.write('alice', 'SEND', { to: ROOM, text: 'see you later' });
+      const alice = before.reload();
+      if (root) await within(alice.open(ROOM));
+      await clock.advance(SETTLE_MS);
+      browsers.alice.goOffline();
+      for (let i = 0; i < count; i++) chat.write('bob', 'SEND', { to: ROOM, text: 'news', reply_to: root });
+      chat.write('alice', 'MARK_READ', { conversation: ROOM, seq: 1 + readElsewhere });
+      await clock.advance(ms);
+      if (absence.endsWith('late')) chat.eventsFor = () => [];
+      root ? alice.openThread(root) : alice.open(ROOM);
+      browsers.alice.goOnline();
+      await clock.advance(RECONNECT_MS);
+      const { firstUnread, messages } = root ? alice.state.open.thread : alice.state.open;
+      const first = 2 + readElsewhere;
+      assert.deepEqual([firstUnread, messages.some(one => one.seq === first)], [first, true], String([count, readElsewhere, root]));
+    }
+  });
+}
+
+test('a thread keeps its replies during a long absence, even if the room was read elsewhere', async () => {
+  const { clock, cluster, browsers, alice, within } = await twoPeople();
+  const { chat } = cluster;
+  const post = (count, root) => Array.from({ length: count }, () => chat.write('bob', 'SEND', { to: ROOM, text: 'm', reply_to: root }));
+  post(1);
+  post(150, 1);
+  cluster.push();
+  await clock.advance(SETTLE_MS);
+  await within(alice.openThread(1));
+  await within(alice.loadOlderReplies());
+  browsers.alice.goOffline();
+  post(250, 1);
+  post(1);
+  chat.write('bob', 'EDIT', { conversation: ROOM, seq: 2, text: 'edited' });
+  chat.write('alice', 'MARK_READ', { conversation: ROOM, seq: 402 });
+  await clock.advance(LONG_MS);
+  const statuses = new Set();
+  alice.subscribe(() => statuses.add(alice.state.open.thread?.status));
+  browsers.alice.goOnline();
+  await clock.advance(RECONNECT_MS);
+  const { messages, firstUnread, hasNewer } = alice.state.open.thread;
+  assert.deepEqual([[...statuses], messages[1].text, firstUnread, hasNewer], [['ready'], 'edited', 152, true]);
+  assert.deepEqual(messages.map(one => one.seq), Array.from({ length: 251 }, (_, i) => i + 1));
+});
+
+test('writing while a room waits for the connection keeps the missed messages unread, there and elsewhere', async () => {
+  const { clock, cluster, browsers, alice: before } = await twoPeople();
+  const { chat } = cluster;
+  chat.write('alice', 'SEND', { to: '@bob', text: 'hello' });
+  const alice = before.reload();
+  await clock.advance(SETTLE_MS);
+  browsers.alice.goOffline();
+  for (let i = 0; i < 80; i++) for (const to of [ROOM, '@alice']) chat.write('bob', 'SEND', { to, text: 'news' });
+  await clock.advance(SHORT_MS);
+  alice.send('mine', { to: '@bob' });
+  alice.open(ROOM);
+  alice.send('mine');
+  browsers.alice.goOnline();
+  await clock.advance(RECONNECT_MS);
+  const { open, unsent } = alice.state;
+  assert.deepEqual([open.firstUnread, unsent, ...[ROOM, '@bob'].map(name => unreadOf(alice.state, name).mainView[0])], [1, {}, 1, 2]);
 });

@@ -290,6 +290,83 @@ final class WebPageUnreadIT {
   }
 
   @Test
+  void aThreadKeepsItsPlaceAfterALongSleep() throws Exception {
+    RawClient pam = user("pam", "#plan");
+    user("pat", "#plan");
+    send(pam, "#plan", "the plan");
+    for (int i = 0; i < 40; i++) {
+      reply(pam, "#plan", 1, "old " + i);
+    }
+    ChatPage page = signIn(browsers.phone(), servers, "pat");
+    link(page, "#plan").waitFor();
+    page.page().evaluate("() => { location.hash = '#/plan/thread/1/2'; }");
+    Locator thread = page.page().locator(".thread");
+    assertThat(thread.locator("[data-seq]")).hasCount(41);
+    thread.locator(".to-newest").tap();
+    assertThat(thread.getByText("old 39")).isInViewport();
+    page.page().evaluate(SLEEP, 60);
+    thread.locator(".status.lost").waitFor();
+    for (int i = 0; i < 40; i++) {
+      reply(pam, "#plan", 1, "new " + i);
+    }
+    page.page().evaluate("() => wake()");
+    assertThat(thread.locator("[data-seq='42']")).isInViewport();
+    assertThat(thread.getByText("New since")).isInViewport();
+  }
+
+  @Test
+  void theTitleTheListAndTheKeyboardAgreeOnWhatIsForTheUser() throws Exception {
+    RawClient ray = user("ray", "#r-muted", "#r-plain", "#r-invited");
+    RawClient ria = user("ria", "#r-muted", "#r-plain");
+    for (int i = 0; i < 20; i++) {
+      ria.ok("CREATE_ROOM", "{'room':'#r-%d'}".formatted(i));
+    }
+    ria.ok("SET_PREFERENCE", "{'name':'mute.#r-muted','value':'on'}");
+    ray.ok("CREATE_GROUP", "{'room':'#r-group','title':'Us','usernames':['ria']}");
+    for (String room : List.of("#r-group", "#r-plain", "#r-muted")) {
+      send(ray, room, "news");
+    }
+    ray.ok("INVITE", "{'room':'#r-invited','username':'ria'}");
+    ChatPage page = signIn(browsers.phone(), servers, "ria");
+    assertThat(page.page()).hasTitle("(2) Holdfast");
+    assertThat(page.page().getByLabel("For you").locator(".row-name"))
+        .hasText(new String[] {"Us", "r-invited"});
+    assertEquals("", WebPageIT.findings(page.page()), "an invitation");
+    page.button("Write to somebody").scrollIntoViewIfNeeded();
+    assertThat(page.page().locator(".out-of-view.above"))
+        .hasText(Pattern.compile("3 unread above\\s*2 for you"));
+    page.page().keyboard().press("Alt+ArrowUp");
+    assertThat(page.page()).hasTitle(Pattern.compile("#r-plain"));
+    link(page, "Back to the list, 2 unread").waitFor();
+    page.page().keyboard().press("Alt+ArrowUp");
+    link(page, "Back to the list, 1 unread").waitFor();
+    page.page().locator("main").getByText("No, thanks").tap();
+    assertThat(page.page()).hasTitle("(1) Holdfast");
+  }
+
+  @Test
+  void enterJoinsTheBestMatchAndALinkAsksOnlyThoseOutsideItsRoom() throws Exception {
+    RawClient uma = user("uma", "#codes", "#design");
+    RawClient uri = user("uri");
+    for (String room : List.of("codes", "design")) {
+      uma.ok(
+          "SET_INVITE_CODE",
+          "{'room':'#%s','invite_code':'0123456789abcdef%s'}".formatted(room, room));
+    }
+    ChatPage page = signIn(browsers.phone(), servers, "uri");
+    page.button("Join a room").tap();
+    page.textbox("Room").fill("des");
+    page.textbox("Room").press("Enter");
+    assertThat(page.page()).hasTitle(Pattern.compile("^#design"));
+    assertTrue(uri.ok("ROOMS", "{'pattern':'#des'}").path("rooms").isEmpty());
+    page.page().evaluate("() => { location.hash = '#/join/0123456789abcdefcodes'; }");
+    page.button("Join the room").tap();
+    assertThat(page.page()).hasTitle(Pattern.compile("^#codes"));
+    page.page().evaluate("() => { location.hash = '#/join/0123456789abcdefdesign'; }");
+    assertThat(page.page()).hasTitle(Pattern.compile("^#design"));
+  }
+
+  @Test
   void missedMessagesThatArriveSlowlyDoNotScrollPast() throws Exception {
     RawClient val = user("val", "#slow");
     RawClient vic = user("vic", "#slow");

@@ -112,7 +112,7 @@ class Client {
     this.#mainView = new MainView(
       this.#store,
       read,
-      name => this.#sync.whenListed(name),
+      (name, seq) => this.#sync.whenListed(name, seq),
       name => this.#writes.unsentOf(name),
     );
     this.#thread = new Thread(this.#store, read, write, () => this.#mentions.whenLoaded());
@@ -388,12 +388,13 @@ class Client {
     this.#mentions.refresh();
   }
 
-  // Reloads preferences and unread marks. Their change events are best-effort and may have been missed.
+  // Reloads preferences, unread marks and invitations. Their change events are best-effort and may have been missed.
   #refreshBestEffortState() {
     const { phase, connection } = this.state;
     if (phase !== 'signedIn' || connection.status !== 'connected') return;
     this.#timers.once('preferences', PREFERENCES_DELAY_MS, () => this.#sync.loadPreferences());
     this.#mentions.refreshIfUnread();
+    this.#sync.refreshInvitations();
   }
 
   #showConnection(status, server = this.state.connection.server, solo = this.state.connection.solo) {

@@ -77,8 +77,8 @@ export class MainView {
     const before = position();
     const visit = ++this.#visits; // Responses to earlier requests must not apply.
     const reopen = seq => {
-      const { room, members, pins } = this.#open;
-      this.#change(visit, { ...opened(name, visit), room, members, pins, messages: this.#unsentOf(name) });
+      const { room, members, pins, thread } = this.#open;
+      this.#change(visit, { ...opened(name, visit), room, members, pins, thread, messages: this.#unsentOf(name) });
       return this.#load(seq);
     };
     // Drop the cached quoted messages, because they may have been edited or deleted in the meantime. The UI reloads
@@ -183,14 +183,20 @@ export class MainView {
     if (open?.visit === visit) this.#store.change({ open: { ...open, ...changes } });
   }
 
-  // Loads the first page: around message `seq`, or else from the first unread message or near the end.
+  // Loads the first page: around message `seq`, or else from the first unread message or near the end. The first request
+  // is a guess, because the unread messages may be unknown, as after a reload of the page, or outdated, as during a
+  // disconnection. It is checked once they are known.
   #load(seq) {
     const open = this.#open;
     const { name, visit } = open;
-    const { state } = this.#store;
-    return this.#show(visit, () => {
-      if (seq !== null) return Promise.all([this.#loadAround(open, seq), this.#whenListed(name)]);
-      return isListed(state, name) ? this.#loadUnread(open) : this.#loadUnlisted(open);
+    return this.#show(visit, async () => {
+      await (seq === null ? this.#loadUnread(open) : this.#loadAround(open, seq));
+      if (this.#open?.visit !== visit) return;
+      await this.#whenListed(name, sentMessages(this.#open.messages).at(-1)?.seq);
+      if (this.#open?.visit !== visit) return;
+      // A replayed message may have placed the divider, although it was read on another device.
+      this.#change(visit, { firstUnread: null });
+      if (seq === null) await this.#fitToUnread(open);
     });
   }
 
@@ -208,19 +214,17 @@ export class MainView {
   // If there are many unread messages, starts at the first one instead of at the end.
   #loadUnread(open) {
     const { state } = this.#store;
+    if (!isListed(state, open.name)) return this.#history(open, { limit: PAGE + UNREAD_LISTED_MAX }, toEnd);
     const unread = unreadOf(state, open.name);
     return unread.isTruncated
       ? this.#loadAround(open, firstUnreadSeq(state, open.name))
       : this.#history(open, { limit: PAGE + unread.mainView.length }, toEnd);
   }
 
-  // Loads a conversation whose unread messages are not known yet, as after a reload of the page. Instead of waiting for
-  // the list, it asks for enough messages to include them in most cases.
-  async #loadUnlisted(open) {
+  // Loads again if the first unread message is missing. Otherwise drops what is more than a page above it.
+  async #fitToUnread(open) {
     const { name, visit } = open;
-    await Promise.all([this.#history(open, { limit: PAGE + UNREAD_LISTED_MAX }, toEnd), this.#whenListed(name)]);
     const { state } = this.#store;
-    if (state.open?.visit !== visit) return;
     if (!hasPlace(state, state.open, null)) return this.#loadUnread(open);
     const first = firstUnreadSeq(state, name) ?? Infinity;
     const surplus = sentMessages(state.open.messages).filter(message => message.seq < first).length - PAGE;

@@ -20,6 +20,7 @@ export class Mentions {
   #wanted = PAGE;
   #round = 0;
   #loads = 0;
+  #isRefreshDue = false;
   #lastLoad = Promise.resolve();
   // Keys of mentions seen in this tab whose MARK_SEEN is not confirmed yet.
   #seen = new Set();
@@ -43,7 +44,8 @@ export class Mentions {
   }
 
   refresh() {
-    this.#timers.once('mentions', REFRESH_DELAY_MS, () => this.load());
+    this.#isRefreshDue = true;
+    this.#timers.once('mentions', REFRESH_DELAY_MS, () => this.#isRefreshDue && this.load());
   }
 
   // Reloads the list if it has unread items, because the user may have seen them on another device without this client
@@ -108,12 +110,14 @@ export class Mentions {
     return this.#items.filter(item => item.conversation === conversation && seqs.includes(item.message.seq));
   }
 
-  // Resolves once the newest load has ended.
+  // Resolves once the newest load has ended. A refresh that is due starts at once.
   async whenLoaded() {
+    if (this.#isRefreshDue) this.load();
     for (let awaited = null; awaited !== this.#lastLoad;) await (awaited = this.#lastLoad);
   }
 
   load() {
+    this.#isRefreshDue = false;
     return (this.#lastLoad = this.#load());
   }
 

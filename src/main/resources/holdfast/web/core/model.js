@@ -140,6 +140,10 @@ export function openedThread(root, visit) {
     firstUnread: null,
     // The seq of the message at the top of the screen.
     topSeq: 0,
+    // The highest seq that has been on the screen.
+    shownSeq: 0,
+    // True while the replies are being reloaded, because events were missed.
+    isStale: false,
     isMuted: false,
     // Whether all servers support "Also send to the room".
     canBroadcast: false,

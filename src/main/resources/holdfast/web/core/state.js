@@ -30,6 +30,12 @@ export const oldestReply = ({ root, messages }) => messages.find(message => mess
 export const belongsTo = (thread, { root, replyTo }) =>
   (root ?? replyTo) === thread.root || (replyTo !== null && thread.messages.some(each => each.seq === replyTo));
 
+// Returns the place of a thread's divider after reply `seq` has arrived unwatched. The divider moves only if the user
+// has seen the replies below it.
+/** @param {OpenThread} thread */
+export const dividerAfter = ({ firstUnread, shownSeq, messages }, seq) =>
+  firstUnread === null || shownSeq >= messages.at(-1)?.seq ? seq : firstUnread;
+
 // Adds a message to the open thread if it belongs there. If the thread then has more than MESSAGES_MAX messages, its
 // oldest reply is dropped if that is above the screen. Otherwise the new one is left for `Thread.loadNewer`.
 // The first reply that arrives `isUnwatched` gets the "New since …" divider.
@@ -39,7 +45,7 @@ export function withReply(state, name, message, isUnwatched = false) {
   if (!thread || !belongsTo(thread, message)) return state;
   if (thread.hasOlder && message.seq < oldestReply(thread)?.seq) return state;
   const known = thread.messages.find(each => each.seq === message.seq);
-  if (thread.hasNewer && !known) return state;
+  if ((thread.hasNewer || thread.isStale) && !known) return state;
   // If the thread already has the server's copy of this message, keep it. It has fields, such as `root`, that the local
   // copy of a sent message lacks.
   if (known?.root) return state;
@@ -51,7 +57,7 @@ export function withReply(state, name, message, isUnwatched = false) {
     : oldest.seq < thread.topSeq
       ? { ...thread, messages: all.filter(each => each !== oldest), hasOlder: true }
       : { ...thread, hasNewer: true };
-  const firstUnread = thread.firstUnread ?? (isUnwatched && !known ? message.seq : null);
+  const firstUnread = isUnwatched && !known ? dividerAfter(thread, message.seq) : thread.firstUnread;
   return { ...state, open: { ...state.open, thread: { ...next, firstUnread } } };
 }
 

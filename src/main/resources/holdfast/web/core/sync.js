@@ -1,6 +1,7 @@
 import { own } from './messages.js';
 import { INITIAL } from './model.js';
 import {
+  changeConversation,
   conversationOf,
   conversationsLoaded,
   isListed,
@@ -121,9 +122,22 @@ export class Sync {
     }
   }
 
-  // Resolves once `isListed` is true.
-  async whenListed(name) {
+  // Resolves once the unread messages of a conversation are known, at least up to `seq`. Responses can overtake missed
+  // events, and nothing marks the last of those. So if any may be outstanding, the conversation is listed again.
+  async whenListed(name, seq = 0) {
+    const { state } = this.#store;
+    if (isListed(state, name) && (state.isReplaying || conversationOf(state, name)?.lastSeq < seq))
+      await this.#listAgain(name);
     while (!isListed(this.#store.state, name)) await new Promise(resolve => this.#pageWaiters.push(resolve));
+  }
+
+  // Updates one of the recent conversations. The others are left to their events: a message that has waited for the
+  // connection may have moved their read positions past messages that must be kept unread.
+  #listAgain(name) {
+    return this.read('CONVERSATIONS', { limit: PAGE, timeline: true }, (state, { conversations }) => {
+      const loaded = conversationsLoaded(state, conversations, new Set(), this.#draftOf);
+      return changeConversation(state, name, () => conversationOf(loaded, name));
+    });
   }
 
   // Loads every page of the conversation list, because any conversation may be unread. One load runs at a time, so
@@ -173,11 +187,15 @@ export class Sync {
 
   #onPage() {
     this.#pageWaiters.splice(0).forEach(resolve => resolve());
-    this.#requests.sendDue();
   }
 
   #refreshSoon() {
     this.#timers.once('conversations', REFRESH_DELAY_MS, () => this.#loadConversations());
+  }
+
+  // Reloads the invitations, if there are any. No event reports that one was revoked, or declined on another device.
+  refreshInvitations() {
+    if (this.#store.state.invitedTo.length > 0) this.#refreshSoon();
   }
 
   // Reloads presence after a reconnect. PRESENCE events report only changes and are not replayed.

@@ -1,7 +1,8 @@
 /** @import { Conversation, Mention, State } from './model.js' */
 import { UNREAD_LISTED_MAX } from './model.js';
 
-// The definition of "unread". Badges, the tab title, the mentions list and notifications all derive from `unreadOf`.
+// Decides what is unread, and what needs the user's attention. The tab title, the sidebar and its buttons, the keyboard,
+// the mentions list and notifications all ask `unreadOf`, and add no rules of their own.
 //
 // A message is unread if it is neither deleted nor from an ignored account, and
 // - it is in its conversation's main view, after the read position; or
@@ -14,11 +15,26 @@ import { UNREAD_LISTED_MAX } from './model.js';
  * @property {boolean} isTruncated Whether older unread messages may be missing from `mainView`.
  * @property {Mention[]} mentions The unread messages that notified this account, oldest first.
  * @property {number} count The number of messages that are in `mainView`, in `mentions` or in both.
- * @property {number[]} alerts The seqs of the messages that trigger a notification and are counted in the tab title.
+ * @property {number[]} alerts The seqs of the messages that trigger a notification.
+ * @property {boolean} isInvited Whether an invitation to this room is waiting for the user's decision.
+ * @property {number} forYou The number of things that need the user's attention: `alerts`, and the invitation.
+ * @property {boolean} hasNews Whether the conversation is shown as unread. In a muted one, only mentions count.
  */
 
 /** @type {Unread} */
-const NOTHING = { mainView: [], isTruncated: false, mentions: [], count: 0, alerts: [] };
+const NOTHING = {
+  mainView: [],
+  isTruncated: false,
+  mentions: [],
+  count: 0,
+  alerts: [],
+  isInvited: false,
+  forYou: 0,
+  hasNews: false,
+};
+
+/** @type {Unread} */
+const INVITATION = { ...NOTHING, isInvited: true, forYou: 1, hasNews: true };
 
 export const isIgnored = (preferences, sender) => (preferences.ignore ?? '').split(' ').includes(sender);
 
@@ -56,7 +72,7 @@ export const positionOf = ({ name, readSeq }, preferences) =>
 export const unreadOf = (state, name) => byConversation(state).get(name) ?? NOTHING;
 
 /** @param {State} state */
-export const alertCount = state => [...byConversation(state).values()].reduce((sum, one) => sum + one.alerts.length, 0);
+export const alertCount = state => [...byConversation(state).values()].reduce((sum, one) => sum + one.forYou, 0);
 
 /** @param {State} state */
 export const unreadMentions = state => [...byConversation(state).values()].flatMap(one => one.mentions);
@@ -87,13 +103,13 @@ let cached = { inputs: [], result: new Map() };
 
 /** @param {State} state */
 function byConversation(state) {
-  const inputs = [state.conversations, state.mentions.items, state.preferences];
+  const inputs = [state.conversations, state.mentions.items, state.preferences, state.invitedTo];
   if (inputs.some((input, i) => input !== cached.inputs[i])) cached = { inputs, result: compute(state) };
   return cached.result;
 }
 
 /** @param {State} state */
-function compute({ conversations, mentions: { items }, preferences }) {
+function compute({ conversations, mentions: { items }, preferences, invitedTo }) {
   const mainViews = new Map(
     conversations.map(one => {
       const position = positionOf(one, preferences);
@@ -111,7 +127,7 @@ function compute({ conversations, mentions: { items }, preferences }) {
     conversations.filter(one => one.unsearchedSeq > positionOf(one, preferences)).map(one => one.name),
   );
   const groups = new Set(conversations.filter(one => one.isGroup).map(one => one.name));
-  const result = new Map();
+  const result = new Map(invitedTo.map(name => [name, INVITATION]));
   for (const name of new Set([...mainViews.keys(), ...notified.map(item => item.conversation)])) {
     const mainView = mainViews.get(name) ?? [];
     const mentions = notified.filter(item => item.conversation === name).sort((a, b) => a.message.seq - b.message.seq);
@@ -120,7 +136,9 @@ function compute({ conversations, mentions: { items }, preferences }) {
     const wanted = wantsAll(preferences, { name, isGroup: groups.has(name) }) ? all : mentioned;
     const alerts = isMuted(preferences, name) ? [] : wanted;
     const isTruncated = mainView.length >= UNREAD_LISTED_MAX || unsearched.has(name);
-    result.set(name, { mainView, isTruncated, mentions, count: all.length, alerts });
+    const hasNews = (isMuted(preferences, name) ? mentioned : all).length > 0;
+    const forYou = alerts.length;
+    result.set(name, { ...NOTHING, mainView, isTruncated, mentions, count: all.length, alerts, forYou, hasNews });
   }
   return result;
 }

@@ -1,7 +1,7 @@
 import { namesOf } from './files.js';
 import { fromOutbox, fromServer, isInMainView, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
-import { conversationOf, inMessages, isListed, withReply } from './state.js';
+import { conversationOf, inMessages, isListed, loadedOf, withReply } from './state.js';
 
 const UNSENT_MAX = 500;
 const UNREACHED_MAX = 20; // Messages.
@@ -28,6 +28,7 @@ export class Writes {
     this.#requests = requests;
     this.#read = read;
     this.#files = files;
+    store.subscribe(() => requests.sendDue()); // Whether a message may be sent depends on the state.
   }
 
   unsentOf(name) {
@@ -133,7 +134,10 @@ export class Writes {
     const { key, type, payload, requestId, since, time } = record;
     const onFirstAttempt = sent => sent !== since && this.#outbox.change(key, { since: sent });
     // A message moves its sender's read position, so it waits until the client knows what must be kept unread.
-    const isReady = () => type !== 'SEND' || isListed(this.#store.state, payload.to);
+    const isReady = () => {
+      const { state } = this.#store;
+      return type !== 'SEND' || (isListed(state, payload.to) && loadedOf(state, payload.to)?.status !== 'loading');
+    };
     if (type === 'SEND') this.#awaited.add(requestId);
     try {
       const request = () => this.#requests.add({ type, payload, requestId, since, time, onFirstAttempt, isReady });

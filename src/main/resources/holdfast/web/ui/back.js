@@ -1,4 +1,4 @@
-// The back button of narrow windows. It counts the direct messages and mentions that wait in the hidden list.
+// The back button of narrow windows. It counts what waits for the user in the hidden list.
 
 import { alertCount, unreadOf, unreadReplies } from '../core/unread.js';
 import { html } from '/lib/preact.js';
@@ -9,9 +9,9 @@ import { badge, Icon } from './parts.js';
 /** Returns the number of alerts outside the conversation `name`, or outside its thread `root`. */
 function useAlertsOutside(name, root) {
   return useChat(state => {
-    const { alerts } = unreadOf(state, name);
-    const here = root ? unreadReplies(state, name, root).filter(seq => alerts.includes(seq)) : alerts;
-    return alertCount(state) - here.length;
+    const { alerts, forYou } = unreadOf(state, name);
+    const here = root ? unreadReplies(state, name, root).filter(seq => alerts.includes(seq)).length : forYou;
+    return alertCount(state) - here;
   });
 }
 

@@ -22,7 +22,8 @@ export function Conversation({ name, address }) {
   const ignored = useChat(state => state.preferences.ignore ?? '');
   const { replyTo, endReply, editing, editLast, actions } = useWriting(open?.messages ?? [], 'message-box');
   const isReady = open?.status === 'ready';
-  const hasThread = panel === 'thread' && isReady;
+  // An open thread keeps its place while the main view is loaded again.
+  const hasThread = panel === 'thread' && (isReady || (open?.status === 'loading' && open.thread !== null));
 
   useEffect(() => {
     if (isReady && !hasThread && hasMouse()) focusMessageBox();
@@ -59,7 +60,7 @@ function Missed({ name, openRoot }) {
 
 /** Explains why a conversation cannot be shown, and what the user can do. */
 function Rejected({ name, error }) {
-  const isInvited = useChat(state => state.invitedTo.includes(name));
+  const isInvited = useChat(state => unreadOf(state, name).isInvited);
   const shown = useChat(() => title(name));
   const act = run => async () => {
     try {

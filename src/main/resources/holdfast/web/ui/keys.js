@@ -7,13 +7,14 @@ import { openSwitcher } from './open.js';
 import { listed, sections } from './sections.js';
 import { focusMessageBox } from './viewport.js';
 
-/** Goes to the next or previous unread conversation, or to the adjacent one if nothing is unread. */
+/** Goes to the next or previous unread conversation, or to the adjacent one if no other is unread. */
 function step(direction) {
-  const { conversations, preferences } = client.state;
-  const rows = Object.values(sections(listed(conversations), preferences)).flat();
+  const { state } = client;
+  const rows = Object.values(sections(state, listed(state.conversations))).flat();
   const at = rows.findIndex(one => one.name === parseAddress(location.hash).name);
-  const ahead = rows.map((_, i) => rows[(at + direction * (i + 1) + 2 * rows.length) % rows.length]);
-  const next = ahead.find(one => unreadOf(client.state, one.name).count > 0) ?? ahead[0];
+  const ahead = [...rows.slice(at + 1), ...rows.slice(0, Math.max(at, 0))];
+  if (direction < 0) ahead.reverse();
+  const next = ahead.find(one => unreadOf(state, one.name).hasNews) ?? ahead[0];
   if (next) go(conversationAddress(next.name));
 }
 

@@ -3,7 +3,7 @@
 
 import { deviceStorage } from '../core/storage.js';
 import { isInMainView } from '../core/messages.js';
-import { alertCount, unreadOf } from '../core/unread.js';
+import { unreadOf } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, realName, senderName, errorMessage, title, useChat } from './client.js';
 import { messageAddress } from './address.js';
@@ -142,10 +142,11 @@ export function usePush() {
  * page does not ask for permission by itself, because browsers block pages that do so.
  */
 export function Offer() {
-  const isDue = useChat(
-    state =>
-      alertCount(state) > 0 ||
-      state.conversations.some(({ name, last }) => !isRoom(name) && last && last.sender !== state.me),
+  const isDue = useChat(state =>
+    state.conversations.some(
+      ({ name, last }) =>
+        unreadOf(state, name).alerts.length > 0 || (!isRoom(name) && last && last.sender !== state.me),
+    ),
   );
   const [isOpen, setOpen] = useState(false);
   useEffect(() => {

@@ -1,7 +1,6 @@
 // The list of conversations, with the account and the connection below.
 
 import { own } from '../core/messages.js';
-import { conversationOf } from '../core/state.js';
 import { deviceStorage } from '../core/storage.js';
 import { unreadMentions, unreadOf } from '../core/unread.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
@@ -12,7 +11,7 @@ import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, badge, Icon, IconButton, Name, ConversationIcon } from './parts.js';
 import { Logo } from './logo.js';
 import { Saved } from './pins.js';
-import { listed, sections } from './sections.js';
+import { forYou, listed, sections } from './sections.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
 import { shortTime } from './time.js';
@@ -20,7 +19,6 @@ import { needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
 
 const INVITATIONS_MAX = 50; // Servers list no more than this with the conversations.
-const FOR_YOU = 'For you'; // This section has only unread conversations, so it does not collapse.
 
 /**
  * Keeps the order of the conversations fixed while `isHeld` is true, so that a row does not move just before it is
@@ -34,20 +32,8 @@ function useOrder(conversations, isHeld) {
   return shown;
 }
 
-/**
- * Returns the names of the conversations with unread direct messages or mentions, newest first. They are joined by
- * spaces, so that an unchanged result causes no render.
- */
-function namesForYou(state) {
-  const isForYou = ({ name }) => {
-    const { alerts, mentions } = unreadOf(state, name);
-    return alerts.length > 0 && (!isRoom(name) || mentions.length > 0);
-  };
-  return state.conversations
-    .filter(isForYou)
-    .map(one => one.name)
-    .join(' ');
-}
+/** Returns the names as one string. A component that subscribes to it renders only when they change. */
+const namesOf = conversations => conversations.map(one => one.name).join(' ');
 
 export function Sidebar({ current, page, children }) {
   const isAlone = page === 'list';
@@ -63,12 +49,9 @@ export function Sidebar({ current, page, children }) {
   const me = useChat(state => state.me);
   const lacksName = useChat(state => state.isNew && !own(state.profiles, state.me)?.name);
   const list = useRef();
-  const liftedNames = new Set(useChat(state => (WIDE.matches ? '' : namesForYou(state))).split(' '));
-  const lifted = [...liftedNames].map(name => conversationOf(client.state, name)).filter(Boolean);
-  const { favourites, rooms, people } = sections(
-    conversations.filter(one => !liftedNames.has(one.name)),
-    useChat(state => state.preferences),
-  );
+  useChat(state => namesOf(forYou(state)));
+  useChat(state => state.preferences);
+  const { lifted, favourites, rooms, people } = sections(client.state, conversations);
   return html`
     <div class="sidebar" role=${isAlone ? 'main' : 'region'} aria-label="Holdfast">
       <div class="sidebar-head">
@@ -84,11 +67,11 @@ export function Sidebar({ current, page, children }) {
         ${conversations.length === 0 &&
           html`<p class="hint phone-only">Join a room, or send a direct message. Anyone who joins a room can read its history.</p>`}
         <${MentionsRow} isCurrent=${page === 'mentions'} />
-        ${lifted.length > 0 && html`<${Section} name=${FOR_YOU} conversations=${lifted} current=${current} me=${me} />`}
         ${isAdministrator && html`
           <a class="row shortcut ${page === 'admin' ? 'current' : ''}" href=${adminAddress('people')} aria-current=${page === 'admin' ? 'page' : null}>
             <span class="sign"><${Icon} name="shield" size=${16} /></span><span>Administration</span></a>`}
-        ${invitedTo.map(name => html`<${InvitationRow} key=${name} name=${name} />`)}
+        ${lifted.length > 0 && html`<${Section} name=${WIDE.matches ? 'Invitations' : 'For you'} canCollapse=${false}
+          conversations=${lifted} current=${current} me=${me} />`}
         ${invitedTo.length >= INVITATIONS_MAX && html`<button type="button" class="row add" onClick=${openRooms}><span class="sign"></span>All invitations</button>`}
         ${favourites.length > 0 && html`<${Section} name="Favourites" conversations=${favourites} current=${current} me=${me} />`}
         <${Section} name="Rooms" conversations=${rooms} current=${current} me=${me} />
@@ -170,11 +153,16 @@ function RoomName({ name }) {
     : html`<bdi>${shown}</bdi>`;
 }
 
-function InvitationRow({ name }) {
+function InvitationRow({ conversation: { name }, isCurrent }) {
   useTitle(name);
   return html`
-    <a class="row invited" href=${conversationAddress(name)}><span class="sign"><${Icon} name="hash" size=${16} /></span>
-      <span class="row-name"><${RoomName} name=${name} /></span><span class="count urgent">Invitation</span></a>`;
+    <li class="unread" data-alerts=${unreadOf(client.state, name).forYou}>
+      <a class="row invited unread ${isCurrent ? 'current' : ''}" href=${conversationAddress(name)}
+        aria-current=${isCurrent ? 'page' : null}>
+        <span class="sign"><${Icon} name="hash" size=${16} /></span>
+        <span class="row-name"><${RoomName} name=${name} /></span><span class="count urgent">Invitation</span>
+      </a>
+    </li>`;
 }
 
 function MentionsRow({ isCurrent }) {
@@ -187,14 +175,8 @@ function MentionsRow({ isCurrent }) {
     </a>`;
 }
 
-/** Returns whether a collapsed section shows a conversation as unread. In a muted one, only mentions count. */
-function hasNews(state, name) {
-  const { count, mentions } = unreadOf(state, name);
-  return (isMuted(state.preferences, name) ? mentions.length : count) > 0;
-}
-
 /** A section of the list. Its heading collapses it to the unread conversations and the open one, on this device. */
-function Section({ name, conversations, current, me }) {
+function Section({ name, conversations, current, me, canCollapse = true }) {
   const id = `list-${name.toLowerCase().replace(' ', '-')}`;
   const key = `collapsed.${id}`;
   const [isCollapsed, setCollapsed] = useState(() => deviceStorage.get(key) === true);
@@ -203,14 +185,13 @@ function Section({ name, conversations, current, me }) {
     setCollapsed(!isCollapsed);
   };
   const shownIn = state =>
-    conversations.filter(one => !isCollapsed || one.name === current || hasNews(state, one.name));
-  // Subscribes to the names, so that an unchanged result causes no render.
-  useChat(state => isCollapsed && String(shownIn(state).map(one => one.name)));
+    conversations.filter(one => !isCollapsed || one.name === current || unreadOf(state, one.name).hasNews);
+  useChat(state => isCollapsed && namesOf(shownIn(state)));
   const shown = shownIn(client.state);
   const today = new Date().toDateString(); // Rows show times relative to today.
   return html`
     <h2 id=${id} class="section-name">
-      ${name === FOR_YOU ? name : html`
+      ${!canCollapse ? name : html`
         <button type="button" aria-expanded=${!isCollapsed} onClick=${toggle}>${name}<${Icon} name="next" size=${12} /></button>`}
     </h2>
     ${shown.length > 0 && html`
@@ -226,7 +207,7 @@ class Row extends Component {
   }
 
   render(props) {
-    return h(RowContent, props);
+    return h(unreadOf(client.state, props.conversation.name).isInvited ? InvitationRow : RowContent, props);
   }
 }
 
@@ -237,7 +218,8 @@ function RowContent({ conversation, isCurrent, me }) {
   const online = useChat(state => (isRoom(name) ? undefined : (own(state.presence, name.slice(1)) ?? false)));
   const unsent = useChat(state => own(state.unsent, name));
   const muted = useChat(state => isMuted(state.preferences, name));
-  const alerts = useChat(state => unreadOf(state, name).alerts.length);
+  const alerts = useChat(state => unreadOf(state, name).forYou);
+  const hasNews = useChat(state => unreadOf(state, name).hasNews);
   const isArchived = conversation.posting === 'nobody';
   const hasDraft = draft && !isCurrent;
   const shown = name === '@' + me ? `${me} (you)` : title(name);
@@ -258,7 +240,7 @@ function RowContent({ conversation, isCurrent, me }) {
   ]
     .filter(Boolean)
     .join(', ');
-  const states = ['row', isCurrent && 'current', unread > 0 && !muted && 'unread', (muted || isArchived) && 'muted']
+  const states = ['row', isCurrent && 'current', hasNews && 'unread', (muted || isArchived) && 'muted']
     .filter(Boolean)
     .join(' ');
   // The link covers the whole row. The other elements are hidden from screen readers, because the link's label already

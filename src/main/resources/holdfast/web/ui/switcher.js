@@ -9,12 +9,18 @@ import { closeDialog } from './layers.js';
 import { badge, Icon, Name, ConversationIcon } from './parts.js';
 import { usePeople } from './people.js';
 import { folded } from './folding.js';
+import { invitations } from './sections.js';
 import { hasInTitle } from './titles.js';
 
 const SHOWN_MAX = 8;
 const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;
 
-const unreadCount = ({ name }) => unreadOf(client.state, name).count;
+const hasNews = ({ name }) => unreadOf(client.state, name).hasNews;
+
+function unreadLabel({ name }) {
+  const { isInvited, count } = unreadOf(client.state, name);
+  return isInvited ? 'Invitation' : count > 0 ? `${badge(count)} unread` : '';
+}
 
 /**
  * Returns the conversations whose names contain the word: the exact name or title first, then prefix matches, then
@@ -33,7 +39,7 @@ function matching(conversations, word) {
       (a, b) =>
         exactness(b) - exactness(a) ||
         Number(b.name.slice(1).startsWith(bare)) - Number(a.name.slice(1).startsWith(bare)) ||
-        Number(unreadCount(b) > 0) - Number(unreadCount(a) > 0),
+        Number(hasNews(b)) - Number(hasNews(a)),
     )
     .slice(0, SHOWN_MAX);
 }
@@ -53,7 +59,7 @@ export function Switcher() {
   const [text, setText] = useState('');
   const [at, setAt] = useState(0);
   const word = folded(text).trim();
-  const found = matching(conversations, word);
+  const found = matching([...conversations, ...invitations(client.state)], word);
   const [looked, setLooked] = useState({ word, name: null });
   useEffect(() => {
     let isCurrent = true;
@@ -104,7 +110,7 @@ export function Switcher() {
       label: isRoom(one.name)
         ? title(one.name)
         : html`<${Name} of=${one.name.slice(1)} otherwise=${title(one.name)} />`,
-      more: unreadCount(one) > 0 ? `${badge(unreadCount(one))} unread` : '',
+      more: unreadLabel(one),
     })),
     ...(word.startsWith('@') ? [person, search] : [search, person]).filter(Boolean),
     ...others,

@@ -16,15 +16,18 @@ import { focusMessageBox, isTouchScreen, REPLY_BOX } from './viewport.js';
 
 /** @param {{ open: Open, address: any, ignored: string }} props */
 export function ThreadPanel({ open, address, ignored }) {
-  const { name, room, visit } = open;
+  const { name, room } = open;
   const { root, reply } = address;
   const thread = open.thread?.root === root ? open.thread : null;
   const isReady = thread?.status === 'ready';
   const heading = useRef();
 
   useEffect(() => {
-    if (!reply || !thread?.messages.some(message => message.seq === reply) || !isReady) client.openThread(root, reply);
-  }, [visit, reply]);
+    if (!thread) client.openThread(root, reply);
+  }, [!thread]);
+  useEffect(() => {
+    if (thread && !(isReady && thread.messages.some(message => message.seq === reply))) client.openThread(root, reply);
+  }, [reply]);
   useLayoutEffect(() => {
     if (!isTouchScreen()) focusMessageBox(REPLY_BOX);
   }, [reply]);
