@@ -24,6 +24,11 @@ public record RequestHeader(
       new RequestHeader(
           Optional.empty(), Optional.empty(), Optional.empty(), AckLevel.MAJORITY, ReadLevel.LOCAL);
 
+  /// The header of a read that sees every acknowledged write.
+  public static final RequestHeader LINEARIZABLE =
+      new RequestHeader(
+          PLAIN.requestId, PLAIN.since, PLAIN.minIndex, PLAIN.ack, ReadLevel.LINEARIZABLE);
+
   /// Validates the fields.
   ///
   /// @throws InvalidRequestException if a field is invalid

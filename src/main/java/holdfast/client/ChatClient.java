@@ -72,6 +72,11 @@ public final class ChatClient implements AutoCloseable {
     return loop.connectedServer();
   }
 
+  /// Returns whether the client can write. A response to STATUS updates this.
+  public Availability availability() {
+    return loop.availability;
+  }
+
   /// Returns the newest token for signing in again later, or empty if the client is not signed in.
   /// Servers reissue the token while the cluster rotates its secret.
   public Optional<String> token() {
@@ -109,6 +114,13 @@ public final class ChatClient implements AutoCloseable {
   /// @param responseType the type of the request's OK payload; see docs/PROTOCOL.md
   public <T extends OkPayload> CompletableFuture<T> ask(
       ClientRequest request, Class<T> responseType) {
+    return ask(request, responseType, true);
+  }
+
+  /// Sends a request. Unless it `expires`, it is retried until it has an outcome or is cancelled.
+  /// That is safe for a write: once its `since` is too old, it is rejected with FORGOTTEN.
+  public <T extends OkPayload> CompletableFuture<T> ask(
+      ClientRequest request, Class<T> responseType, boolean expires) {
     long number = numbers.incrementAndGet();
     Semaphore permits =
         PendingRequest.Kind.of(request) == PendingRequest.Kind.WRITE ? writes : reads;
@@ -118,6 +130,7 @@ public final class ChatClient implements AutoCloseable {
     PendingRequest<T> pending =
         new PendingRequest<>(
             number, request, requestPrefix + number, applied, responseType, deadline);
+    pending.expires = expires;
     var _ =
         pending.future.whenComplete((_, failure) -> {
           permits.release();

@@ -60,8 +60,12 @@ public abstract sealed class ChatException extends RuntimeException {
   public static final class Timeout extends ChatException {
     private static final long serialVersionUID = 1L;
 
-    Timeout(String message, boolean outcomeUnknown) {
+    /// The client's state when the request timed out.
+    public final Availability availability;
+
+    Timeout(String message, boolean outcomeUnknown, Availability availability) {
       super(message, outcomeUnknown);
+      this.availability = availability;
     }
   }
 }

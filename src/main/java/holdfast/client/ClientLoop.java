@@ -8,6 +8,7 @@ import holdfast.api.ServerEvent;
 import holdfast.wire.ClientCodec;
 import holdfast.wire.FrameException;
 import holdfast.wire.ServerFrame;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -37,6 +38,10 @@ final class ClientLoop {
   /// on another server.
   private static final Set<ErrorCode> FAILOVER_ERRORS =
       Set.of(ErrorCode.NO_PRIMARY, ErrorCode.BEHIND, ErrorCode.DISK_FULL, ErrorCode.SHUTTING_DOWN);
+
+  /// Errors that say that the cluster cannot commit a write.
+  private static final Set<ErrorCode> COMMIT_ERRORS =
+      Set.of(ErrorCode.NO_PRIMARY, ErrorCode.TIMEOUT, ErrorCode.DISK_FULL);
 
   /// Maximum number of queued events. `post` blocks when the queue is full.
   private static final int INBOX_MAX = 8_192;
@@ -82,11 +87,20 @@ final class ClientLoop {
   /// When to ask the current server whether it has a primary again. Empty while it has one.
   private OptionalLong primaryPollAt = OptionalLong.empty();
 
+  /// Whether a write has failed with one of `COMMIT_ERRORS` under this primary, and none has had an
+  /// outcome since.
+  private boolean writesFail;
+
+  /// Written only by the loop.
+  volatile Availability availability = Availability.NO_SERVER;
+
   ClientLoop(ClientSettings settings, ChatClient.Listener listener) {
     this.timeouts = settings.timeouts();
     this.dispatcher = new Dispatcher(listener);
     this.knownServers =
         new KnownServers(settings.servers(), timeouts, new Random(), System.nanoTime());
+    Optional<Path> file = settings.serversFile();
+    file.ifPresent(from -> knownServers.restore(from, settings.trust(), System.nanoTime()));
     this.requests = new PendingRequests(timeouts);
     this.finder = new ServerFinder(settings, knownServers, session, dispatcher, this::post);
   }
@@ -168,6 +182,7 @@ final class ClientLoop {
   private boolean runOnce() throws InterruptedException {
     long before = System.nanoTime();
     onTime(before);
+    updateAvailability();
     long sleepNanos = untilDue(before, SLEEP_MAX);
     Event event = inbox.poll(sleepNanos, TimeUnit.NANOSECONDS);
     long now = System.nanoTime();
@@ -234,7 +249,7 @@ final class ClientLoop {
     if (isCurrent(link)) {
       onCurrent(link, frame, now);
     } else if (finder.has(link)) {
-      finder.onFrame(link, frame, !requests.hasLogout(), now);
+      finder.onFrame(link, frame, !requests.has(ClientRequest.Logout.class), now);
     } else if (frame instanceof ServerFrame.Pushed) {
       dispatcher.drop();
     }
@@ -294,7 +309,12 @@ final class ClientLoop {
       }
       case ServerFrame.Error error -> {
         long id = link.onResponse(frame);
-        if (error.id().isEmpty()) {
+        if (isCode(error, ErrorCode.NOT_LOGGED_IN)
+            && session.login().isPresent()
+            && requests.has(ClientRequest.SetPassword.class)) {
+          // An attempt from before a failover has revoked this login. The new password restores it.
+          onConnectionLost(link, error.message(), now);
+        } else if (error.id().isEmpty()) {
           onConnectionError(link, error, now);
         } else {
           requests
@@ -319,8 +339,13 @@ final class ClientLoop {
       ServerConnection link, PendingRequest<?> request, PendingRequest.Outcome outcome, long now) {
     Optional<OkPayload> payload = outcome.payload();
     switch (request.kind) {
-      case READ -> {}
+      case READ -> {
+        if (payload.isPresent() && payload.get() instanceof OkPayload.Status status) {
+          onPrimary(status.primary().isPresent(), now);
+        }
+      }
       case WRITE -> {
+        writesFail = false;
         payload.ifPresent(response -> onWritten(link, request, response));
         requests.resetBackoff();
         link.target().resetFailures();
@@ -359,6 +384,10 @@ final class ClientLoop {
       long id,
       ServerFrame.Error error,
       long now) {
+    if (request.kind == PendingRequest.Kind.WRITE && id == request.id()) {
+      writesFail =
+          error.retry() && (writesFail || error.code().filter(COMMIT_ERRORS::contains).isPresent());
+    }
     boolean notLoggedIn = isCode(error, ErrorCode.NOT_LOGGED_IN);
     if (notLoggedIn) {
       logOut(error.message());
@@ -381,7 +410,7 @@ final class ClientLoop {
     long wait = error.retryDelay(Duration.ZERO).toNanos();
     // Report a long wait to the user instead of letting the login appear to hang.
     boolean tooLong = request.kind == PendingRequest.Kind.LOGIN && wait > LOGIN_DELAY_MAX.toNanos();
-    if (tooLong || now + wait - request.deadline >= 0) {
+    if (tooLong || (request.expires && now + wait - request.deadline >= 0)) {
       boolean unknown = request.wasRetried() || isCode(error, ErrorCode.TIMEOUT);
       complete(request, request.reject(error, unknown), now);
       onExpired(request, now);
@@ -425,7 +454,8 @@ final class ClientLoop {
   private void complete(PendingRequest<?> request, PendingRequest.Outcome outcome, long now) {
     requests.remove(request);
     if (request.retriedAfterFailover && outage.isPresent()) {
-      outage.get().onCompleted(outcome.isUnknown());
+      boolean counts = request.kind == PendingRequest.Kind.WRITE && !request.future.isCancelled();
+      outage.get().onCompleted(counts && outcome.isUnknown());
     }
     outcome.complete();
     endOutage(now);
@@ -483,6 +513,17 @@ final class ClientLoop {
       }
     } else if (primaryPollAt.isEmpty()) {
       primaryPollAt = OptionalLong.of(now + timeouts.primaryPoll().toNanos());
+    }
+  }
+
+  private void updateAvailability() {
+    if (current.isEmpty() || finder.searchingBecause(ServerFinder.Reason.SILENT)) {
+      availability = Availability.NO_SERVER;
+    } else if (primaryPollAt.isPresent()) {
+      writesFail = false;
+      availability = Availability.NO_PRIMARY;
+    } else {
+      availability = writesFail ? Availability.WRITES_FAIL : Availability.AVAILABLE;
     }
   }
 
@@ -583,6 +624,7 @@ final class ClientLoop {
   private void endOutage(long now) {
     Optional<Notice> over = outage.flatMap(o -> o.over(session, now));
     if (over.isPresent()) {
+      updateAvailability();
       dispatcher.deliver(over.get());
       outage = Optional.empty();
     }
@@ -593,11 +635,8 @@ final class ClientLoop {
   /// Handles expired timers, then sends requests.
   private void onTime(long now) {
     for (PendingRequest<?> request : requests.expired(now)) {
-      complete(
-          request,
-          request.expire(
-              "no server responded within " + timeouts.requestTimeout().toSeconds() + " s"),
-          now);
+      String why = "no server responded within " + timeouts.requestTimeout().toSeconds() + " s";
+      complete(request, request.expire(why, availability), now);
       onExpired(request, now);
     }
     List<Long> superseded = requests.retryFailed(now);

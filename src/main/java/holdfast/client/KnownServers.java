@@ -1,11 +1,18 @@
 package holdfast.client;
 
 import holdfast.api.ServerAddress;
+import holdfast.transport.tls.ServerTrust;
+import holdfast.util.OwnerOnly;
+import holdfast.util.TextFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
 /// The addresses that a client may try: the configured ones and the cluster's members as last
@@ -21,12 +28,42 @@ final class KnownServers {
   private final List<HostPort> configured;
   private final ClientTimeouts timeouts;
   private final Random random;
+  private Optional<Path> file = Optional.empty();
+  private List<HostPort> saved = List.of();
 
   KnownServers(List<HostPort> configured, ClientTimeouts timeouts, Random random, long now) {
     this.configured = configured;
     this.timeouts = timeouts;
     this.random = random;
     configured.forEach(address -> targets.put(address, new KnownServer(address, now)));
+  }
+
+  /// Adds the members that an earlier client saved in `from`, and saves changes there. The
+  /// configured addresses get a head start. Another machine is tried only if the cluster's key is
+  /// known, because its address may have a new owner.
+  void restore(Path from, ServerTrust trust, long now) {
+    file = Optional.of(from);
+    long due = now + timeouts.searchNotice().toNanos();
+    try {
+      saved = TextFile.read(from).lines().flatMap(line -> HostPort.parse(line).stream()).toList();
+      for (HostPort address : saved.stream().limit(TARGETS_MAX).toList()) {
+        if (trust.knowsKey() || address.host().matches("127\\.[0-9.]+|::1|localhost")) {
+          targets.putIfAbsent(address, new KnownServer(address, due));
+        }
+      }
+    } catch (IOException e) {
+      // There is no file at the first start.
+    }
+  }
+
+  private void save(Path to, List<HostPort> members) {
+    saved = members;
+    try {
+      OwnerOnly.createDirectories(to.getParent());
+      Files.write(to, members.stream().map(HostPort::toString).toList());
+    } catch (IOException e) {
+      // A script may have no home directory. Its next start has only the configured addresses.
+    }
   }
 
   /// Replaces the known members with the list that a server has just reported.
@@ -36,6 +73,7 @@ final class KnownServers {
     }
     List<HostPort> known =
         members.stream().map(member -> new HostPort(member.host(), member.clientPort())).toList();
+    file.filter(_ -> !known.equals(saved)).ifPresent(to -> save(to, known));
     targets
         .values()
         .removeIf(target ->

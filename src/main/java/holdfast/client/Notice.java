@@ -26,7 +26,7 @@ public sealed interface Notice {
   ///
   /// @param took the time from the loss of the server until the last of those requests completed
   /// @param retried the number of retried requests
-  /// @param unknown the number of retried requests that expired with an unknown outcome
+  /// @param unknown the number of retried writes that expired with an unknown outcome
   /// @param wasReset whether the events were not resumed, because of a [Reset] or a [LoggedOut]
   record FailedOver(
       ServerAddress from,

@@ -55,6 +55,9 @@ final class PendingRequest<T extends OkPayload> {
   /// The `System.nanoTime` at which the request expires.
   final long deadline;
 
+  /// False if the request ignores its deadline.
+  boolean expires = true;
+
   State state = State.WAITING;
 
   /// Whether the request was retried after the loss of a server. The failover is reported as
@@ -172,7 +175,11 @@ final class PendingRequest<T extends OkPayload> {
   }
 
   Outcome expire(String why) {
-    return failed(new ChatException.Timeout(why, wasSent()));
+    return expire(why, Availability.NO_SERVER);
+  }
+
+  Outcome expire(String why, Availability availability) {
+    return failed(new ChatException.Timeout(why, wasSent(), availability));
   }
 
   private Outcome failed(ChatException why) {

@@ -1,5 +1,6 @@
 package holdfast.client;
 
+import holdfast.api.ClientRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -46,9 +47,8 @@ final class PendingRequests {
     return Optional.ofNullable(pending.get(number));
   }
 
-  boolean hasLogout() {
-    return pending.values().stream()
-        .anyMatch(request -> request.kind == PendingRequest.Kind.LOGOUT);
+  boolean has(Class<? extends ClientRequest> type) {
+    return pending.values().stream().map(PendingRequest::request).anyMatch(type::isInstance);
   }
 
   /// Takes the next request to send, and marks it as sent.
@@ -176,8 +176,9 @@ final class PendingRequests {
     for (PendingRequest<?> request : pending.values()) {
       if (request.deadline - now > 0) {
         break;
+      } else if (request.expires) {
+        over.add(request);
       }
-      over.add(request);
     }
     return over;
   }
@@ -185,11 +186,12 @@ final class PendingRequests {
   /// Returns the nanoseconds until the oldest request expires, from 0 to `limit`, or `limit` if
   /// there is no request.
   long untilExpiry(long now, long limit) {
-    if (pending.isEmpty()) {
-      return limit;
+    for (PendingRequest<?> request : pending.values()) {
+      if (request.expires) {
+        return Math.min(limit, Math.max(0, request.deadline - now));
+      }
     }
-    PendingRequest<?> oldest = pending.values().iterator().next();
-    return Math.min(limit, Math.max(0, oldest.deadline - now));
+    return limit;
   }
 
   List<PendingRequest<?>> all() {

@@ -7,6 +7,7 @@ import holdfast.config.ServerConfig;
 import holdfast.console.ConsoleStart;
 import holdfast.operate.OperatorClient;
 import holdfast.transport.tls.ServerTrust;
+import holdfast.util.UserDirectories;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +83,9 @@ final class ChatCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws ConfigException {
-    return ConsoleStart.run(settings(), options(), System.getenv());
+    Path state = UserDirectories.state(System.getenv());
+    ClientSettings settings = servers.isEmpty() ? settings() : settings().savingServersIn(state);
+    return ConsoleStart.run(settings, options(), System.getenv());
   }
 
   ConsoleStart.Options options() {
@@ -101,7 +104,7 @@ final class ChatCommand extends ConfiguredCommand {
     if (!servers.isEmpty()) {
       return remembering;
     }
-    ServerConfig config = options.loadForClient();
+    ServerConfig config = options.loadForChat();
     return config.secret().isPresent()
         ? remembering.trusting(OperatorClient.trust(config))
         : remembering;
@@ -110,7 +113,7 @@ final class ChatCommand extends ConfiguredCommand {
   /// Returns the servers given as arguments, or those of the configuration file.
   List<HostPort> addresses() throws ConfigException {
     if (servers.isEmpty()) {
-      ServerConfig config = options.loadForClient();
+      ServerConfig config = options.loadForChat();
       return config.servers().stream()
           .map(config::dialed)
           .map(member -> new HostPort(member.host(), member.clientPort()))

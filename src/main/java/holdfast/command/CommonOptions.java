@@ -47,6 +47,12 @@ final class CommonOptions {
     return ServerConfig.load(config, System.getenv(), sets);
   }
 
+  /// Reads the configuration for the console, which needs only the servers' addresses.
+  ServerConfig loadForChat() throws ConfigException {
+    rejectSecretArgument();
+    return ServerConfig.loadForChat(config, System.getenv(), sets);
+  }
+
   /// Reads the configuration for a chat client, whose user may not be allowed to read the secret.
   public ServerConfig loadForClient() throws ConfigException {
     rejectSecretArgument();

@@ -12,6 +12,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -123,6 +124,18 @@ public record ServerConfig(
     all.put(key, new ConfigValue(key, secret, "the join line"));
     all.remove(ConfigKey.CLUSTER_SECRET_FILE.key());
     return new Loader(file, all, true).config();
+  }
+
+  /// Reads `file` like `loadForClient`, but also on a user's machine, which has no secret at all.
+  public static ServerConfig loadForChat(
+      Path file, Map<String, String> environment, List<String> sets) throws ConfigException {
+    Map<String, ConfigValue> all = new LinkedHashMap<>(ConfigReader.read(file, environment, sets));
+    Loader loader = new Loader(file, all, false);
+    if (!all.containsKey(ConfigKey.CLUSTER_SECRET.key())) {
+      // A secret file that is named need not be readable.
+      all.put(ConfigKey.CLUSTER_SECRET_FILE.key(), loader.valueOf(ConfigKey.CLUSTER_SECRET_FILE));
+    }
+    return loader.config();
   }
 
   /// Returns the server with this ID.

@@ -8,6 +8,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
+import holdfast.client.Availability;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
 import holdfast.console.LineRenderer.Dates;
@@ -32,9 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,12 +48,12 @@ import java.util.stream.Collectors;
 ///
 /// This object's monitor guards its state. No thread waits for a server while holding it.
 final class Chat {
-  /// The number of messages that are printed when a conversation is opened without a terminal. On a
-  /// terminal, at least twice this number is printed. If more messages than that are unread, up to
-  /// `OPENED_MAX` are printed.
+  /// The number of messages that are printed when a conversation is opened, unless more are unread.
+  /// A terminal gets twice as many.
   private static final int OPENED_MIN = 10;
 
-  private static final int OPENED_MAX = 100;
+  /// Maximum number of unread messages that are printed at once.
+  private static final int PAGE_MAX = 100;
 
   /// How far back a command such as `/edit` looks for its target on a terminal if no message number
   /// is given. Older messages have scrolled off the screen, so the user is unlikely to mean them.
@@ -79,11 +78,10 @@ final class Chat {
   /// to rooms.
   private static final int NAMES_MAX = 2_000;
 
-  /// Maximum number of messages in one MARK_SEEN (PROTOCOL, Requests).
-  private static final int SEEN_MAX = 64;
+  /// How long the client must have been disconnected before the user is told that a line waits.
+  private static final long LOST_MS = 1_000;
 
-  /// Prefix of the preferences that mark a conversation as unread.
-  static final String UNREAD = "unread.";
+  static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
   /// How long after the last input the user is still assumed to be watching the console.
   private static final long WATCHING_MS = 60_000;
@@ -123,6 +121,7 @@ final class Chat {
   final String me;
   final OrderedOutput out;
   final Outbox outbox = new Outbox(this);
+  final Preferences preferences = new Preferences(this);
   private final Screen screen;
   private final Optional<TerminalScreen> terminal;
   private final SessionSaver saver;
@@ -130,6 +129,7 @@ final class Chat {
   private final ZoneId zone;
 
   private final Map<String, Conversation> conversations = new LinkedHashMap<>();
+  private final Map<String, Unread> unread = new LinkedHashMap<>();
   private final Set<String> people = new ConcurrentSkipListSet<>();
   private final Set<String> rooms = new ConcurrentSkipListSet<>();
 
@@ -141,10 +141,9 @@ final class Chat {
 
   /// Completes when the last input line with a name lookup has been executed. The next lookup waits
   /// for this future, which keeps the lines in order. Used only by the input thread.
-  private CompletableFuture<Void> lastLookup = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Void> lastLookup = DONE;
 
-  /// The word lists stored in preferences, by preference name.
-  private final Map<String, List<String>> preferences = new HashMap<>();
+  private final Thread inputThread = Thread.currentThread();
 
   /// The open conversation, or an empty string if no conversation is open.
   private volatile String current = "";
@@ -239,7 +238,7 @@ final class Chat {
         execute(line.get());
       }
       if (terminal.isEmpty()) {
-        await(() -> open == 0 && (screen.echoes() || outbox.sending() == 0));
+        await(() -> isScript() ? open == 0 && outbox.sending() == 0 : open == 0 || isOutage());
       }
     }
     finish();
@@ -380,6 +379,8 @@ final class Chat {
           attempt(() -> done.accept(response));
         } else if (cause(failure) instanceof ChatException known) {
           onFailure.accept(known);
+        } else if (cause(failure) instanceof Arguments.BadLineException bad) {
+          out.error(bad.getMessage());
         } else {
           out.error(failure.toString());
         }
@@ -399,9 +400,30 @@ final class Chat {
   /// Sends a write, and prints `text` when it succeeds. Pass an empty `text` if the write causes an
   /// event that tells the user about the change anyway.
   void change(ClientRequest.Write request, String text) {
-    ask(
-        client.ask(request, OkPayload.Written.class),
-        text.isEmpty() ? _ -> {} : _ -> out.info(text));
+    change(client.ask(request, OkPayload.Written.class), text);
+  }
+
+  void change(CompletableFuture<?> written, String text) {
+    reportWaiting("this change, for up to a minute");
+    ask(written, text.isEmpty() ? _ -> {} : _ -> out.info(text));
+  }
+
+  /// Tells the user that `what` is delayed, if there is an outage.
+  void reportWaiting(String what) {
+    if (!isScript() && isOutage()) {
+      out.info("Waiting for the servers: " + what);
+    }
+  }
+
+  private boolean isOutage() {
+    return isLostSince(now() - LOST_MS) || ConsoleTexts.outage(client.availability()).isPresent();
+  }
+
+  /// Sends a request from another thread to avoid a deadlock. `ChatClient.ask` blocks while too
+  /// many reads are in flight, and handling their responses needs this monitor, which the caller
+  /// may hold.
+  <T extends OkPayload> CompletableFuture<T> askAsync(ClientRequest request, Class<T> type) {
+    return DONE.thenComposeAsync(_ -> client.ask(request, type), Thread::startVirtualThread);
   }
 
   /// Sends a background request, whose failure is not reported to the user.
@@ -436,7 +458,6 @@ final class Chat {
   /// Handles the acknowledgement of a message sent from this console.
   void onSent(Unsent message, OkPayload.Sent done) {
     out.response("SEND", done);
-    Conversation to = conversation(message.conversation());
     // On a terminal, the message is not printed here, but when its event arrives. That puts it in
     // the right place among the other messages of the conversation.
     if (terminal.isEmpty()) {
@@ -450,12 +471,13 @@ final class Chat {
               Map.of(),
               Optional.empty(),
               false);
-      if (to.add(text) && !screen.echoes()) {
+      if (add(message.conversation(), text) && !screen.echoes()) {
         print(message.conversation(), text, current, false);
       }
     }
-    to.read(done.seq());
-    if (!isScript()) {
+    if (isScript()) {
+      unread(message.conversation()).onRead(done.seq());
+    } else {
       ThreadCommands.reportUnreached(this, message, done.seq());
     }
   }
@@ -473,6 +495,21 @@ final class Chat {
     return conversations.computeIfAbsent(name, _ -> new Conversation());
   }
 
+  synchronized Unread unread(String name) {
+    return unread.computeIfAbsent(name, _ -> new Unread(this, name));
+  }
+
+  /// Adds a new message to a conversation. Returns false if it was already present.
+  synchronized boolean add(String name, HistoryMessage message) {
+    if (conversation(name).isReplacedBy(message)) {
+      conversation(name).discardHistory();
+      unread.remove(name);
+      var _ = list(name);
+    }
+    unread(name).onMessage(message.seq());
+    return conversation(name).add(message);
+  }
+
   private void learn(String name) {
     if (name.startsWith("@")) {
       learn(people, List.of(name.substring(1)));
@@ -485,24 +522,30 @@ final class Chat {
     names.stream().filter(_ -> known.size() < NAMES_MAX).forEach(known::add);
   }
 
-  /// Records a page of conversations, and requests the next, which may have unread ones too.
-  ///
-  /// @param then runs after the last page, or after a page has failed
-  private synchronized void learn(OkPayload.Conversations all, Runnable then) {
-    for (OkPayload.Conversation one : all.conversations()) {
-      Conversation known = conversation(one.conversation());
-      known.lastSeq = Math.max(known.lastSeq, one.lastSeq());
-      known.mentions = Math.max(known.mentions, one.mentions());
-      known.markedSeq = unreadMark(one.conversation());
-      known.read(one.readSeq());
+  /// Records a page of conversations, and loads the rest, which may have unread ones too.
+  synchronized CompletableFuture<Void> learn(OkPayload.Conversations page) {
+    for (OkPayload.Conversation one : page.conversations()) {
+      conversation(one.conversation());
+      unread(one.conversation()).onListed(one);
       learnTitle(one.conversation(), one.options().title().orElse(""));
     }
-    if (all.more() && !all.conversations().isEmpty()) {
-      loadConversations(Optional.of(all.conversations().getLast().conversation()), then);
-    } else {
-      then.run();
-    }
     refresh();
+    return page.more() && !page.conversations().isEmpty()
+        ? loadConversations(Optional.of(page.conversations().getLast().conversation()))
+        : DONE;
+  }
+
+  /// Loads the read position of a conversation, and whether it is a group, unless they are known.
+  synchronized CompletableFuture<Void> list(String name) {
+    Unread one = unread(name);
+    return one.isListed
+        ? DONE
+        : loadConversations(Optional.empty()).thenRun(() -> one.isListed = true);
+  }
+
+  /// Returns the unread count of a listed conversation, including the messages marked as unread.
+  synchronized long unreadCount(OkPayload.Conversation listed) {
+    return isScript() ? listed.unread() : unread(listed.conversation()).count();
   }
 
   synchronized void learn(OkPayload.Users listed) {
@@ -546,7 +589,7 @@ final class Chat {
   /// Passes the result of a name lookup to `done`. Results are handled in the order of the input
   /// lines that started the lookups.
   ///
-  /// On a terminal, this method blocks until the result has been handled, for at most
+  /// Except in a script, this method blocks until the result has been handled, for at most
   /// `LOOKUP_TIMEOUT_MS`. It does not block if the client has already been disconnected for that
   /// long.
   ///
@@ -560,16 +603,30 @@ final class Chat {
     CompletableFuture<T> inOrder = lastLookup.thenCompose(_ -> lookup);
     lastLookup = handled;
     var _ = handle(inOrder, done, failed).whenComplete((_, _) -> handled.complete(null));
-    if (!isTerminal()) {
-      return;
-    }
-    try {
-      handled.get(
-          isLostSince(now() - LOOKUP_TIMEOUT_MS) ? 0 : LOOKUP_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
+    if (!isScript() && !awaitLookup(handled)) {
       out.info("Waiting for a server to check the name: " + quoted(what));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Waits briefly for `lookup`, and returns true if it has succeeded.
+  boolean awaitLookup(CompletableFuture<?> lookup) {
+    return succeeds(lookup, isLostSince(now() - LOOKUP_TIMEOUT_MS) ? 0 : LOOKUP_TIMEOUT_MS);
+  }
+
+  private static boolean succeeds(CompletableFuture<?> future, long timeoutMs) {
+    return future
+        .handle((_, failure) -> failure == null)
+        .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  /// Runs `action` after the earlier lines that wait for a lookup. On any thread but the input
+  /// thread, the caller is the oldest of those lines.
+  void inOrder(Runnable action) {
+    if (Thread.currentThread().equals(inputThread)) {
+      lastLookup = lastLookup.thenRun(action);
+    } else {
+      action.run();
     }
   }
 
@@ -606,51 +663,56 @@ final class Chat {
     return isEmpty;
   }
 
-  /// Opens a conversation and prints its newest messages.
-  void enter(String name) {
+  /// Opens a conversation and prints its newest messages, or the first page of a long backlog.
+  synchronized void enter(String name) {
+    boolean continues = name.equals(current);
     open(name);
-    int limit;
-    synchronized (this) {
-      Conversation here = conversation(name);
-      here.loading = isTerminal();
-      here.readSeq = here.position();
-      limit = isTerminal() ? Math.clamp(here.unread() + 1, 2 * OPENED_MIN, OPENED_MAX) : OPENED_MIN;
-    }
-    markUnread(name, Optional.empty());
+    paged = "";
+    conversation(name).loading = !isScript();
     ask(
-        client.history(name, limit),
-        page -> print(name, page, false),
+        list(name),
+        _ -> loadOpened(name, continues),
         why -> onOpenFailed(name, ConsoleTexts.failure(why)));
   }
 
-  /// Marks a conversation as unread from `seq` on, or removes its mark if `seq` is empty.
-  void markUnread(String name, Optional<Long> seq) {
-    Optional<String> value = seq.map(String::valueOf);
-    synchronized (this) {
-      if (seq.isEmpty() && !preferences.containsKey(UNREAD + name)) {
-        return;
-      }
-      onUnreadMark(name, value);
+  private synchronized void loadOpened(String name, boolean continues) {
+    Unread here = unread(name);
+    if (here.backlog() > (continues ? 0 : PAGE_MAX)) {
+      search.leave();
+      loadPage(name, Optional.empty(), Optional.of(here.printedSeq()), PAGE_MAX);
+    } else {
+      int least = isTerminal() ? 2 * OPENED_MIN : OPENED_MIN;
+      int limit = isScript() ? least : Math.clamp(here.count() + 1, least, PAGE_MAX);
+      loadPage(name, Optional.empty(), Optional.empty(), limit);
     }
-    ask(
-        client.ask(
-            new ClientRequest.SetPreference(PLAIN, UNREAD + name, value), OkPayload.Written.class),
-        _ -> {},
-        why ->
-            seq.ifPresent(
-                _ -> out.error(name + " could not be kept unread. " + ConsoleTexts.failure(why))));
   }
 
-  /// Records the value of a conversation's unread mark, or that it has none.
-  synchronized void onUnreadMark(String name, Optional<String> value) {
-    preferences.compute(UNREAD + name, (_, _) -> value.map(List::of).orElse(null));
-    Optional.ofNullable(conversations.get(name)).ifPresent(one -> one.markedSeq = unreadMark(name));
+  /// Prints a page of the backlog of a conversation that is not open, before the user writes to it.
+  synchronized void showUnread(String name) {
+    Unread there = unread(name);
+    if (there.backlog() > 0 && !name.equals(current)) {
+      long after = there.printedSeq();
+      long last = Math.min(there.lastSeq, after + PAGE_MAX);
+      ClientRequest request =
+          new ClientRequest.History(PLAIN, name, Optional.empty(), Optional.of(after), PAGE_MAX);
+      askQuietly(request, OkPayload.History.class, page -> printUnread(name, page, after, last));
+    }
   }
 
-  /// Returns the seq from which a conversation is marked as unread, or 0.
-  private long unreadMark(String name) {
-    String value = String.join(" ", words(UNREAD + name));
-    return value.matches("\\d{1,15}") ? Long.parseLong(value) : 0;
+  private synchronized void printUnread(
+      String name, OkPayload.History page, long after, long last) {
+    print(name, page.messages().stream().filter(one -> one.seq() <= last).toList());
+    Unread there = unread(name);
+    there.onPrinted(after + 1, last);
+    var _ = there.markRead(there.printedSeq());
+    if (page.more() && there.backlog() > 0) {
+      out.info("%s has %d more unread.".formatted(name, there.backlog()));
+    }
+  }
+
+  /// Marks all messages of a conversation as read, because the user has asked for that.
+  synchronized void skipUnread(String name) {
+    change(unread(name).markRead(unread(name).lastSeq), name + " is marked as read.");
   }
 
   /// Opens a conversation, unless the user is in the middle of typing.
@@ -676,7 +738,7 @@ final class Chat {
     if (gone.loaded || !unsent) {
       out.error(why);
     } // Otherwise the error is shown with the message that failed to send.
-    if (!gone.loaded && gone.messages.isEmpty() && !unsent) {
+    if (!gone.loaded && gone.messages.isEmpty() && !unsent && outbox.forget(name)) {
       boolean shown = current.equals(name);
       remove(name);
       current = shown ? "" : current;
@@ -702,7 +764,7 @@ final class Chat {
   /// typing a line that is meant for the removed conversation.
   synchronized void remove(String name) {
     conversations.remove(name);
-    preferences.remove(UNREAD + name);
+    unread.computeIfPresent(name, (_, one) -> one.backlog() > 0 ? one : null);
     if (current.equals(name)) {
       current = isTerminal() || !conversations.containsKey(previous) ? "" : previous;
       previous = "";
@@ -712,78 +774,95 @@ final class Chat {
     refresh();
   }
 
+  /// Forgets a room that the user has left. The servers delete its settings without an event.
+  synchronized void onLeft(String room) {
+    unread.remove(room);
+    List.of(Preferences.MUTE, Preferences.NOTIFY, Preferences.UNREAD)
+        .forEach(prefix -> preferences.onStored(prefix + room, Optional.empty()));
+    remove(room);
+  }
+
   /// Returns the conversation that was open before the current one.
   synchronized Optional<String> previousConversation() {
     return Optional.of(previous).filter(name -> !name.isEmpty());
   }
 
-  /// Returns the next conversation with unread messages: mentions first, then direct messages, then
-  /// rooms, then muted conversations.
+  /// Returns the most urgent other conversation with unread messages, or else the open one if it
+  /// has a backlog.
   synchronized Optional<String> nextUnread() {
-    return conversations.entrySet().stream()
-        .filter(entry -> !entry.getKey().isEmpty() && !entry.getKey().equals(current))
-        .filter(entry -> entry.getValue().unread() > 0)
-        .max(
-            Comparator.comparingInt(entry -> {
-              Conversation one = entry.getValue();
-              return one.muted ? 0 : one.mentions > 0 ? 3 : entry.getKey().startsWith("@") ? 2 : 1;
-            }))
-        .map(Map.Entry::getKey);
+    return unread.keySet().stream()
+        .filter(name -> !name.equals(current) && unread(name).count() > 0)
+        .max(Comparator.comparingInt(name -> unread(name).urgency()))
+        .or(() -> Optional.of(current).filter(name -> unread(name).backlog() > 0));
   }
 
-  /// Loads and prints the newest messages of a conversation. If `older` is true, continues with the
+  /// Loads and prints the newest messages of a conversation.
+  synchronized void history(String name, int limit) {
+    paged = name;
+    loadPage(name, Optional.empty(), Optional.empty(), limit);
+  }
+
+  /// Prints the next page of the backlog. Without one, or after `history`, prints up to `limit`
   /// messages that precede those already printed.
-  void history(String name, int limit, boolean older) {
-    long oldest;
-    synchronized (this) {
-      paged = name;
-      Conversation from = conversation(name);
-      oldest = older && !from.messages.isEmpty() ? from.messages.firstKey() : 0;
+  synchronized void more(int limit) {
+    String name = paged.isEmpty() ? Arguments.openConversation(this) : paged;
+    if (paged.isEmpty() && unread(name).backlog() > 0) {
+      enter(name);
+    } else {
+      Optional<Long> oldest = conversation(name).messages.keySet().stream().findFirst();
+      loadPage(name, oldest, Optional.empty(), limit);
     }
-    Optional<Long> upTo = Optional.of(oldest).filter(seq -> seq > 0);
+  }
+
+  private void loadPage(String name, Optional<Long> before, Optional<Long> after, int limit) {
+    var request = new ClientRequest.History(PLAIN, name, before, after, limit);
+    long end = before.map(seq -> seq - 1).orElse(unread(name).lastSeq);
     ask(
-        client.ask(
-            header -> new ClientRequest.History(header, name, upTo, Optional.empty(), limit),
-            OkPayload.History.class),
-        page -> print(name, page, oldest > 0),
+        askAsync(request, OkPayload.History.class),
+        page -> print(request, page, end),
         why -> onOpenFailed(name, ConsoleTexts.failure(why)));
   }
 
-  /// Returns the conversation whose earlier messages `/more` prints.
-  synchronized String paged() {
-    return paged.isEmpty() ? current : paged;
-  }
-
-  private synchronized void print(String name, OkPayload.History page, boolean older) {
+  /// @param end the newest seq that the request was known to cover. The page may lack it, or any
+  ///   other, because the user can hide messages.
+  private synchronized void print(ClientRequest.History request, OkPayload.History page, long end) {
+    String name = request.conversation();
+    boolean older = request.before().isPresent();
     out.response("HISTORY", page);
     Conversation from = conversation(name);
     List<HistoryMessage> messages = page.messages();
     messages.stream().flatMap(message -> message.requestId().stream()).forEach(outbox::confirm);
-    long readBefore = from.readSeq;
+    Unread here = unread(name);
+    boolean hasOlder = page.more() && !messages.isEmpty() && request.after().isEmpty();
+    boolean hasNewer = page.more() && !messages.isEmpty() && request.after().isPresent();
+    long first = hasOlder ? messages.getFirst().seq() : request.after().orElse(0L) + 1;
+    long last = hasNewer ? messages.getLast().seq() : end;
     from.add(messages, !older);
+    // Commands such as `/reply` must not refer to a message that the user has not reached.
+    from.messages
+        .values()
+        .removeIf(one -> hasNewer && one.seq() > last && !one.sender().equals(me));
     boolean opened = from.loading;
     from.loading = false;
     if (opened) {
       out.info("-- " + label(name) + " --");
     }
     // Messages that arrived while the page was loading are printed after it.
-    Collection<HistoryMessage> shown = opened ? from.messages.values() : messages;
+    Collection<HistoryMessage> shown = opened && !hasNewer ? from.messages.values() : messages;
     if (shown.isEmpty()) {
       out.info("No %smessages in %s.".formatted(older ? "earlier " : "", name));
-    } else if (page.more()) {
+    } else if (hasOlder) {
       out.info("/more shows earlier messages.");
     }
     for (HistoryMessage message : shown) {
-      if (opened && message.seq() == readBefore + 1 && readBefore > 0 && from.unread() > 0) {
+      if (opened && message.seq() == here.position() + 1 && message.seq() > 1) {
         out.info("-- new since you left --");
       }
       print(name, message, name, true);
     }
-    // This comes last, because the start of a full page has scrolled off the screen.
-    long hidden =
-        opened && page.more() && !shown.isEmpty() ? from.messages.firstKey() - readBefore - 1 : 0;
-    if (hidden > 0) {
-      out.info("Not shown: " + TextTable.count(hidden, "earlier unread message") + ". Type /more.");
+    here.onPrinted(first, last);
+    if (opened && here.backlog() > 0) {
+      out.info(here.backlog() + " more unread: /more continues, /read marks all as read.");
     }
     refresh();
   }
@@ -801,7 +880,8 @@ final class Chat {
   private synchronized void print(
       String name, HistoryMessage message, String here, boolean asked, boolean inThread) {
     learn("@" + message.sender());
-    if (ignores(message.sender())) {
+    unread(name).onPrinted(message);
+    if (preferences.ignores(message.sender())) {
       return;
     }
     if (message.sender().equals(me) && name.equals(current)) {
@@ -825,7 +905,6 @@ final class Chat {
       out.message(printed.apply(Conversation.text(message)), me, here, asked);
     }
     FileCommands.printLinks(this, message);
-    conversation(name).onPrinted(message, me);
   }
 
   /// Prints one message of a thread that the user has asked to see. The message may be the root or
@@ -839,26 +918,6 @@ final class Chat {
     String text = Graphemes.cut(TerminalSanitizer.line(message.text()), EXCERPT_COLUMNS);
     out.message(
         new PrintedMessage(name, message.sender(), text, message.time()), me, current, false);
-  }
-
-  /// Returns the words of a preference, such as `ignore`.
-  synchronized List<String> words(String preference) {
-    return preferences.getOrDefault(preference, List.of());
-  }
-
-  boolean ignores(String account) {
-    return words(Commands.IGNORE).contains(account);
-  }
-
-  synchronized void words(String preference, List<String> words) {
-    preferences.put(preference, List.copyOf(words));
-  }
-
-  /// Mutes a conversation, or unmutes a muted one. Returns true if it is now muted.
-  synchronized boolean toggleMute(String name) {
-    Conversation one = conversation(name);
-    one.muted = !one.muted;
-    return one.muted;
   }
 
   synchronized void quiet(boolean on) {
@@ -882,11 +941,11 @@ final class Chat {
   }
 
   synchronized void read(String name, long seq) {
-    Optional.ofNullable(conversations.get(name)).ifPresent(one -> one.read(seq));
+    Optional.ofNullable(unread.get(name)).ifPresent(one -> one.onRead(seq));
   }
 
   void alert(String text) {
-    terminal.ifPresent(full -> full.alert(text));
+    screen.alert(text);
   }
 
   /// Returns a future that completes with the name of the next room that the user joins. This is
@@ -899,15 +958,15 @@ final class Chat {
 
   synchronized void onJoined(String room) {
     entered.complete(room);
-    if (isTerminal()) {
-      loadConversations(Optional.empty(), () -> {});
-    }
+    unread(room).isListed = isScript();
+    var _ = list(room);
   }
 
   /// Records that the client has connected to a server.
   synchronized void onConnected(String serverId) {
     server = serverId;
     lostAt = 0;
+    outbox.onConnected();
   }
 
   /// Records that the client has been disconnected for `searchingMs`.
@@ -921,19 +980,11 @@ final class Chat {
   synchronized void reload() {
     conversations.values().forEach(Conversation::discardHistory);
     newestOwn = Optional.empty();
-    if (isTerminal()) {
-      String name = current;
-      conversation(name).loading = true;
-      loadConversations(Optional.empty(), () -> reenter(name));
-    }
-  }
-
-  /// Prints the conversation `name` again, unless the user has left it during the reload.
-  private synchronized void reenter(String name) {
-    if (!name.isEmpty() && name.equals(current)) {
-      enter(name);
+    unread.clear();
+    if (!isScript() && !current.isEmpty()) {
+      enter(current);
     } else {
-      conversation(name).loading = false;
+      var _ = list(current);
     }
   }
 
@@ -941,14 +992,10 @@ final class Chat {
 
   /// Prints the welcome message and restores the saved session. On a terminal, also loads the data
   /// for the status line and for completion.
-  void start(String welcome, Optional<OkPayload.Conversations> all, Saved saved, String opened) {
+  void start(String welcome, Saved saved, String opened) {
     out.info(welcome);
-    if (!isScript()) {
-      all.ifPresent(page -> learn(page, () -> {}));
-    }
     if (isTerminal()) {
       saved.drafts().forEach((name, text) -> conversation(name).draft = text);
-      loadPreferences(Optional.empty());
       askQuietly(
           new ClientRequest.Users(PLAIN, "*", Optional.empty(), Commands.ROWS),
           OkPayload.Users.class,
@@ -962,7 +1009,9 @@ final class Chat {
     if (isTerminal() && !opened.isEmpty()) {
       enter(opened);
     }
-    if (isTerminal()) {
+    if (!isScript()) {
+      // No event reports that the primary was lost before the sign-in.
+      var _ = client.ask(ClientRequest.Status::new, OkPayload.Status.class);
       // A mention stays unread until it is seen, even if its conversation has been read.
       askQuietly(
           new ClientRequest.Mentions(PLAIN, true, Optional.empty(), 1),
@@ -975,33 +1024,9 @@ final class Chat {
     }
   }
 
-  private void loadPreferences(Optional<String> after) {
-    askQuietly(
-        new ClientRequest.Preferences(PLAIN, after, Optional.empty()),
-        OkPayload.Preferences.class,
-        page -> {
-          page.preferences().forEach(this::applyPreference);
-          page.next().ifPresent(_ -> loadPreferences(page.next()));
-          refresh();
-        });
-  }
-
-  private synchronized void applyPreference(String name, String value) {
-    if (name.startsWith(Commands.MUTE)) {
-      conversation(name.substring(Commands.MUTE.length())).muted = true;
-    } else if (name.startsWith(UNREAD)) {
-      onUnreadMark(name.substring(UNREAD.length()), Optional.of(value));
-    } else {
-      words(name, List.of(value.split(" ")));
-    }
-  }
-
-  private void loadConversations(Optional<String> after, Runnable then) {
+  private CompletableFuture<Void> loadConversations(Optional<String> after) {
     ClientRequest request = new ClientRequest.Conversations(PLAIN, after, Commands.ROWS);
-    ask(
-        client.ask(request, OkPayload.Conversations.class),
-        page -> learn(page, then),
-        _ -> then.run());
+    return askAsync(request, OkPayload.Conversations.class).thenCompose(this::learn);
   }
 
   synchronized void end(End how) {
@@ -1012,18 +1037,16 @@ final class Chat {
 
   /// Waits briefly for pending messages and read marks to be acknowledged, and saves the session.
   private void finish() {
-    if (isTerminal() && !lastLookup.isDone()) {
+    if (!succeeds(lastLookup, MARKS_TIMEOUT_MS)) {
       out.error(
           "Some input lines were not executed: no server answered in time to look up the names in them.");
     }
     outbox.await(saver.keeps() ? QUIT_TIMEOUT_SAVED_MS : QUIT_TIMEOUT_MS);
     save();
-    try {
-      CompletableFuture.allOf(markRead(), markSeen()).get(MARKS_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      // Not fatal: the messages stay unread until a client shows them again.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    // If this fails, the messages stay unread until a client shows them again.
+    var _ = succeeds(markRead(), MARKS_TIMEOUT_MS);
+    if (!succeeds(preferences.listChanges, MARKS_TIMEOUT_MS)) {
+      out.error("Your last /ignore or /highlight may not be stored. Check it at the next start.");
     }
     out.flush();
     isFinished = true;
@@ -1063,7 +1086,6 @@ final class Chat {
       while (end.isEmpty()) {
         Thread.sleep(TICK_MS);
         var _ = markRead();
-        var _ = markSeen();
         sendTyping();
         save();
         refresh();
@@ -1084,44 +1106,20 @@ final class Chat {
     return !isScript() && idleMs() < WATCHING_MS;
   }
 
-  /// Marks the open conversation as read if the user is watching. If the input comes from a script,
-  /// only history that the script explicitly requested is marked as read. Without this restriction,
-  /// a script that merely listens for events would mark every message as read, and the account's
-  /// owner would get no notifications on their phone.
-  private CompletableFuture<?> markRead() {
-    String name;
-    long seq;
-    synchronized (this) {
-      name = current;
-      Conversation here = conversation(name);
-      seq = isWatched() ? here.lastSeq : isScript() ? here.loadedSeq : 0;
-      if (name.isEmpty() || seq <= here.readSeq || here.loading) {
-        return CompletableFuture.completedFuture(seq);
-      }
-      here.read(seq);
+  /// Marks what was printed of the open conversation as read, and printed mentions as seen, if the
+  /// user is watching. If the input comes from a script, only history that the script explicitly
+  /// requested is marked as read. Without this restriction, a script that merely listens for events
+  /// would mark every message as read, and the account's owner would get no notifications on their
+  /// phone.
+  private synchronized CompletableFuture<?> markRead() {
+    Unread here = unread(current);
+    if (!isWatched()) {
+      return here.markRead(isScript() ? conversation(current).loadedSeq : 0);
     }
-    return client.ask(
-        header -> new ClientRequest.MarkRead(header, name, seq), OkPayload.Written.class);
-  }
-
-  /// Sends MARK_SEEN for the printed messages that mention the user, if the user is watching the
-  /// console.
-  private CompletableFuture<?> markSeen() {
-    List<ClientRequest> requests = new ArrayList<>();
-    synchronized (this) {
-      if (isWatched()) {
-        conversations.forEach((name, one) -> {
-          List<Long> seqs = one.takePrintedMentions(SEEN_MAX);
-          if (!seqs.isEmpty()) {
-            requests.add(new ClientRequest.MarkSeen(PLAIN, name, seqs));
-          }
-        });
-      }
-    }
-    return CompletableFuture.allOf(
-        requests.stream()
-            .map(request -> client.ask(request, OkPayload.Written.class))
-            .toArray(CompletableFuture<?>[]::new));
+    List<CompletableFuture<?>> requests = new ArrayList<>();
+    requests.add(here.markRead(here.printedSeq()));
+    unread.values().forEach(one -> requests.add(one.markSeen()));
+    return CompletableFuture.allOf(requests.toArray(CompletableFuture<?>[]::new));
   }
 
   private void sendTyping() {
@@ -1140,8 +1138,9 @@ final class Chat {
     }
   }
 
-  /// Updates the prompt and the status line.
+  /// Updates the prompt and the status line, and lets `read` check for an outage.
   synchronized void refresh() {
+    notifyAll();
     if (terminal.isPresent() && end.isEmpty()) {
       newestOwn = newest(false);
       terminal.get().status(status());
@@ -1154,7 +1153,10 @@ final class Chat {
   private String status() {
     StringBuilder line = new StringBuilder(" ");
     line.append(current.isEmpty() ? me : label(current));
-    if (server.isEmpty()) {
+    Availability availability = client.availability();
+    if (ConsoleTexts.outage(availability).isPresent()) {
+      line.append(availability == Availability.NO_PRIMARY ? ": no primary" : ": no majority");
+    } else if (server.isEmpty()) {
       long seconds = TimeUnit.MILLISECONDS.toSeconds(clock.millis() - lostAt);
       line.append(": no server").append(seconds < 1 ? "" : " for " + seconds + " s");
     } else {
@@ -1167,14 +1169,13 @@ final class Chat {
     if (here.typingUntil > clock.millis()) {
       line.append(" · ").append(here.typist).append(" is typing");
     }
-    String unread =
-        conversations.entrySet().stream()
-            .filter(entry -> !entry.getKey().equals(current) && entry.getValue().unread() > 0)
-            .filter(entry -> !entry.getValue().muted)
-            .map(entry -> label(entry.getKey()) + " " + entry.getValue().unreadText())
+    String counts =
+        unread.keySet().stream()
+            .filter(name -> unread(name).backlog() > 0 && !preferences.isMuted(name))
+            .map(name -> label(name) + " " + unread(name).text())
             .collect(Collectors.joining(", "));
-    if (!unread.isEmpty()) {
-      line.append(" · unread: ").append(unread);
+    if (!counts.isEmpty()) {
+      line.append(" · unread: ").append(counts);
     }
     return TerminalSanitizer.line(line.toString());
   }

@@ -14,7 +14,7 @@ final class CommandHelp {
   /// Maximum number of characters of an unknown command that an error message repeats.
   private static final int ECHOED_CHARACTERS_MAX = 20;
 
-  /// Hints for commands that other chat clients have, but that are not available here.
+  /// Hints for commands of the sign-in screen and of other chat clients.
   private static final Map<String, String> FOREIGN_COMMAND_HINTS =
       Map.of(
           "nick",
@@ -26,6 +26,10 @@ final class CommandHelp {
           "register",
           "You are signed in. To create another account, use /logout, then /register NAME."
               + " Guests can keep their name by choosing a password at /logout.",
+          "delete-account",
+          "To delete your account, use /logout, then /delete-account NAME on the sign-in screen.",
+          "guest",
+          "To enter as a guest, use /logout, then /guest NAME on the sign-in screen.",
           "login",
           "You are signed in. Use /logout to sign in as someone else.");
 
@@ -34,7 +38,7 @@ final class CommandHelp {
       List.of(
           "Alt-A, Ctrl-N      the next conversation with unread messages",
           "Alt-/, Ctrl-P      the previous conversation",
-          "PageUp             loads earlier messages; use your terminal to scroll",
+          "PageUp             more unread or earlier messages; use your terminal to scroll",
           "Tab                completes commands, @people, #rooms, :emoji:",
           "Ctrl-R             searches your input history",
           "Alt-Enter          new line in the same message",

@@ -14,6 +14,8 @@ import static holdfast.console.Arguments.prefixed;
 import static holdfast.console.Arguments.required;
 import static holdfast.console.Arguments.roomOr;
 import static holdfast.console.Arguments.stripMessage;
+import static holdfast.console.Preferences.HIGHLIGHT;
+import static holdfast.console.Preferences.IGNORE;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.NameSyntax;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -38,14 +41,6 @@ import org.jline.keymap.KeyMap;
 final class Commands {
   /// Maximum number of rows in a list.
   static final int ROWS = 200;
-
-  /// Prefix of the preferences that mute conversations.
-  static final String MUTE = "mute.";
-
-  /// Names of the preferences that hold the ignored accounts and the highlight words.
-  static final String IGNORE = "ignore";
-
-  static final String HIGHLIGHT = "highlight";
 
   /// Prefix of an action message, such as `/me waves`.
   static final String ACTION_PREFIX = "/me ";
@@ -100,9 +95,6 @@ final class Commands {
   /// Maximum number of messages on one page (PROTOCOL, Requests).
   private static final int HISTORY_MAX = 200;
 
-  /// Maximum length of a preference value in characters (PROTOCOL, Limits).
-  private static final int PREFERENCE_MAX = 256;
-
   private static final RequestHeader PLAIN = RequestHeader.PLAIN;
 
   static final List<Entry> ALL =
@@ -130,7 +122,11 @@ final class Commands {
               "/next",
               (chat, _) -> open(chat, chat.nextUnread(), "Nothing is unread."),
               "opens the next conversation with unread messages, like Alt-A",
-              "Mentions come first, then direct messages, then rooms."),
+              "Mentions come first, then direct messages and groups, then rooms."),
+          entry(
+              "/read",
+              (chat, _) -> chat.skipUnread(openConversation(chat)),
+              "marks the open conversation as read, including what was not shown"),
           entry(
               "/last",
               (chat, _) ->
@@ -251,11 +247,10 @@ final class Commands {
                 if (chat.search.hasMore()) {
                   chat.search.more(Search.RESULTS);
                 } else {
-                  String name = chat.paged().isEmpty() ? openConversation(chat) : chat.paged();
-                  chat.history(name, HISTORY_DEFAULT, true);
+                  chat.more(HISTORY_DEFAULT);
                 }
               },
-              "shows older search results, or earlier messages, like PageUp"),
+              "shows more search results, unread messages or earlier messages, like PageUp"),
           entry(
               "/conversations",
               (chat, _) ->
@@ -264,7 +259,10 @@ final class Commands {
                       OkPayload.Conversations.class,
                       response ->
                           printList(
-                              chat, "CONVERSATIONS", response, TextTable.conversations(response))),
+                              chat,
+                              "CONVERSATIONS",
+                              response,
+                              TextTable.conversations(response, chat::unreadCount))),
               "lists conversations with their unread counts"),
           entry(
                   "/rooms [PATTERN]",
@@ -380,7 +378,10 @@ final class Commands {
                     new ClientRequest.Kick(
                         PLAIN, in, who, Optional.of(reason).filter(text -> !text.isEmpty()));
                 NameLookups.unlessAmbiguous(
-                    chat, rest, () -> chat.change(kick, who + " was removed from " + in + "."));
+                    chat,
+                    rest,
+                    true,
+                    () -> chat.change(kick, who + " was removed from " + in + "."));
               },
               "removes a user from a room",
               "Everyone in the room sees the reason."),
@@ -533,11 +534,10 @@ final class Commands {
               (chat, rest) -> {
                 String name =
                     rest.isEmpty() ? openConversation(chat) : conversation(prefixed(rest, '@'));
-                boolean muted = chat.toggleMute(name);
-                storePreference(
-                    chat,
-                    MUTE + name,
-                    muted ? "on" : "",
+                boolean muted = !chat.preferences.isMuted(name);
+                Optional<String> value = Optional.of("on").filter(_ -> muted);
+                chat.change(
+                    chat.preferences.set(Preferences.MUTE + name, value),
                     name + (muted ? " is muted. /mute again unmutes it." : " is no longer muted."));
               },
               "turns the bell for a conversation off or on",
@@ -642,7 +642,7 @@ final class Commands {
               "messages",
               "msg reply thread send edit delete hide react unreact save unsave saved retry me numbers"),
           new Group("search", "search mentions show more history"),
-          new Group("conversations", "conversations query room next last"),
+          new Group("conversations", "conversations query room next last read"),
           new Group(
               "rooms",
               "rooms create join leave topic private members invite code codes accept kick ban unban bans role pin unpin pins"),
@@ -730,8 +730,9 @@ final class Commands {
       NameLookups.unlessAmbiguous(
           chat,
           text,
+          chat.isScript(),
           () -> {
-            chat.outbox.showUnread(to);
+            chat.showUnread(to);
             chat.outbox.send(to, words.rest(), 0);
           });
     }
@@ -790,9 +791,9 @@ final class Commands {
       NameLookups.unlessAmbiguous(
           chat,
           text,
+          chat.isScript(),
           () -> {
-            if (!chat.isTerminal()) {
-              chat.outbox.showUnread(name);
+            if (chat.isScript()) {
               chat.open(name);
             } else if (chat.current().isEmpty()) {
               chat.enter(name);
@@ -882,7 +883,7 @@ final class Commands {
             : NameSyntax.conversation(prefixed(words.first(), '@'))
                 .orElseThrow(() -> notAName(words.first()));
     chat.search.leave();
-    chat.history(name, limit, false);
+    chat.history(name, limit);
   }
 
   /// Prints messages as table rows. Each row has some leading cells, the time, the sender, and as
@@ -971,37 +972,19 @@ final class Commands {
   // ---- preferences
 
   private static void printWordList(Chat chat, String preference, String head, String ifNone) {
-    List<String> words = chat.words(preference);
-    chat.out.info(words.isEmpty() ? ifNone : head + String.join(", ", words) + ".");
+    CompletableFuture<Optional<String>> list =
+        chat.isScript()
+            ? chat.preferences.read(preference)
+            : CompletableFuture.completedFuture(chat.preferences.value(preference));
+    chat.ask(
+        list.thenApply(Preferences::words),
+        words -> chat.out.info(words.isEmpty() ? ifNone : head + String.join(", ", words) + "."));
   }
 
   /// Adds a word to, or removes it from, a word list that is stored in the account's preferences,
   /// such as the list of ignored accounts.
   private static void updateWordList(
       Chat chat, String preference, String word, boolean added, String done) {
-    List<String> words = new ArrayList<>(chat.words(preference));
-    words.remove(word);
-    if (added) {
-      words.add(word);
-    }
-    String value = String.join(" ", words);
-    if (value.length() > PREFERENCE_MAX) {
-      throw new BadLineException(
-          "Your %s list is full. Remove an entry with /un%<s first.".formatted(preference));
-    }
-    chat.words(preference, words);
-    storePreference(chat, preference, value, done.formatted(word));
-  }
-
-  /// Stores a preference in the account, or removes it if `value` is empty, and then prints `done`.
-  /// The caller applies the change first, because the next line does not wait for the response.
-  private static void storePreference(Chat chat, String name, String value, String done) {
-    Optional<String> stored = Optional.of(value).filter(text -> !text.isEmpty());
-    chat.ask(
-        chat.client.ask(
-            new ClientRequest.SetPreference(PLAIN, name, stored), OkPayload.Written.class),
-        _ -> chat.out.info(done),
-        why ->
-            chat.error("The change may apply only to this console. " + ConsoleTexts.failure(why)));
+    chat.change(chat.preferences.setWord(preference, word, added), done.formatted(word));
   }
 }

@@ -17,6 +17,7 @@ import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
@@ -90,9 +91,8 @@ public final class Console {
     Optional<Integer> status = Optional.empty();
     while (status.isEmpty()) {
       // Each sign-in gets a new client, so that no state leaks from one account to the next.
-      Events events = new Events(output);
-      try (ChatClient client = ChatClient.open(settings, events)) {
-        status = runLogin(client, events, name, given);
+      try (Events events = new Events(output)) {
+        status = runLogin(events.open(settings), events, name, given);
       }
       name = "";
       given = Optional.empty();
@@ -206,13 +206,13 @@ public final class Console {
     Optional<OkPayload.Conversations> all = Optional.empty();
     String failure = "";
     try {
-      all =
-          Optional.of(
-              ChatClient.await(
-                  chat.client.ask(
-                      header ->
-                          new ClientRequest.Conversations(header, Optional.empty(), Commands.ROWS),
-                      OkPayload.Conversations.class)));
+      ClientRequest request =
+          new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), Commands.ROWS);
+      var page = ChatClient.await(chat.client.ask(request, OkPayload.Conversations.class));
+      if (!chat.isScript()) {
+        ChatClient.await(CompletableFuture.allOf(chat.preferences.load(), chat.learn(page)));
+      }
+      all = Optional.of(page);
     } catch (ChatException e) {
       failure = ConsoleTexts.failure(e);
     }
@@ -235,17 +235,16 @@ public final class Console {
           "Welcome, %s.%s%s\n/msg NAME TEXT writes to a person, /msg #ROOM TEXT to a room. /help lists all commands."
               .formatted(
                   login.username(), room.isEmpty() ? "" : " You are in " + room + ".", guest);
-      chat.start(welcome, all, saved, room);
+      chat.start(welcome, saved, room);
       return;
     }
     String welcome =
         "Welcome, "
             + login.username()
             + ". "
-            + all.map(response -> TextTable.unread(login, response)).orElse(failure);
+            + all.map(page -> TextTable.unread(login, page, chat::unreadCount)).orElse(failure);
     boolean isEmpty = chat.isTerminal() && saved.conversation().isEmpty();
-    chat.start(
-        isEmpty ? welcome + "\n" + firstStep(names) : welcome, all, saved, saved.conversation());
+    chat.start(isEmpty ? welcome + "\n" + firstStep(names) : welcome, saved, saved.conversation());
   }
 
   /// Returns hints for a user who has not opened a conversation in this console yet.

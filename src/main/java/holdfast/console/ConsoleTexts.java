@@ -3,6 +3,7 @@ package holdfast.console;
 import holdfast.api.ErrorCode;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
+import holdfast.client.Availability;
 import holdfast.client.ChatException;
 import holdfast.client.Notice;
 import holdfast.wire.ErrorMessages;
@@ -17,15 +18,26 @@ public final class ConsoleTexts {
   /// Explains why a request failed, and what to do about it if known.
   public static String failure(ChatException why) {
     if (!(why instanceof ChatException.Rejected error)) {
+      String cause =
+          outage(((ChatException.Timeout) why).availability).orElse("No server answered");
       return why.outcomeUnknown()
-          ? "No server answered; the request may or may not have been carried out."
-          : "No server answered; the request was not carried out.";
+          ? cause + "; the request may or may not have been carried out."
+          : cause + "; the request was not carried out.";
     }
     String unknown =
         why.outcomeUnknown() && error.code() != ErrorCode.TIMEOUT
             ? " The request may still have taken effect."
             : "";
     return rejection(error.code(), error.getMessage(), error.retryAfter()) + unknown;
+  }
+
+  /// Returns why writes fail, if they do although a server responds.
+  static Optional<String> outage(Availability availability) {
+    return switch (availability) {
+      case AVAILABLE, NO_SERVER -> Optional.empty();
+      case NO_PRIMARY -> Optional.of("No primary: a majority of the servers must be reachable");
+      case WRITES_FAIL -> Optional.of("No majority of the servers can store messages");
+    };
   }
 
   /// Returns the message for a server error, with a hint at a command that helps.

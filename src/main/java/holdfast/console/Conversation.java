@@ -3,10 +3,8 @@ package holdfast.console;
 import holdfast.api.OkPayload.HistoryMessage;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /// The console's local state of one conversation. Guarded by the monitor of its [Chat].
@@ -31,24 +29,6 @@ final class Conversation {
   /// it.
   boolean loading;
 
-  /// The seq of the newest message.
-  long lastSeq;
-
-  /// The seq of the newest message that this account has read.
-  long readSeq;
-
-  /// The seq from which the conversation is marked as unread, or 0. Sending moves `readSeq` to the
-  /// end, so only this mark can keep earlier messages unread.
-  long markedSeq;
-
-  /// Number of unread messages that mention the user.
-  long mentions;
-
-  /// The seqs of printed mentions that have not been reported with MARK_SEEN yet.
-  private final NavigableSet<Long> printedMentions = new TreeSet<>();
-
-  boolean muted;
-
   /// The members of a room, if they were listed.
   List<String> members = List.of();
 
@@ -60,48 +40,23 @@ final class Conversation {
 
   long typingUntil;
 
-  /// Returns the seq after which messages are unread.
-  long position() {
-    return markedSeq == 0 ? readSeq : Math.min(readSeq, markedSeq - 1);
-  }
-
-  long unread() {
-    return Math.max(0, lastSeq - position());
-  }
-
-  void read(long seq) {
-    readSeq = Math.max(readSeq, seq);
-    if (unread() == 0) {
-      mentions = 0;
-    }
-  }
-
-  /// Discards the messages and read positions, because their seqs may now belong to other messages.
+  /// Discards the messages, because their seqs may now belong to other messages.
   void discardHistory() {
     messages.clear();
     parents.clear();
-    printedMentions.clear();
-    lastSeq = 0;
-    readSeq = 0;
     loadedSeq = 0;
-    mentions = 0;
+  }
+
+  /// Returns true if `message` is newer than the last stored one, but its seq is not higher. It
+  /// then belongs to a new conversation that reuses the name of a closed room or a departed guest.
+  boolean isReplacedBy(HistoryMessage message) {
+    return !messages.isEmpty()
+        && message.seq() <= messages.lastKey()
+        && message.time() > messages.lastEntry().getValue().time();
   }
 
   /// Adds a new message. Returns false if it was already present.
   boolean add(HistoryMessage message) {
-    if (!messages.isEmpty()) {
-      HistoryMessage last = messages.lastEntry().getValue();
-      if (message.seq() <= last.seq() && message.time() > last.time()) {
-        // The message is newer than the last stored one, but its seq is not higher. It must belong
-        // to a new conversation with the same name, so discard the old one. This can happen because
-        // the name of a closed room or a departed guest can be reused.
-        discardHistory();
-      }
-    }
-    if (lastSeq == 0) {
-      readSeq = Math.max(readSeq, message.seq() - 1);
-    }
-    lastSeq = Math.max(lastSeq, message.seq());
     boolean isNew = messages.putIfAbsent(message.seq(), message) == null;
     if (messages.size() > MESSAGES_MAX) {
       messages.pollFirstEntry();
@@ -120,9 +75,6 @@ final class Conversation {
     if (!page.isEmpty()) {
       loadedSeq = Math.max(loadedSeq, page.getLast().seq());
     }
-    if (!messages.isEmpty()) {
-      lastSeq = Math.max(lastSeq, messages.lastKey());
-    }
   }
 
   /// Returns the newest undeleted message from `sender`, or from anyone else if `others` is true.
@@ -140,31 +92,6 @@ final class Conversation {
     return messages.descendingMap().values().stream()
         .flatMap(one -> one.root().or(() -> one.thread().map(_ -> one.seq())).stream())
         .findFirst();
-  }
-
-  /// Records that `message` was printed. If it is a message that notifies the user, such as a
-  /// mention, the next MARK_SEEN request reports it as seen.
-  ///
-  /// @param me the user's account name
-  void onPrinted(HistoryMessage message, String me) {
-    if (!message.sender().equals(me) && (message.all() || message.notifies().contains(me))) {
-      printedMentions.add(message.seq());
-      if (printedMentions.size() > MESSAGES_MAX) {
-        printedMentions.pollFirst();
-      }
-    }
-  }
-
-  /// Removes and returns up to `count` of the printed mentions.
-  List<Long> takePrintedMentions(int count) {
-    List<Long> taken = printedMentions.stream().limit(count).toList();
-    taken.forEach(printedMentions::remove);
-    return taken;
-  }
-
-  /// Formats the unread count and the number of mentions, like `14` or `14 (2 for you)`.
-  String unreadText() {
-    return unread() + (mentions == 0 ? "" : " (" + mentions + " for you)");
   }
 
   static String text(HistoryMessage message) {

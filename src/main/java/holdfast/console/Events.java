@@ -5,7 +5,9 @@ import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
+import holdfast.client.Availability;
 import holdfast.client.ChatClient;
+import holdfast.client.ClientSettings;
 import holdfast.client.Notice;
 import java.time.Duration;
 import java.util.List;
@@ -20,14 +22,34 @@ import java.util.function.UnaryOperator;
 /// Handles notices and events from the client library. Before sign-in, there is no [Chat] yet.
 /// Notices are then printed directly, while the delivery of an event blocks until the `Chat`
 /// exists.
-final class Events implements ChatClient.Listener {
+final class Events implements ChatClient.Listener, AutoCloseable {
   private final Output output;
   private final CompletableFuture<ServerAddress> connected = new CompletableFuture<>();
   private final CompletableFuture<Chat> chatFuture = new CompletableFuture<>();
+  private final CompletableFuture<ChatClient> client = new CompletableFuture<>();
+  private final OutageReporter outages = new OutageReporter(this::info);
+  private final Thread watcher = Thread.ofVirtual().unstarted(() -> outages.run(client.join()));
   private volatile Optional<String> logoutReason = Optional.empty();
 
   Events(Output output) {
     this.output = output;
+  }
+
+  /// Opens the client that this object listens to, and that `close` closes.
+  ChatClient open(ClientSettings settings) {
+    client.complete(ChatClient.open(settings, this));
+    watcher.start();
+    return client.join();
+  }
+
+  @Override
+  public void close() {
+    watcher.interrupt();
+    var _ = client.thenAccept(ChatClient::close);
+  }
+
+  private void info(String text) {
+    (chatFuture.isDone() ? chatFuture.join().out : output).info(text);
   }
 
   /// Waits for the first server that the client connects to.
@@ -58,23 +80,32 @@ final class Events implements ChatClient.Listener {
     } else if (notice instanceof Notice.LoggedOut(var why)) {
       logoutReason = Optional.of(why);
     }
-    if (chatFuture.isDone()) {
-      onNotice(chatFuture.join(), notice);
-    } else {
-      ConsoleTexts.notice(notice).ifPresent(output::info);
+    Optional<Chat> chat = Optional.ofNullable(chatFuture.getNow(null));
+    if (chat.filter(Chat::isFinished).isEmpty()) {
+      ConsoleTexts.notice(notice).ifPresent(text -> report(chat, notice, text));
+      chat.ifPresent(open -> onNotice(open, notice));
+    }
+  }
+
+  private void report(Optional<Chat> chat, Notice notice, String text) {
+    boolean isOutage = ConsoleTexts.outage(client.join().availability()).isPresent();
+    switch (notice) {
+      // A script may end before a delayed line is printed.
+      case Notice.FailedOver _ when isOutage || chat.filter(Chat::isScript).isEmpty() ->
+          outages.onFailedOver(text);
+      // Either a server does answer, or the status line says that none does.
+      case Notice.Connecting _ when isOutage || chat.filter(Chat::isTerminal).isPresent() -> {}
+      case Notice _ -> info(text);
     }
   }
 
   private static void onNotice(Chat chat, Notice notice) {
-    if (chat.isFinished()) {
-      return;
-    }
-    // At a terminal the status line shows how long the connection has been lost.
-    if (!chat.isTerminal() || !(notice instanceof Notice.Connecting)) {
-      ConsoleTexts.notice(notice).ifPresent(chat.out::info);
-    }
     switch (notice) {
-      case Notice.Connected(var found) -> chat.onConnected(found.serverId());
+      case Notice.Connected(var found) -> {
+        chat.onConnected(found.serverId());
+        // The events that were missed follow, and the settings decide how they are shown.
+        var _ = chat.awaitLookup(chat.isScript() ? Chat.DONE : chat.preferences.load());
+      }
       case Notice.Lost _ -> chat.onDisconnected(0);
       case Notice.Connecting(var searching) -> chat.onDisconnected(searching.toMillis());
       case Notice.Reset() -> chat.reload();
@@ -106,8 +137,8 @@ final class Events implements ChatClient.Listener {
           chat.read(name, seq);
         }
       }
-      case ServerEvent.Preference(var name, var value) when name.startsWith(Chat.UNREAD) ->
-          chat.onUnreadMark(name.substring(Chat.UNREAD.length()), value);
+      case ServerEvent.Preference(var name, var value) when !chat.isScript() ->
+          chat.preferences.onStored(name, value);
       case ServerEvent.Room room -> onRoom(chat, room);
       case ServerEvent.Announcement(var text, var time, _) -> {
         chat.out.info("Announcement, " + chat.dates().dayAndTime(time) + ": " + text);
@@ -123,7 +154,7 @@ final class Events implements ChatClient.Listener {
     chat.refresh();
   }
 
-  private static void onMessage(Chat chat, ServerEvent.Message event) {
+  private void onMessage(Chat chat, ServerEvent.Message event) {
     String name = event.conversation();
     HistoryMessage message =
         new HistoryMessage(
@@ -147,10 +178,18 @@ final class Events implements ChatClient.Listener {
             Optional.empty(),
             List.of());
     boolean sentHere = event.requestId().filter(chat.client::isOwn).isPresent();
+    if (sentHere && chat.client.availability() == Availability.AVAILABLE) {
+      outages.onWritten();
+    }
+    // The first message of a new group must notify, too.
+    if (!chat.awaitLookup(chat.list(name))) {
+      // The list may be queued behind further events, which must not all wait for it.
+      chat.unread(name).isListed = true;
+    }
     synchronized (chat) {
       Conversation in = chat.conversation(name);
       event.requestId().ifPresent(chat.outbox::confirm);
-      boolean isNew = in.add(message);
+      boolean isNew = chat.add(name, message);
       if (event.sender().equals(in.typist)) {
         in.typingUntil = 0;
       }
@@ -159,9 +198,17 @@ final class Events implements ChatClient.Listener {
       if (isNew && shown && !(here && in.loading)) {
         chat.print(name, message, chat.current(), false);
       }
+      Unread unread = chat.unread(name);
+      if (sentHere) {
+        unread.onPrinted(message);
+        // Messages may have arrived while this one was waiting.
+        unread.keepBacklog();
+      }
       if (event.sender().equals(chat.me)) {
-        in.read(event.seq());
-      } else if (!(here && chat.isWatched()) && !chat.ignores(event.sender())) {
+        unread.onRead(event.seq());
+      } else if (chat.preferences.ignores(event.sender())) {
+        unread.onPrinted(message);
+      } else if (!(here && chat.isWatched())) {
         alert(chat, event, message, isNew && !shown);
       }
     }
@@ -171,22 +218,23 @@ final class Events implements ChatClient.Listener {
     }
   }
 
-  /// Alerts the user to a direct message, a mention or a highlight word: updates the mention count
-  /// and rings the bell.
+  /// Alerts the user to a direct message, a message in a group, a mention or a highlight word:
+  /// updates the mention count and rings the bell.
   ///
   /// @param isHidden true if the message itself was not printed. The alert then includes an
   ///   excerpt.
   private static void alert(
       Chat chat, ServerEvent.Message event, HistoryMessage message, boolean isHidden) {
-    Conversation in = chat.conversation(event.conversation());
-    boolean named =
-        event.isFor(chat.me)
-            || HighlightWords.matches(event.text(), chat.words(Commands.HIGHLIGHT));
+    Unread unread = chat.unread(event.conversation());
+    List<String> words = Preferences.words(chat.preferences.value(Preferences.HIGHLIGHT));
+    boolean named = event.isFor(chat.me) || HighlightWords.matches(event.text(), words);
     if (named) {
-      in.mentions++;
+      unread.onMention(event.seq());
     }
     boolean isRoom = event.conversation().startsWith("#");
-    if ((isRoom && !named) || in.muted) {
+    boolean wanted =
+        unread.notifiesAll() && (!isRoom || event.root().isEmpty() || event.broadcast());
+    if (!(named || wanted) || chat.preferences.isMuted(event.conversation())) {
       return;
     }
     if (isHidden) {
@@ -253,7 +301,7 @@ final class Events implements ChatClient.Listener {
     boolean aboutMe = event.username().equals(chat.me);
     boolean isGone = aboutMe && (event.change().equals("left") || event.change().equals("kicked"));
     if (isGone) {
-      chat.remove(room);
+      chat.onLeft(room);
     } else if (aboutMe && event.change().equals("joined")) {
       chat.onJoined(room);
     }

@@ -67,12 +67,8 @@ final class FileCommands {
             .toList();
     ClientRequest request =
         new ClientRequest.Links(RequestHeader.PLAIN, files.stream().map(FileInfo::file).toList());
-    // Send the request from another thread to avoid a deadlock. `ask` blocks while too many reads
-    // are in flight, and handling their responses needs the `Chat` monitor, which the caller holds.
     CompletableFuture<List<String>> lines =
-        CompletableFuture.completedFuture(request)
-            .thenComposeAsync(
-                links -> chat.client.ask(links, OkPayload.Links.class), Thread::startVirtualThread)
+        chat.askAsync(request, OkPayload.Links.class)
             .thenApply(response -> lines(chat, prefix, files, response))
             .orTimeout(LINKS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .exceptionally(_ -> withoutLinks);

@@ -242,7 +242,7 @@ final class LoginDialog {
               OkPayload.Written.class));
       output.info("Password changed.");
     } catch (ChatException e) {
-      output.error("Password not changed. " + ConsoleTexts.failure(e));
+      output.error((e.outcomeUnknown() ? "" : "Password not changed. ") + ConsoleTexts.failure(e));
       return Optional.empty();
     }
     return login(chosen.get(), false);
@@ -286,7 +286,7 @@ final class LoginDialog {
               OkPayload.PasswordSet.class));
       output.info("Password changed; all other sessions of this account are signed out.");
     } catch (ChatException e) {
-      output.error("Password not changed. " + ConsoleTexts.failure(e));
+      output.error((e.outcomeUnknown() ? "" : "Password not changed. ") + ConsoleTexts.failure(e));
     }
   }
 

@@ -41,7 +41,9 @@ final class NameLookups {
   /// recipient is ambiguous if NAME and the first words of TEXT together form the real name of
   /// another account or the title of another room. Without this check, `Anna Schmidt hello` would
   /// send "Schmidt hello" to the account `anna`.
-  static void unlessAmbiguous(Chat chat, String line, Runnable action) {
+  ///
+  /// @param expires whether the check times out during an outage
+  static void unlessAmbiguous(Chat chat, String line, boolean expires, Runnable action) {
     Words words = Words.of(line);
     String name = NameSyntax.fold(words.first());
     // Skip the check if a script gives an exact `@account` or `#room`. Otherwise any user could
@@ -53,7 +55,7 @@ final class NameLookups {
       rejectTitle(chat, name, line);
       action.run();
     } else {
-      checkRealNames(chat, name.replaceFirst("^@", ""), line, action);
+      checkRealNames(chat, name.replaceFirst("^@", ""), line, expires, action);
     }
   }
 
@@ -74,7 +76,8 @@ final class NameLookups {
         });
   }
 
-  private static void checkRealNames(Chat chat, String account, String line, Runnable action) {
+  private static void checkRealNames(
+      Chat chat, String account, String line, boolean expires, Runnable action) {
     List<String> next = words(Words.of(Words.of(line).rest()).first());
     List<String> typed = new ArrayList<>(words(account));
     next.stream().limit(1).forEach(typed::add);
@@ -83,7 +86,7 @@ final class NameLookups {
         !next.isEmpty() && longest.codePointCount(0, longest.length()) <= REAL_NAME_MAX;
     chat.afterLookup(
         mayBeRealName
-            ? otherAccount(chat, account, longest, typed, Optional.empty())
+            ? otherAccount(chat, account, longest, typed, Optional.empty(), expires)
             : CompletableFuture.completedFuture(Optional.<String>empty()),
         line,
         other -> {
@@ -114,11 +117,15 @@ final class NameLookups {
   ///
   /// @param sought the word that the server searches for in real names
   private static CompletableFuture<Optional<String>> otherAccount(
-      Chat chat, String account, String sought, List<String> typed, Optional<String> after) {
+      Chat chat,
+      String account,
+      String sought,
+      List<String> typed,
+      Optional<String> after,
+      boolean expires) {
+    var request = new ClientRequest.Users(PLAIN, "*", after, Commands.ROWS, Optional.of(sought));
     return chat.client
-        .ask(
-            new ClientRequest.Users(PLAIN, "*", after, Commands.ROWS, Optional.of(sought)),
-            OkPayload.Users.class)
+        .ask(request, OkPayload.Users.class, expires)
         .thenCompose(page -> {
           Optional<String> found =
               page.users().stream()
@@ -126,10 +133,11 @@ final class NameLookups {
                   .map(OkPayload.User::username)
                   .filter(username -> !username.equals(account))
                   .findFirst();
-          return found.isPresent() || !page.more()
-              ? CompletableFuture.completedFuture(found)
-              : otherAccount(
-                  chat, account, sought, typed, Optional.of(page.users().getLast().username()));
+          if (found.isPresent() || !page.more()) {
+            return CompletableFuture.completedFuture(found);
+          }
+          Optional<String> last = Optional.of(page.users().getLast().username());
+          return otherAccount(chat, account, sought, typed, last, expires);
         });
   }
 

@@ -22,15 +22,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Holds outgoing messages until a server acknowledges them. The client library retries each
-/// message across failovers with the same `request_id`. If the library gives up, the user can
-/// resend the message, even after restarting the console.
+/// message across failovers with the same `request_id`. Only a script's messages time out. The user
+/// can resend a message that was rejected, or that was still waiting when the console ended.
 ///
 /// Guarded by the monitor of its [Chat].
 final class Outbox {
@@ -42,13 +41,6 @@ final class Outbox {
 
   /// Maximum number of withdrawn messages that are remembered.
   private static final int WITHDRAWN_MAX = 100;
-
-  /// Maximum number of unread messages that `showUnread` prints.
-  private static final int UNREAD_MAX = 100;
-
-  /// How long the client must have been disconnected before the user is told that a new message is
-  /// waiting for a server.
-  private static final long LOST_MS = 1_000;
 
   private final Chat chat;
 
@@ -84,10 +76,8 @@ final class Outbox {
           "Not sent: %d earlier messages are still waiting for a server, which is the limit. Press Up to restore the text."
               .formatted(IN_FLIGHT_MAX));
     }
+    chat.reportWaiting(Chat.quoted(expanded));
     post(new Unsent(to, expanded, replyTo, chat.now(), "", ""));
-    if (chat.isTerminal() && chat.isLostSince(chat.now() - LOST_MS)) {
-      chat.out.info("Waiting for a server: " + Chat.quoted(expanded));
-    }
   }
 
   /// Uploads and sends a file on a separate thread. Messages typed in the meantime may overtake it.
@@ -100,6 +90,7 @@ final class Outbox {
                 .formatted(UPLOADS_MAX));
       }
       uploads.add(upload);
+      chat.unread(to).keepBacklog();
     }
     chat.refresh();
     Thread.ofVirtual().name("console-upload").start(() -> run(upload));
@@ -123,53 +114,9 @@ final class Outbox {
     } finally {
       synchronized (chat) {
         uploads.remove(upload);
-        chat.notifyAll();
       }
       chat.refresh();
     }
-  }
-
-  /// Prints the first unread messages of a conversation that is not open, and marks the others as
-  /// unread. It is called before sending to that conversation, because sending marks its messages
-  /// as read. Does nothing in a script.
-  void showUnread(String name) {
-    long read;
-    long last;
-    synchronized (chat) {
-      Conversation there = chat.conversation(name);
-      read = there.position();
-      last = there.lastSeq;
-    }
-    if (chat.isScript() || name.equals(chat.current()) || read >= last) {
-      return;
-    }
-    int limit = (int) Math.min(last - read, UNREAD_MAX);
-    chat.ask(
-        chat.client.ask(
-            header ->
-                new ClientRequest.History(header, name, Optional.empty(), Optional.of(read), limit),
-            OkPayload.History.class),
-        page -> printUnread(name, page, last),
-        _ -> chat.markUnread(name, Optional.of(read + 1)));
-  }
-
-  /// @param last the seq of the newest unread message
-  private void printUnread(String name, OkPayload.History page, long last) {
-    long printed =
-        page.more() && !page.messages().isEmpty() ? page.messages().getLast().seq() : last;
-    synchronized (chat) {
-      // Without a terminal, the messages that arrived as events were already printed in full.
-      Set<Long> known = chat.isTerminal() ? Set.of() : chat.conversation(name).messages.keySet();
-      chat.print(
-          name,
-          page.messages().stream()
-              .filter(one -> one.seq() <= last && !known.contains(one.seq()))
-              .toList());
-    }
-    if (printed < last) {
-      chat.out.info("%s has %d more unread.".formatted(name, last - printed));
-    }
-    chat.markUnread(name, Optional.of(printed + 1).filter(seq -> seq <= last));
   }
 
   /// Returns the text to send: at a terminal, emoji names are expanded.
@@ -197,34 +144,48 @@ final class Outbox {
                   chat.client.requestPrefix() + "c" + ++lastNumber,
                   chat.client.applied().orElse(""))
               : given;
-      sending.put(message.requestId(), message);
     }
     RequestHeader header =
         RequestHeader.of(
             message.requestId(), Optional.of(message.since()).filter(index -> !index.isEmpty()));
     Optional<Long> replyTo = Optional.of(message.replyTo()).filter(seq -> seq > 0);
-    CompletableFuture<OkPayload.Sent> reply =
-        chat.client.ask(
-            _ -> new ClientRequest.Send(header, message.conversation(), message.text(), replyTo),
-            OkPayload.Sent.class);
+    var request = new ClientRequest.Send(header, message.conversation(), message.text(), replyTo);
     synchronized (chat) {
-      replies.put(message.requestId(), reply);
+      sending.put(message.requestId(), message);
     }
-    var _ =
-        reply.whenComplete((done, failure) -> {
-          synchronized (chat) {
-            sending.remove(message.requestId());
-            replies.remove(message.requestId());
-            if (failure == null) {
-              chat.onSent(message, done);
-            } else if (Chat.cause(failure) instanceof ChatException why) {
-              onNotSent(message, why);
-            }
-            chat.notifyAll();
-          }
-          chat.refresh();
-        });
+    chat.inOrder(() -> transmit(message.requestId(), request));
     chat.refresh();
+  }
+
+  /// Passes a message to the client library, unless it was withdrawn.
+  private void transmit(String requestId, ClientRequest.Send request) {
+    synchronized (chat) {
+      if (sending.containsKey(requestId)) {
+        chat.unread(request.to()).keepBacklog();
+        var reply = chat.client.ask(request, OkPayload.Sent.class, chat.isScript());
+        replies.put(requestId, reply);
+        var _ =
+            reply.whenComplete((done, failure) -> {
+              synchronized (chat) {
+                Unsent message = sending.remove(requestId);
+                replies.remove(requestId);
+                if (failure == null) {
+                  chat.onSent(message, done);
+                } else if (Chat.cause(failure) instanceof ChatException why) {
+                  onNotSent(message, why);
+                }
+                chat.refresh();
+              }
+            });
+      }
+    }
+  }
+
+  /// Records the `since` of the messages that were written without a server, for a retry after a
+  /// restart.
+  void onConnected() {
+    String since = chat.client.applied().orElse("");
+    sending.replaceAll((id, one) -> one.since().isEmpty() ? one.withRequestId(id, since) : one);
   }
 
   private void onNotSent(Unsent message, ChatException why) {
@@ -235,13 +196,13 @@ final class Outbox {
     failed.add(unknown ? message : message.withRequestId("", ""));
     boolean kept = to.equals(chat.current()) || !chat.forgetIfEmpty(to);
     chat.error(
-        (unknown ? "Maybe not sent to " : "Not sent to ")
+        (unknown || forgotten ? "Maybe not sent to " : "Not sent to ")
             + to
             + ": "
             + Chat.quoted(message.text())
             + "\n"
             + ConsoleTexts.failure(why)
-            + (chat.isTerminal() && kept ? "\n/retry sends it again, /delete removes it." : ""));
+            + (!chat.isScript() && kept ? "\n/retry sends it again, /delete removes it." : ""));
   }
 
   /// Resends the failed messages of the open conversation.
@@ -291,6 +252,9 @@ final class Outbox {
         withdrawn.remove();
       }
       reply = waiting.map(replies::get);
+      if (reply.isEmpty()) {
+        sending.remove(waiting.get());
+      }
     }
     reply.ifPresent(one -> one.cancel(false));
     return true;

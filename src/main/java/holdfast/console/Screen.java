@@ -19,6 +19,9 @@ interface Screen extends AutoCloseable {
   /// Prints a line that has been sanitized (`TerminalSanitizer`).
   void print(AttributedString line);
 
+  /// Rings the bell, unless a program reads the output.
+  void alert(String text);
+
   /// Returns the width for wrapping, or 0 to disable wrapping.
   int columns();
 
@@ -66,6 +69,11 @@ interface Screen extends AutoCloseable {
     public void print(AttributedString line) {
       out.println(line.toString());
       out.flush();
+    }
+
+    @Override
+    public void alert(String text) {
+      out.append(echoes() ? "\u0007" : "").flush();
     }
 
     @Override

@@ -40,8 +40,8 @@ record Script(
   /// Returns the exit status, one of the constants of [Console].
   int run(String user, String password) {
     Screen errors = new Screen.Plain(in, err, Optional.empty());
-    Events events = new Events(new Output.Lines(errors, LineRenderer.unwrapped()));
-    try (ChatClient client = ChatClient.open(settings, events)) {
+    try (Events events = new Events(new Output.Lines(errors, LineRenderer.unwrapped()))) {
+      ChatClient client = events.open(settings);
       if (events.firstServer(connectTimeout).isEmpty()) {
         err.println(Console.noServer(settings));
         return Console.NOT_CONNECTED;

@@ -162,7 +162,8 @@ final class TerminalScreen implements Screen {
   }
 
   /// Rings the bell and shows a desktop notification.
-  void alert(String text) {
+  @Override
+  public void alert(String text) {
     alert = Graphemes.cut(TerminalSanitizer.line(text), ALERT_MAX);
     var _ = lines.offer(AttributedString.EMPTY);
   }

@@ -6,6 +6,7 @@ import holdfast.api.TermText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
 
 /// Formats accounts, rooms, conversations and servers as tables.
 public final class TextTable {
@@ -88,13 +89,14 @@ public final class TextTable {
     return listed(rows, false, none);
   }
 
-  public static List<String> conversations(OkPayload.Conversations conversations) {
+  public static List<String> conversations(
+      OkPayload.Conversations conversations, ToLongFunction<OkPayload.Conversation> unread) {
     List<List<String>> rows = new ArrayList<>();
     for (OkPayload.Conversation c : conversations.conversations()) {
       rows.add(
           List.of(
               c.conversation() + c.options().title().map(" "::concat).orElse(""),
-              c.unread() == 0 ? "" : c.unread() + " unread",
+              unread.applyAsLong(c) == 0 ? "" : unread.applyAsLong(c) + " unread",
               c.last().map(last -> last.sender() + ": " + last.text()).orElse("")));
     }
     return listed(rows, conversations.more(), "No conversations yet. @NAME TEXT starts one.");
@@ -102,19 +104,23 @@ public final class TextTable {
 
   /// Formats a summary of the unread messages: their total, followed by the count for each
   /// conversation.
-  public static String unread(OkPayload.LoggedIn login, OkPayload.Conversations conversations) {
-    if (login.unread().messages() == 0) {
+  public static String unread(
+      OkPayload.LoggedIn login,
+      OkPayload.Conversations conversations,
+      ToLongFunction<OkPayload.Conversation> unread) {
+    // The servers' totals cover all pages, but not the messages that are marked as unread.
+    long listed = conversations.conversations().stream().mapToLong(unread).sum();
+    long total = Math.max(login.unread().messages(), listed);
+    if (total == 0) {
       return "No unread messages.";
     }
     List<String> each =
         conversations.conversations().stream()
-            .filter(c -> c.unread() > 0)
-            .map(c -> c.conversation() + " " + c.unread())
+            .filter(c -> unread.applyAsLong(c) > 0)
+            .map(c -> c.conversation() + " " + unread.applyAsLong(c))
             .toList();
-    String sum =
-        login.unread().messages()
-            + " unread in "
-            + count(login.unread().conversations(), "conversation");
+    long places = Math.max(login.unread().conversations(), each.size());
+    String sum = total + " unread in " + count(places, "conversation");
     boolean all = each.size() >= login.unread().conversations();
     return each.isEmpty() ? sum + "." : sum + ": " + String.join(", ", each) + (all ? "." : ", …");
   }

@@ -96,7 +96,7 @@ final class ThreadCommands {
     return in.parents.computeIfAbsent(
         seq,
         _ ->
-            askAsync(chat, request, OkPayload.History.class)
+            chat.askAsync(request, OkPayload.History.class)
                 .thenApply(
                     page -> page.messages().stream().filter(one -> one.seq() == seq).findFirst())
                 .orTimeout(PARENT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -118,7 +118,7 @@ final class ThreadCommands {
       return;
     }
     chat.ask(
-        askAsync(chat, new ClientRequest.Unreached(PLAIN, name, seq), OkPayload.Unreached.class),
+        chat.askAsync(new ClientRequest.Unreached(PLAIN, name, seq), OkPayload.Unreached.class),
         found -> found.accounts().forEach(account -> chat.out.info(unreached(name, account))),
         _ -> {});
   }
@@ -129,15 +129,6 @@ final class ThreadCommands {
         ? "%s is not in %s and was not notified. A moderator can invite them there: /invite %s"
             .formatted(who, conversation, who)
         : "%s was not notified: the account is %s.".formatted(who, account.reason());
-  }
-
-  /// Sends a request from another thread to avoid a deadlock. `ChatClient.ask` blocks while too
-  /// many reads are in flight, and handling their responses needs the `Chat` monitor, which the
-  /// caller may hold.
-  private static <T extends OkPayload> CompletableFuture<T> askAsync(
-      Chat chat, ClientRequest request, Class<T> type) {
-    return CompletableFuture.completedFuture(request)
-        .thenComposeAsync(one -> chat.client.ask(one, type), Thread::startVirtualThread);
   }
 
   private static long newestThread(Chat chat) {

@@ -11,11 +11,15 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerEvent;
 import holdfast.api.TestPayloads;
+import holdfast.transport.tls.KnownClusters;
 import holdfast.transport.tls.ServerTrust;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -24,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class FailoverTest extends ClientFixture {
   private static final FakeServer.Script SWALLOW_WRITES =
@@ -116,6 +121,44 @@ class FailoverTest extends ClientFixture {
     one.cancel(false);
     get(client.send("#team", "two"));
     assertEquals("two", second.next(ClientRequest.Send.class).text());
+  }
+
+  @Test
+  void cancelledWriteDoesNotCountAsUnknown() {
+    ChatClient client = alice(LONG_TIMEOUTS);
+    first.script(SWALLOW_WRITES);
+    second.script(SWALLOW_WRITES);
+    CompletableFuture<OkPayload.Sent> reply = client.send("#team", "a slip");
+    first.next(ClientRequest.Send.class);
+    first.kill();
+    second.next(ClientRequest.Send.class);
+    reply.cancel(false);
+    assertEquals(0, recorded.next(Notice.FailedOver.class).unknown());
+  }
+
+  @Test
+  void laterClientTriesTheServersThatAnEarlierOneLearned(@TempDir Path state) {
+    ClientSettings settings =
+        new ClientSettings(List.of(first.address()), "test", LONG_TIMEOUTS).savingServersIn(state);
+    for (String expected : List.of("1", "2")) {
+      try (var _ = ChatClient.open(settings, recorded)) {
+        assertEquals(expected, recorded.next(Notice.Connected.class).server().serverId());
+      }
+      first.kill();
+    }
+  }
+
+  @Test
+  void savedRemoteServerIsTriedOnlyWithAPinnedKey(@TempDir Path state) throws Exception {
+    Path saved = Files.writeString(state.resolve("saved"), "192.0.2.2:8091");
+    Path pins = state.resolve("pins");
+    ServerTrust trust = ServerTrust.pinned(new KnownClusters(pins), List.of("192.0.2.1:8091"));
+    KnownServers known = new KnownServers(List.of(), LONG_TIMEOUTS, new Random(1), 0);
+    known.restore(saved, trust, 0);
+    assertEquals(0, known.due(Long.MAX_VALUE).size());
+    Files.writeString(pins, "192.0.2.1:8091 SHA256:key");
+    known.restore(saved, trust, 0);
+    assertEquals(1, known.due(Long.MAX_VALUE).size());
   }
 
   @Test

@@ -29,6 +29,7 @@ public final class FakeCluster implements AutoCloseable {
   private final Map<String, Long> lastSeqs = new HashMap<>();
   private final Map<String, OkPayload.Sent> outcomes = new HashMap<>();
   private final Map<String, String> passwords = new HashMap<>();
+  private final Map<String, String> preferences = new HashMap<>();
   private boolean tokensVoid;
   private boolean cursorsExpired;
 
@@ -40,6 +41,11 @@ public final class FakeCluster implements AutoCloseable {
 
   public synchronized void account(String name, String password) {
     passwords.put(name, password);
+  }
+
+  /// Stores a preference, or removes it, without an event.
+  public synchronized void preference(String name, Optional<String> value) {
+    preferences.compute(name, (_, _) -> value.orElse(null));
   }
 
   synchronized void revokeTokens() {
@@ -56,7 +62,7 @@ public final class FakeCluster implements AutoCloseable {
     steps.run();
   }
 
-  synchronized List<String> texts() {
+  public synchronized List<String> texts() {
     return messages.stream().map(ServerEvent.Message::text).toList();
   }
 
@@ -210,6 +216,12 @@ public final class FakeCluster implements AutoCloseable {
           peer.ok(
               request,
               new OkPayload.Users(List.of(TestPayloads.user("bob", true, NOON, false)), false));
+      case ClientRequest.Preferences _ ->
+          peer.ok(request, new OkPayload.Preferences(preferences, Optional.empty()));
+      case ClientRequest.SetPreference set -> {
+        preference(set.name(), set.value());
+        peer.ok(request, written);
+      }
       case ClientRequest.Write _ -> peer.ok(request, written);
       case ClientRequest _ -> peer.fail(request, ErrorCode.INTERNAL);
     }

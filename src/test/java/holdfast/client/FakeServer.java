@@ -81,6 +81,18 @@ public final class FakeServer implements AutoCloseable {
     knowsPrimary = false;
   }
 
+  /// Loses or regains the primary. Without one, writes are rejected.
+  public void hasPrimary(boolean has) {
+    knowsPrimary = has;
+    script((peer, request) -> {
+      boolean rejects = !has && request instanceof ClientRequest.Write;
+      if (rejects) {
+        peer.fail(request, ErrorCode.NO_PRIMARY);
+      }
+      return rejects;
+    });
+  }
+
   /// Stops accepting connections, like a server that is shutting down. Open ones continue.
   void stopAccepting() {
     refusing = true;
@@ -102,7 +114,7 @@ public final class FakeServer implements AutoCloseable {
   }
 
   /// Closes all connections, but accepts new ones.
-  void dropAll() {
+  public void dropAll() {
     peers.forEach(Peer::close);
   }
 
@@ -132,7 +144,7 @@ public final class FakeServer implements AutoCloseable {
   }
 
   /// Removes and returns the received requests of that type.
-  <T extends ClientRequest> List<T> all(Class<T> type) {
+  public <T extends ClientRequest> List<T> all(Class<T> type) {
     List<ClientRequest> seen = new ArrayList<>();
     requests.drainTo(seen);
     return seen.stream().filter(type::isInstance).map(type::cast).toList();

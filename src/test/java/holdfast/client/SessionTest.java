@@ -108,6 +108,26 @@ class SessionTest extends ClientFixture {
   }
 
   @Test
+  void passwordChangeThatRevokesItsOwnLoginDoesNotSignOut() {
+    ChatClient client = alice(LONG_TIMEOUTS);
+    first.script((peer, request) -> {
+      if (request instanceof ClientRequest.SetPassword set) {
+        cluster.account("alice", set.password());
+        cluster.revokeTokens();
+        first.stopAccepting();
+        peer.pushError(ErrorCode.NOT_LOGGED_IN);
+      }
+      return true;
+    });
+    get(
+        client.ask(
+            new ClientRequest.SetPassword(
+                RequestHeader.PLAIN, Optional.empty(), "correct horse", "battery staple"),
+            OkPayload.Written.class));
+    assertTrue(client.token().isPresent());
+  }
+
+  @Test
   void deletingAccountLogsOut() {
     ChatClient client = alice(LONG_TIMEOUTS);
     first.script((peer, request) -> {

@@ -38,10 +38,13 @@ final class ConsoleIT {
   private static final Pattern ON_SERVER = Pattern.compile("on server ([0-9]+)");
 
   /// The report of a failover that lost nothing, wrapped at any space. On a busy machine a server
-  /// may miss the console's PING timeout at any time.
+  /// may miss the console's PING timeout at any time, or an election may be slow enough to be
+  /// reported.
   private static final Pattern HARMLESS_FAILOVER =
       Pattern.compile(
-          "(?m)^server \\d+ is (back|unavailable; on server \\d+) after [0-9.]+ s; nothing lost\n"
+          ("(?m)^(server \\d+ is (back|unavailable; on server \\d+) after [0-9.]+ s; nothing lost"
+                  + "|No (primary|majority)[^.]+\\.[^.]+\\.|The servers accept messages again\\."
+                  + "|Waiting for the servers: I won't)\n")
               .replace(" ", "\\s"));
 
   private static ServerProcesses servers;

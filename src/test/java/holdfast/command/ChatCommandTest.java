@@ -55,6 +55,14 @@ final class ChatCommandTest {
   }
 
   @Test
+  void remoteServersNeedNoSecret() throws Exception {
+    Files.writeString(
+        temp.resolve("servers.properties"),
+        "server.1=192.0.2.1:8091:8081\nhttp.address=0.0.0.0\ntls.certificate=a.pem\ntls.key=b.pem\n");
+    assertEquals(List.of(new HostPort("192.0.2.1", 8_091)), chat().addresses());
+  }
+
+  @Test
   void invalidAddressIsUsageError() {
     ChatCommand chat = chat("--server", "chat.example");
     ParameterException rejected = assertThrows(ParameterException.class, chat::addresses);

@@ -480,6 +480,20 @@ class ConsoleTest {
   }
 
   @Test
+  void commandsOfTheSignInScreenSayWhereTheyWork() {
+    run("alice", "correct horse", "/delete-account", "/guest x", "/password", "/register");
+    printed().subList(1, 5).forEach(line -> assertMentions(line, "/logout"));
+  }
+
+  @Test
+  void pipeKeepsTheStoredListsAndStillPrintsEverything() {
+    world.preference("ignore", Optional.of("troll"));
+    world.add("#plans", "troll", "boo", Optional.empty());
+    run("alice", "correct horse", "/ignore spammer", "/room #plans", "/ignore");
+    assertMentions(out.toString(), "troll: boo", "troll, spammer");
+  }
+
+  @Test
   void badLinesAreExplained() {
     run(
         "alice",

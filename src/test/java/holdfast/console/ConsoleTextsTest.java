@@ -89,11 +89,11 @@ class ConsoleTextsTest {
             Optional.empty());
     assertEquals(
         "3 unread in 2 conversations: @bob 2, #team 1.",
-        TextTable.unread(login(3, 2), conversations));
+        TextTable.unread(login(3, 2), conversations, OkPayload.Conversation::unread));
     assertEquals(
         "5 unread in 3 conversations: @bob 2, #team 1, …",
-        TextTable.unread(login(5, 3), conversations));
-    assertEquals("No unread messages.", TextTable.unread(login(0, 0), conversations));
+        TextTable.unread(login(5, 3), conversations, OkPayload.Conversation::unread));
+    assertEquals("No unread messages.", TextTable.unread(login(0, 0), conversations, _ -> 0));
   }
 
   private static OkPayload.LoggedIn login(long messages, long conversations) {

@@ -218,7 +218,7 @@ class TerminalScreenTest {
   }
 
   @Test
-  void openingAConversationSaysHowManyUnreadMessagesAreNotShown() throws Exception {
+  void openingAConversationReadsALongBacklogFromItsOldestMessage() throws Exception {
     type("/query bob\r");
     shown.await("-- @bob --");
     for (int i = 1; i <= 131; i++) {
@@ -226,7 +226,17 @@ class TerminalScreenTest {
     }
     shown.await("#plans 131");
     type("/room #plans\r");
-    shown.await("31 earlier unread messages");
+    shown.await("31 more unread");
+    while (true) {
+      ClientRequest.MarkRead read = server.next(ClientRequest.MarkRead.class);
+      if (read.conversation().equals("#plans")) {
+        assertEquals(100, read.seq());
+        break;
+      }
+    }
+    type("/more\r");
+    shown.await("plan 131");
+    assertEquals(131, server.next(ClientRequest.MarkRead.class).seq());
   }
 
   @Test
@@ -437,8 +447,29 @@ class TerminalScreenTest {
       return request instanceof ClientRequest.SetPreference;
     });
     type(command + "\r");
-    shown.await("only to this console");
+    shown.await("As the test says");
     assertFalse(shown.screenText().contains(confirmation), shown::screenText);
+  }
+
+  @Test
+  void settingsFollowOtherDevicesAndAreLoadedAgainAfterReconnecting() throws Exception {
+    shown.await("unread: @bob 2, #team 1");
+    server
+        .peers()
+        .forEach(peer -> peer.push(new ServerEvent.Preference("mute.@bob", Optional.of("on"))));
+    shown.await("unread: #team 1");
+    world.preference("mute.#team", Optional.of("on"));
+    server.dropAll();
+    shown.await("unread: @bob 2 ");
+  }
+
+  @Test
+  void listIsReadAgainBeforeEachChange() throws Exception {
+    world.preference("ignore", Optional.of("troll"));
+    type("/ignore bob\r/ignore eve\r");
+    server.next(ClientRequest.SetPreference.class);
+    assertEquals(
+        Optional.of("troll bob eve"), server.next(ClientRequest.SetPreference.class).value());
   }
 
   @Test

@@ -146,6 +146,11 @@ public final class ServerTrust {
     return !(source instanceof Source.Unencrypted);
   }
 
+  /// Returns whether a server must present a key that is already known.
+  public boolean knowsKey() throws UntrustedException {
+    return source instanceof Source.Pinned known ? !pinned(known).isEmpty() : encrypts();
+  }
+
   /// Returns whether to connect in plain text. If the cluster's key is known, TLS is used even for
   /// a loopback address. This is because a loopback port may be forwarded to another machine, or
   /// another local user may listen on it while the server is down.

@@ -1,0 +1,161 @@
+package holdfast.console;
+
+import static holdfast.api.RequestHeader.LINEARIZABLE;
+import static holdfast.api.RequestHeader.PLAIN;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// The account's settings, which all its devices share. A change applies at once, because the next
+/// line does not wait for the response, and is undone if it fails. A script sees only its own
+/// changes, so that its output does not depend on other devices.
+///
+/// Guarded by the monitor of its [Chat].
+final class Preferences {
+  /// The lists of ignored accounts and of highlight words.
+  static final String IGNORE = "ignore";
+
+  static final String HIGHLIGHT = "highlight";
+
+  /// Prefixes of a conversation's settings.
+  static final String MUTE = "mute.";
+
+  static final String NOTIFY = "notify.";
+  static final String UNREAD = "unread.";
+
+  /// Maximum length of a value in characters (PROTOCOL, Limits).
+  private static final int VALUE_MAX = 256;
+
+  /// A change that has not been acknowledged. Its `edit` is idempotent.
+  private record Change(String name, UnaryOperator<Optional<String>> edit) {}
+
+  private final Chat chat;
+  private final List<Change> pending = new ArrayList<>();
+  private Map<String, Optional<String>> stored = new HashMap<>();
+
+  /// The values of the newest load, which replace `stored` after its last page. Changes that arrive
+  /// meanwhile take precedence over the pages.
+  private Map<String, Optional<String>> loaded = stored;
+
+  /// Completes when all changes of lists have ended. Used only by the input thread.
+  CompletableFuture<?> listChanges = CompletableFuture.completedFuture(null);
+
+  Preferences(Chat chat) {
+    this.chat = chat;
+  }
+
+  Optional<String> value(String name) {
+    synchronized (chat) {
+      Optional<String> value = stored.getOrDefault(name, Optional.empty());
+      for (Change change : pending) {
+        value = change.name().equals(name) ? change.edit().apply(value) : value;
+      }
+      return value;
+    }
+  }
+
+  static List<String> words(Optional<String> list) {
+    return Stream.of(list.orElse("").split(" ", -1)).filter(word -> !word.isEmpty()).toList();
+  }
+
+  boolean ignores(String account) {
+    return words(value(IGNORE)).contains(account);
+  }
+
+  boolean isMuted(String conversation) {
+    return value(MUTE + conversation).isPresent();
+  }
+
+  /// Records the value that the servers now have.
+  void onStored(String name, Optional<String> value) {
+    synchronized (chat) {
+      stored.put(name, value);
+      loaded.put(name, value);
+    }
+  }
+
+  /// Loads all settings. This is necessary after reconnecting, because their events are not
+  /// resumed.
+  CompletableFuture<Void> load() {
+    synchronized (chat) {
+      loaded = new HashMap<>();
+      return load(loaded, Optional.empty());
+    }
+  }
+
+  private CompletableFuture<Void> load(Map<String, Optional<String>> into, Optional<String> after) {
+    ClientRequest request = new ClientRequest.Preferences(PLAIN, after, Optional.empty());
+    return chat.askAsync(request, OkPayload.Preferences.class)
+        .thenCompose(page -> {
+          synchronized (chat) {
+            page.preferences().forEach((name, text) -> into.putIfAbsent(name, Optional.of(text)));
+            stored = page.next().isEmpty() ? into : stored;
+          }
+          return page.next().isEmpty() ? Chat.DONE : load(into, page.next());
+        });
+  }
+
+  /// Reads a setting from the servers, including a change that another device has just made.
+  CompletableFuture<Optional<String>> read(String name) {
+    ClientRequest request =
+        new ClientRequest.Preferences(LINEARIZABLE, Optional.empty(), Optional.of(name));
+    return chat.askAsync(request, OkPayload.Preferences.class)
+        .thenApply(page -> Optional.ofNullable(page.preferences().get(name)));
+  }
+
+  /// Stores a setting, or removes it if `value` is empty.
+  CompletableFuture<?> set(String name, Optional<String> value) {
+    return track(new Change(name, _ -> value), write(name, value));
+  }
+
+  /// Adds a word to a list, or removes it. The list is read again first, after all earlier changes.
+  CompletableFuture<?> setWord(String name, String word, boolean isListed) {
+    UnaryOperator<Optional<String>> edit =
+        list -> {
+          List<String> words = new ArrayList<>(words(list));
+          words.removeAll(words(Optional.of(word)));
+          String text = String.join(" ", words) + (isListed ? " " + word : "");
+          return Optional.of(text.strip()).filter(_ -> !text.isEmpty());
+        };
+    var current = listChanges.thenCompose(_ -> read(name));
+    var written = current.thenCompose(list -> write(name, edit.apply(list)));
+    listChanges = written.exceptionally(_ -> null);
+    return track(new Change(name, edit), written);
+  }
+
+  private CompletableFuture<OkPayload.Written> write(String name, Optional<String> value) {
+    if (value.orElse("").length() > VALUE_MAX) {
+      throw new Arguments.BadLineException(
+          "Your %s list is full. Remove an entry with /un%<s first.".formatted(name));
+    }
+    ClientRequest request = new ClientRequest.SetPreference(PLAIN, name, value);
+    // An unread mark must wait as long as the message that it precedes.
+    return chat.client.ask(request, OkPayload.Written.class, !name.startsWith(UNREAD));
+  }
+
+  private CompletableFuture<?> track(Change change, CompletableFuture<?> written) {
+    String name = change.name();
+    synchronized (chat) {
+      pending.add(change);
+    }
+    return written.whenComplete((_, failure) -> {
+      synchronized (chat) {
+        // Responses are handled in any order, so this one also stands for earlier changes.
+        List<Change> done = pending.subList(0, failure == null ? pending.indexOf(change) + 1 : 0);
+        for (Change one : done.stream().filter(each -> each.name().equals(name)).toList()) {
+          onStored(name, one.edit().apply(stored.getOrDefault(name, Optional.empty())));
+          pending.remove(one);
+        }
+        pending.remove(change);
+      }
+    });
+  }
+}

@@ -1,0 +1,191 @@
+package holdfast.console;
+
+import static holdfast.api.RequestHeader.PLAIN;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.OkPayload.HistoryMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/// What is unread in one conversation.
+///
+/// The read position advances only over messages that were printed without a gap. Sending moves the
+/// servers' position to the end, so a mark in the preferences then keeps the rest unread (PROTOCOL,
+/// Threads and mentions).
+///
+/// Guarded by the monitor of its [Chat].
+final class Unread {
+  /// Maximum number of printed ranges, and of printed mentions. Further ones stay unread.
+  private static final int PRINTED_MAX = 1_000;
+
+  /// Maximum number of messages in one MARK_SEEN (PROTOCOL, Requests).
+  private static final int SEEN_MAX = 64;
+
+  private final Chat chat;
+  private final String name;
+
+  /// The first and last seq of each range that was printed, but is not read yet. Ranges may
+  /// overlap.
+  private final NavigableMap<Long, Long> printed = new TreeMap<>();
+
+  /// The seqs of printed mentions that have not been reported with MARK_SEEN yet.
+  private final NavigableSet<Long> printedMentions = new TreeSet<>();
+
+  /// Whether the servers' read position is known.
+  volatile boolean isListed;
+
+  private boolean isGroup;
+
+  /// The seq of the newest message.
+  long lastSeq;
+
+  /// The servers' read position.
+  private long readSeq;
+
+  /// Number of unread messages that mention the user, and the newest seq that it includes.
+  private long mentions;
+
+  private long mentionsSeq;
+
+  Unread(Chat chat, String name) {
+    this.chat = chat;
+    this.name = name;
+    this.isListed = chat.isScript();
+  }
+
+  void onListed(OkPayload.Conversation listed) {
+    isListed = true;
+    isGroup = listed.options().group();
+    lastSeq = Math.max(lastSeq, listed.lastSeq());
+    mentions = Math.max(mentions, listed.mentions());
+    mentionsSeq = listed.mentions() > 0 ? listed.lastSeq() : 0;
+    onRead(listed.readSeq());
+  }
+
+  void onMessage(long seq) {
+    if (chat.isScript() && lastSeq == 0) {
+      onRead(seq - 1);
+    }
+    lastSeq = Math.max(lastSeq, seq);
+  }
+
+  void onMention(long seq) {
+    mentions += seq > mentionsSeq ? 1 : 0;
+  }
+
+  /// Records that the servers' read position has reached `seq`.
+  void onRead(long seq) {
+    readSeq = Math.max(readSeq, seq);
+    printed.values().removeIf(last -> last <= position());
+    mentions = count() == 0 ? 0 : mentions;
+  }
+
+  /// Records that a message was printed, or is hidden because its sender is ignored.
+  void onPrinted(HistoryMessage message) {
+    onPrinted(message.seq(), message.seq());
+    boolean notifies = message.all() || message.notifies().contains(chat.me);
+    if (notifies && !message.sender().equals(chat.me) && printedMentions.size() < PRINTED_MAX) {
+      printedMentions.add(message.seq());
+    }
+  }
+
+  /// Records that nothing is left to print from `first` to `last`.
+  void onPrinted(long first, long last) {
+    lastSeq = Math.max(lastSeq, last);
+    Map.Entry<Long, Long> before = printed.floorEntry(first);
+    if (last > position()) {
+      boolean joins = before != null && before.getValue() >= first - 1;
+      printed.merge(joins ? before.getKey() : first, last, Math::max);
+    }
+    if (printed.size() > PRINTED_MAX) {
+      printed.pollLastEntry();
+    }
+  }
+
+  private Optional<Long> mark() {
+    Optional<String> value = chat.preferences.value(Preferences.UNREAD + name);
+    return value.filter(seq -> seq.matches("[1-9]\\d{0,14}")).map(Long::valueOf);
+  }
+
+  /// Returns the seq after which messages are unread.
+  long position() {
+    return Math.min(readSeq, mark().orElse(Long.MAX_VALUE) - 1);
+  }
+
+  /// Returns the seq up to which every message is read or was printed.
+  long printedSeq() {
+    long seq = position();
+    for (Map.Entry<Long, Long> range : printed.entrySet()) {
+      seq = range.getKey() <= seq + 1 ? Math.max(seq, range.getValue()) : seq;
+    }
+    return seq;
+  }
+
+  long count() {
+    return isListed ? Math.max(0, lastSeq - position()) : 0;
+  }
+
+  /// Returns the number of messages from the first unread one that was not printed. A script has
+  /// none.
+  long backlog() {
+    return isListed && !chat.isScript() ? Math.max(0, lastSeq - printedSeq()) : 0;
+  }
+
+  /// Formats the backlog and the number of mentions, like `14` or `14 (2 for you)`.
+  String text() {
+    return backlog() + (mentions == 0 ? "" : " (" + mentions + " for you)");
+  }
+
+  /// Returns true if every message in the main view notifies, not only mentions.
+  boolean notifiesAll() {
+    Optional<String> level = chat.preferences.value(Preferences.NOTIFY + name);
+    return name.startsWith("@") || level.map("all"::equals).orElse(isGroup);
+  }
+
+  /// Ranks mentions highest, then direct messages and groups, rooms, and muted conversations.
+  int urgency() {
+    return chat.preferences.isMuted(name) ? 0 : mentions > 0 ? 3 : notifiesAll() ? 2 : 1;
+  }
+
+  /// Keeps the backlog unread although the user sends a message.
+  void keepBacklog() {
+    if (backlog() > 0 && mark().isEmpty()) {
+      chat.ask(
+          setMark(printedSeq() + 1),
+          _ -> {},
+          why -> chat.error(name + " could not be kept unread. " + ConsoleTexts.failure(why)));
+    }
+  }
+
+  private CompletableFuture<?> setMark(long seq) {
+    Optional<String> value = Optional.of(Long.toString(seq)).filter(_ -> seq <= lastSeq);
+    return chat.preferences.set(Preferences.UNREAD + name, value);
+  }
+
+  /// Marks the messages up to `seq` as read.
+  CompletableFuture<?> markRead(long seq) {
+    if (seq <= position()) {
+      return Chat.DONE;
+    }
+    CompletableFuture<?> moved = mark().isPresent() ? setMark(seq + 1) : Chat.DONE;
+    onRead(seq);
+    ClientRequest request = new ClientRequest.MarkRead(PLAIN, name, seq);
+    return CompletableFuture.allOf(moved, chat.client.ask(request, OkPayload.Written.class));
+  }
+
+  /// Reports the printed mentions as seen.
+  CompletableFuture<?> markSeen() {
+    List<Long> seqs = printedMentions.stream().limit(SEEN_MAX).toList();
+    seqs.forEach(printedMentions::remove);
+    return seqs.isEmpty()
+        ? Chat.DONE
+        : chat.client.ask(new ClientRequest.MarkSeen(PLAIN, name, seqs), OkPayload.Written.class);
+  }
+}

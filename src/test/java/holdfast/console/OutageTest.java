@@ -1,0 +1,114 @@
+package holdfast.console;
+
+import static holdfast.util.Facts.assertMentions;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.client.Availability;
+import holdfast.client.FakeCluster;
+import holdfast.client.FakeServer;
+import holdfast.protocol.TestServers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// What an interactive console says and does while writes fail.
+final class OutageTest {
+  @Tag("slow")
+  @Test
+  void messagesOutlastTheTimeoutOfCommandsAndAreSentOnceInOrder() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (PlainConsole console =
+          new PlainConsole(server.address().port(), "alice", Duration.ofSeconds(5))) {
+        console.type("/room #plans");
+        console.await("No messages");
+        server.hasPrimary(false);
+        console.type("one");
+        console.await("majority");
+        console.type("/msg bob two", "three", "/mute");
+        String shown = console.await("carried out");
+        assertMentions(shown, "this change");
+        assertFalse(shown.matches("(?si).*(is back|again|not sent|no server).*"), shown);
+        server.hasPrimary(true);
+        console.await("accept messages again");
+        Awaitility.await().until(world::texts, List.of("one", "two", "three")::equals);
+        assertEquals(3, server.all(ClientRequest.Send.class).stream().distinct().count());
+      }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void registerSaysThatThereIsNoPrimary() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      try (PlainConsole console = new PlainConsole(server.address().port(), "")) {
+        server.hasPrimary(false);
+        console.type("/register dora");
+        console.await("No primary");
+        server.hasPrimary(true);
+        console.await("Welcome, dora");
+      }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void messageDoesNotOvertakeOneWhoseRecipientIsBeingChecked() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (PlainConsole console = new PlainConsole(server.address().port(), "alice")) {
+        console.type("/query carol");
+        console.await("No messages");
+        server.script((peer, request) -> {
+          peer.fail(request, ErrorCode.BEHIND);
+          return true;
+        });
+        console.type("/msg carol one", "a slip", "/delete", "two");
+        console.await("servers: two");
+        server.hasPrimary(true);
+        Awaitility.await().until(world::texts, List.of("one", "two")::equals);
+      }
+    }
+  }
+
+  @Test
+  void forgottenMessageIsReportedAndNotResent() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      server.script((peer, request) -> {
+        if (request instanceof ClientRequest.Send) {
+          peer.fail(request, ErrorCode.FORGOTTEN);
+        }
+        return request instanceof ClientRequest.Send;
+      });
+      try (PlainConsole console = new PlainConsole(server.address().port(), "alice")) {
+        console.type("/room #plans", "old news");
+        assertMentions(console.await("/retry"), "Maybe not sent", "old news");
+      }
+      assertEquals(1, server.all(ClientRequest.Send.class).size());
+    }
+  }
+
+  @Test
+  void failoverToAServerThatThenLosesItsPrimaryIsNoAllClear() {
+    List<String> lines = new ArrayList<>();
+    OutageReporter reporter = new OutageReporter(lines::add);
+    reporter.onFailedOver("nothing lost");
+    reporter.onTick(Availability.AVAILABLE);
+    for (int i = 0; i < 20; i++) {
+      reporter.onTick(Availability.NO_PRIMARY);
+    }
+    assertEquals(1, lines.size());
+    assertMentions(lines.getFirst(), "primary");
+  }
+}
