@@ -29,6 +29,10 @@ import java.util.function.Supplier;
 ///
 /// The bytes of the owner's commands have a rate of their own, which its writes wait for. Every
 /// server charges the commands that it applies, so that rate holds for the whole cluster.
+///
+/// A request in flight never waits for anything that the requests queued behind it hold. They hold
+/// only their places among `REQUESTS_MAX`, so only input waits for those. Every other wait ends
+/// with time, or when a read or write ends that has already begun.
 public final class Quota {
   /// Maximum number of requests in flight. It is twice the limit of one connection, so that a busy
   /// connection does not block the account's other devices.
@@ -102,6 +106,7 @@ public final class Quota {
 
   private final Turnstile carriers = new Carriers();
   private final Requests requests = new Requests();
+  private final Slots debtors = new Slots();
   private final Writes writes = new Writes();
 
   /// Ends something that was begun. Must be closed exactly once.
@@ -221,7 +226,11 @@ public final class Quota {
 
   /// Returns true if this object has the same state as a new one.
   boolean isIdle() {
-    return usage() == 0 && !carriers.hasWaiters() && requests.isIdle() && writes.isIdle();
+    return usage() == 0
+        && !carriers.hasWaiters()
+        && requests.isIdle()
+        && debtors.isIdle()
+        && writes.isIdle();
   }
 
   // ---- virtual threads
@@ -251,12 +260,14 @@ public final class Quota {
   }
 
   /// A turnstile that counts the slots of those who have passed it.
-  private abstract class Slots extends Turnstile {
+  private class Slots extends Turnstile {
     /// Guarded by `this`.
     int taken;
 
     /// Returns the bucket whose debt must be paid off first.
-    abstract TokenBucket debt();
+    TokenBucket debt() {
+      return time;
+    }
 
     @Override
     boolean isPauseDue() {
@@ -284,11 +295,17 @@ public final class Quota {
   // ---- requests
 
   /// Waits until the owner may send input, and then charges `bytes` of it. Returns false if the
-  /// connection reaches `limit` first.
+  /// connection reaches `limit` first. A request in flight must use [#awaitTime] instead.
   public boolean awaitInput(LifeCycle connection, LifeCycle.State limit, int bytes) {
     boolean isAdmitted = requests.pass(connection, limit);
     chargeFrame(bytes);
     return isAdmitted;
+  }
+
+  /// Waits until the owner has processing time left. Returns false if the connection starts to
+  /// close first. It has its own queue, because the input's queue waits for requests to end.
+  public boolean awaitTime(LifeCycle connection) {
+    return debtors.pass(connection, CLOSING);
   }
 
   /// Counts a request as in flight, until the scope is closed. Never blocks.
@@ -298,11 +315,6 @@ public final class Quota {
   }
 
   private final class Requests extends Slots {
-    @Override
-    TokenBucket debt() {
-      return time;
-    }
-
     @Override
     long retryNanos() {
       if (taken < REQUESTS_MAX || owner.isEmpty()) {

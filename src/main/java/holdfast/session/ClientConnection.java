@@ -247,7 +247,7 @@ public final class ClientConnection {
 
   /// Waits until the calling thread's quota has processing time left.
   public void awaitQuota() throws RequestRejectedException {
-    if (!currentQuota().awaitInput(lifeCycle(), LifeCycle.State.CLOSING, 0)) {
+    if (!currentQuota().awaitTime(lifeCycle())) {
       throw RequestRejectedException.closed();
     }
   }

@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -69,6 +70,11 @@ final class ConnectionChurnTest {
 
   /// The heap for which each server sizes its budget, so that a flood causes evictions.
   private static final long HEAP_BYTES = 48 << 20;
+
+  /// Together, these exceed the requests that one account may have in flight.
+  private static final int POSTERS = 3;
+
+  private static final int POSTS = 1_000;
 
   private static final int FLOODERS = 64;
   private static final int FLOOD_REQUESTS = 20_000;
@@ -165,6 +171,7 @@ final class ConnectionChurnTest {
     for (int round = 0; round < ROUNDS; round++) {
       round("r" + round, random, /* hasCrash= */ round == ROUNDS / 2);
     }
+    pipelinePosts(1 + random.nextInt(SERVERS));
     flood(random);
     assertWritesKeptTheirOrder();
     for (int number = 1; number <= SERVERS; number++) {
@@ -509,6 +516,35 @@ final class ConnectionChurnTest {
     @Override
     public String toString() {
       return "client %s (%s, %s, server %d)".formatted(name, protocol, ending, server);
+    }
+  }
+
+  /// Pipelines posts as the webhook's creator, so that the queued posts fill the quota that the
+  /// first ones wait for. A blocking request in front lets the queues fill.
+  private void pipelinePosts(int number) throws Exception {
+    TestUser creator = servers.register("poster");
+    String secret = "p0St".repeat(10);
+    try (RawClient client = servers.as(creator, number)) {
+      client.ok("CREATE_ROOM", "{'room':'#posts'}");
+      client.ok(
+          "CREATE_WEBHOOK", "{'room':'#posts','secret':'%s','name':'cron'}".formatted(secret));
+    }
+    Callable<Object> poster =
+        () -> {
+          try (RawClient client = servers.as(creator, number)) {
+            client.send("EXISTS", "{'username':'bob'}", "'min_index':'%s'".formatted(futureIndex));
+            List<String> ids = new ArrayList<>();
+            for (int i = 0; i < POSTS; i++) {
+              ids.add(client.send("POST_WEBHOOK", "{'secret':'%s','text':'x'}".formatted(secret)));
+            }
+            for (String id : ids) {
+              assertFalse(client.reply(id).toString().contains("INTERNAL"));
+            }
+            return client.ok("PING", "{}");
+          }
+        };
+    for (Future<Object> result : threads.invokeAll(Collections.nCopies(POSTERS, poster))) {
+      result.get();
     }
   }
 

@@ -45,7 +45,9 @@ final class QuotaTest {
     FutureTask<Boolean> input = waiting(() -> quota.awaitInput(connection, CLOSING, 0));
     assertTrue(quotas.ofAccount(2).awaitInput(connection, CLOSING, 0));
     await().until(() -> quotas.throttled().containsKey(new Quotas.Owner("user1", "")));
+    FutureTask<Boolean> request = waiting(() -> quota.awaitTime(connection));
     connection.advanceTo(CLOSING);
+    assertFalse(request.get());
     assertFalse(input.get());
   }
 
@@ -68,6 +70,7 @@ final class QuotaTest {
     List<Quota.Scope> requests =
         Stream.generate(quota::beginRequest).limit(Quota.REQUESTS_MAX).toList();
     FutureTask<Boolean> input = waiting(() -> quota.awaitInput(connection, CLOSING, 0));
+    assertTrue(quota.awaitTime(connection), "a request in flight does not queue behind input");
     requests.getFirst().close();
     assertTrue(input.get());
   }
