@@ -154,7 +154,8 @@ public final class Exchange {
 
   /// Waits for the whole body, and charges its memory as it arrives.
   ///
-  /// @throws BodyException if the body is too long, too slow, malformed or truncated
+  /// @throws BodyException if the body is too long, too slow, malformed or truncated, or if the
+  ///   exchange has ended
   public byte[] readBody(int bytesMax, Duration timeMax)
       throws BodyException, InterruptedException {
     BodyReader reader = new BodyReader(bytesMax);
@@ -166,6 +167,13 @@ public final class Exchange {
           408, "the body did not arrive within %d s".formatted(timeMax.toSeconds()));
     } catch (ExecutionException e) {
       throw (BodyException) e.getCause();
+    } catch (IllegalStateException e) {
+      // Jetty rejects any use of a request that has ended, which can happen while its handler
+      // waits.
+      if (ended.getCount() > 0) {
+        throw e;
+      }
+      throw new BodyException(408, "the request ended before its body was read");
     } finally {
       reader.close();
     }

@@ -411,6 +411,21 @@ final class HttpServerTest {
     exchange.reject(503, "too late");
   }
 
+  /// A webhook post reads its body only after it has waited for the quota.
+  @Test
+  void bodyOfARequestThatHasEndedIsRejected() throws Exception {
+    CompletableFuture<Exchange> waiting = new CompletableFuture<>();
+    server = new TestHttpServer(waiting::complete, Limits.AMPLE, true);
+    Socket socket = connect(false);
+    send(socket, POST + "Content-Length: 2\n\nhi");
+    Exchange exchange = waiting.get();
+    exchange.reject(503, "timed out");
+    assertStatus(503, ask(socket, ""));
+    socket.close();
+    await().until(() -> server.openConnections() == 0);
+    assertThrows(Exchange.BodyException.class, () -> exchange.readBody(BODY_BYTES_MAX, MINUTE));
+  }
+
   /// Reads the head of a response.
   private static String head(InputStream in) throws IOException {
     StringBuilder head = new StringBuilder();
