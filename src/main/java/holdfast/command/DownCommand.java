@@ -2,25 +2,26 @@ package holdfast.command;
 
 import holdfast.config.ServerConfig;
 import holdfast.operate.BackgroundProcess;
-import holdfast.operate.LocalAddresses;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
 import holdfast.operate.Systemd;
-import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.FileOwner;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// The `down` command: stops the servers that `up` started.
+/// The `down` command: stops the servers that `up` started. It finds them in the data directory,
+/// because their lines in the config file may have changed since.
 @Command(
     name = "down",
     description = "Stop the servers that `up` started.",
@@ -44,22 +45,28 @@ final class DownCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws Exception {
-    ServerConfig config = options.load();
-    List<Member> wanted = LocalAddresses.selected(config, ids);
+    ServerConfig config = ServerConfig.loadDataDir(options.file(), System.getenv(), options.sets());
+    for (ServerId id : ids) {
+      if (!Files.exists(config.directory(id))) {
+        options.load().server(id); // rejects a mistyped number
+      }
+    }
     try (OperatorLock _ = OperatorLock.take(config.dataDir())) {
-      stop(config, running(config, wanted));
+      stop(config, running(config));
       return exitStatus;
     }
   }
 
   /// Returns the processes to stop, and reports the servers that this command cannot stop.
-  private Map<ServerId, ProcessHandle> running(ServerConfig config, List<Member> wanted) {
+  private Map<ServerId, ProcessHandle> running(ServerConfig config) {
     Map<ServerId, ProcessHandle> running = new TreeMap<>();
-    for (Member member : wanted) {
+    for (ServerId id : IntStream.rangeClosed(1, ServerId.MAX).mapToObj(ServerId::new).toList()) {
       try {
-        running(config, member.id()).ifPresent(process -> running.put(member.id(), process));
+        if ((ids.isEmpty() || ids.contains(id)) && Files.exists(config.directory(id))) {
+          running(config, id).ifPresent(process -> running.put(id, process));
+        }
       } catch (IOException e) {
-        printError("server " + member.id() + " was not stopped: " + FileOwner.describe(e));
+        printError("server " + id + " was not stopped: " + FileOwner.describe(e));
         exitStatus = ExitStatus.FAILED;
       }
     }

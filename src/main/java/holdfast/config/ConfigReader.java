@@ -120,7 +120,7 @@ final class ConfigReader {
     return given;
   }
 
-  private static String text(Path file) throws ConfigException {
+  static String text(Path file) throws ConfigException {
     try {
       return TextFile.read(file);
     } catch (NoSuchFileException e) {

@@ -110,6 +110,19 @@ public record ServerConfig(
     return new Loader(file, ConfigReader.read(file, environment, sets), true).config();
   }
 
+  /// Reads only `data.dir` from `file`, whose other lines may be invalid. The result has default
+  /// settings, and a placeholder as its only server.
+  public static ServerConfig loadDataDir(
+      Path file, Map<String, String> environment, List<String> sets) throws ConfigException {
+    String key = ConfigKey.DATA_DIR.key();
+    var lines =
+        ConfigReader.text(file).lines().map(line -> line.strip().startsWith(key) ? line : "");
+    var all = ConfigReader.read(file, String.join("\n", lines.toList()), environment, sets);
+    all.keySet().retainAll(List.of(key));
+    all.put("server.1", new ConfigValue("server.1", "127.0.0.1:1:2", "by default"));
+    return new Loader(file, all, false).config();
+  }
+
   /// Reads `file` for a chat client. If the user cannot read the secret file, `secret` is empty.
   public static ServerConfig loadForClient(
       Path file, Map<String, String> environment, List<String> sets) throws ConfigException {

@@ -129,9 +129,19 @@ final class HoldfastCommandTest {
     assertTrue(Files.notExists(directory.resolve("pid")));
   }
 
-  @Test
-  void downStopsRecordedServer() throws Exception {
-    Path directory = Files.createDirectories(temp.resolve("data/server-1"));
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "server.1=127.0.0.1:1:2",
+        "server.1=192.0.2.7:1:2",
+        "server.2=127.0.0.1:1:2",
+        "",
+        "server.1=a\nserver.1=b\nserver 3",
+        "cluster.secret.file=missing"
+      })
+  void downStopsAServerWhateverTheFileSaysNow(String lines) throws Exception {
+    Files.writeString(temp.resolve("servers.properties"), lines + "\ndata.dir=other\n");
+    Path directory = Files.createDirectories(temp.resolve("other/server-1"));
     Process process =
         Processes.start(new ProcessBuilder("sh", "-c", "read line", "holdfast.jar", "server", "1"));
     Files.writeString(directory.resolve("pid"), process.pid() + "\n");
