@@ -11,6 +11,7 @@ import holdfast.config.LocalSecret;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
+import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.PidFile;
@@ -46,7 +47,7 @@ import picocli.CommandLine.Command;
       "Adds the missing settings to the config file, and starts or restarts the servers on this "
           + "machine. Then prints a URL and its QR code. The URL works as long as one of these servers is running.",
       "Run the command again to see the URL.",
-      "Exit status: 0 the URL responds, 1 it does not."
+      "Exit status: 0 the URL responds, or a new cluster only lacks other machines; 1 it does not respond; otherwise as for up."
     },
     mixinStandardHelpOptions = true)
 final class OpenCommand extends ConfiguredCommand {
@@ -66,24 +67,32 @@ final class OpenCommand extends ConfiguredCommand {
     ServerConfig config = options.load();
     List<Member> here = LocalAddresses.localServers(config, List.of());
     String address = address(config, here.getFirst());
+    boolean isMoving = LoopbackData.check(config, here.getFirst().id()).isPresent();
     printCopyAdvice(config, here);
-    if (isChanged || probeWebPort(config, here.getFirst()).isPresent()) {
-      int status = restart(config, here);
+    if (isChanged || isMoving || probeWebPort(config, here.getFirst()).isPresent()) {
+      boolean isNew = lacksOnlyMachines(config, here);
+      int status = isNew && !isChanged ? run("up") : restart(config, here, !isNew && !isMoving);
       if (status != 0) {
         return status;
       }
     }
-    boolean responds =
+    Optional<Boolean> responds =
         Poll.until(
-                READY_TIMEOUT,
-                () ->
-                    Optional.of(true).filter(_ -> probeWebPort(config, here.getFirst()).isEmpty()))
-            .isPresent();
-    if (!responds) {
+            READY_TIMEOUT,
+            () ->
+                lacksOnlyMachines(config, here)
+                    ? Optional.of(false)
+                    : Optional.of(true)
+                        .filter(_ -> probeWebPort(config, here.getFirst()).isEmpty()));
+    if (responds.isEmpty()) {
       printLine(
           "%s does not answer: %s"
               .formatted(address, probeWebPort(config, here.getFirst()).orElse("slow")));
       return ExitStatus.FAILED;
+    }
+    if (!responds.get()) {
+      printLine("Once all servers run, `open` prints the URL of the web client.");
+      return 0;
     }
     printInstructions(config, here.getFirst(), address);
     return 0;
@@ -132,7 +141,11 @@ final class OpenCommand extends ConfiguredCommand {
 
   /// Runs `restart` or `up`, and returns its exit status. Servers that were started another way,
   /// such as by systemd, are not restarted.
-  private int restart(ServerConfig config, List<Member> here) throws IOException {
+  ///
+  /// @param isRolling false if the servers have no cluster at their configured addresses, for which
+  ///   `restart` would wait in vain
+  private int restart(ServerConfig config, List<Member> here, boolean isRolling)
+      throws IOException {
     boolean runs = false;
     for (Member member : here) {
       PidFile file = PidFile.of(config, member.id());
@@ -145,7 +158,17 @@ final class OpenCommand extends ConfiguredCommand {
       }
       runs |= file.running().isPresent();
     }
-    String[] arguments = withOptions(runs ? "restart" : "up");
+    int status = runs && !isRolling ? run("down") : 0;
+    return status != 0 ? status : run(runs && isRolling ? "restart" : "up");
+  }
+
+  private static boolean lacksOnlyMachines(ServerConfig config, List<Member> here)
+      throws InterruptedException {
+    return StartupMonitor.lacksOnlyMachines(config, here, ClusterStatus.queryCluster(config));
+  }
+
+  private int run(String command) {
+    String[] arguments = withOptions(command);
     return HoldfastCommand.commandLine(arguments).execute(arguments);
   }
 

@@ -68,7 +68,8 @@ final class PrintedCommand {
     return file.toString().equals(System.getProperty(DEFAULT_CONFIG, config.defaultValue()));
   }
 
-  private static String quoted(String word) {
+  /// Quotes `word` for a shell, if necessary.
+  static String quoted(String word) {
     return PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

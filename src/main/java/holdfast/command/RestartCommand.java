@@ -144,6 +144,6 @@ final class RestartCommand extends ConfiguredCommand {
       }
       watch.add(member, Optional.of(BackgroundProcess.start(config, member.id(), options.sets())));
     }
-    return watch.await(SYNC_TIMEOUT);
+    return watch.await(SYNC_TIMEOUT, /* mayLackMachines= */ false);
   }
 }

@@ -267,7 +267,8 @@ final class RestoreCommand extends ConfiguredCommand {
     var _ = NewCluster.onThisMachine(config);
     Recovery recovery = Recovery.analyze(sources);
     recovery.survivors().forEach(survivor -> printLine(describe(recovery, survivor)));
-    if (recovery.isQuorum()) {
+    var loopback = LoopbackData.find(config, recovery.chosen().directory());
+    if (recovery.isQuorum() && loopback.filter(LoopbackData::isStranded).isEmpty()) {
       printLine(
           "not done: these servers are a majority of the voters, so nothing is lost and no restore is needed. Start them, each with its directory at data.dir/server-N");
       return ExitStatus.FAILED;
@@ -300,7 +301,8 @@ final class RestoreCommand extends ConfiguredCommand {
   }
 
   private void printPossibleLosses(Recovery recovery, boolean survives) {
-    printLine("missing: " + serverList(recovery.votersMissing()));
+    List<Member> missing = recovery.votersMissing();
+    printLine("missing: " + (missing.isEmpty() ? "no server" : serverList(missing)));
     if (recovery.mayHaveLost(survives)) {
       printLine(
           "possible loss: writes acknowledged after log index %d (last applied command: %s). %s, so the number of lost writes is unknown"

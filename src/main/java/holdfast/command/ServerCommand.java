@@ -60,11 +60,14 @@ final class ServerCommand extends ConfiguredCommand {
   public Integer call() throws Exception {
     ServerConfig config = options.load();
     ServerId own = id.isPresent() ? id.get() : onThisMachine(config);
+    LogEncoder.useJson(config.jsonLog());
     if (address.isEmpty()) {
-      return run(config, () -> Server.start(config, own));
+      LoopbackData.check(config, own)
+          .ifPresent(notice -> log.warn(PrintedCommand.in(spec, notice)));
+      return run(() -> Server.start(config, own));
     }
     JoinClient client = JoinClient.of(config, own, address.get(), seed);
-    return run(config, () -> Server.join(config, client));
+    return run(() -> Server.join(config, client));
   }
 
   /// Returns the only configured server that runs on this machine.
@@ -94,8 +97,7 @@ final class ServerCommand extends ConfiguredCommand {
 
   /// Runs the server until SIGTERM, SIGINT or a fatal error, and restarts it whenever it requests a
   /// restart. Returns the exit status.
-  private int run(ServerConfig config, Start start) throws StartException, InterruptedException {
-    LogEncoder.useJson(config.jsonLog());
+  private int run(Start start) throws StartException, InterruptedException {
     // Send uncaught exceptions to the log queue. The JVM's default handler writes directly to the
     // terminal, and a virtual thread that blocks in that write also blocks its carrier thread.
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->

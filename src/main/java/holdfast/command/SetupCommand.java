@@ -72,7 +72,8 @@ abstract class SetupCommand extends ConfiguredCommand {
       printLine("server %s is running; see `status`".formatted(id));
       return 0;
     }
-    String[] arguments = withOptions("up", id.toString());
+    // With an explicit wait, `up` fails if the other machines do not respond.
+    String[] arguments = withOptions("up", id.toString(), "--wait=" + UpCommand.WAIT_SECONDS);
     return serviceUser.isPresent()
         ? runAs(serviceUser.get(), arguments)
         : HoldfastCommand.commandLine(arguments).execute(arguments);

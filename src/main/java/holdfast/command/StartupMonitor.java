@@ -1,7 +1,11 @@
 package holdfast.command;
 
+import holdfast.api.NoLink;
+import holdfast.api.OkPayload;
+import holdfast.api.ServerStatus;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
+import holdfast.node.status.Condition;
 import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.PidFile;
@@ -11,10 +15,12 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -32,6 +38,9 @@ final class StartupMonitor {
   /// longer than `REASON_DELAY`, because both are normal during startup.
   private static final Duration DEFAULT_REASON_DELAY = Duration.ofSeconds(5);
 
+  /// How long a new process may be silent before that is reported as a possible fault.
+  private static final Duration START_TIME_MAX = Duration.ofSeconds(30);
+
   private static final int LINES_SHOWN = 5;
 
   private final ServerConfig config;
@@ -45,6 +54,8 @@ final class StartupMonitor {
   private Optional<String> reason = Optional.empty();
   private long reasonNanos;
   private boolean isReasonPrinted;
+  private boolean areMachinesPrinted;
+  private final long startNanos = System.nanoTime();
 
   /// Exit status so far.
   private int exitStatus;
@@ -67,8 +78,16 @@ final class StartupMonitor {
   }
 
   /// Waits until all servers are ready or `timeout` expires, and returns the exit status.
-  int await(Duration timeout) throws IOException, InterruptedException {
-    Optional<ClusterStatus> settled = Poll.until(timeout, this::poll);
+  ///
+  /// @param mayLackMachines whether to succeed as soon as [#lacksOnlyMachines] holds
+  int await(Duration timeout, boolean mayLackMachines) throws IOException, InterruptedException {
+    Optional<ClusterStatus> settled = Poll.until(timeout, () -> poll(mayLackMachines));
+    if (settled.isPresent() && !waiting.isEmpty()) {
+      printer.accept(
+          "the cluster is not ready yet: it forms once you start %s, with the same config file and secret. This machine keeps waiting in the background; see `status`"
+              .formatted(silentMachines(settled.get())));
+      return exitStatus;
+    }
     Optional<String> primary = settled.flatMap(StartupMonitor::primary);
     if (primary.isPresent()) {
       printer.accept(
@@ -110,9 +129,9 @@ final class StartupMonitor {
                 .findFirst());
   }
 
-  /// Polls once. Returns the cluster's status if every server is ready or has exited, and empty
-  /// otherwise.
-  private Optional<ClusterStatus> poll() throws IOException, InterruptedException {
+  /// Polls once. Returns the cluster's status if the wait is over, and empty otherwise.
+  private Optional<ClusterStatus> poll(boolean mayLackMachines)
+      throws IOException, InterruptedException {
     ClusterStatus status = ClusterStatus.queryCluster(config, STATUS_TIMEOUT);
     for (Member member : List.copyOf(waiting.keySet())) {
       Optional<BackgroundProcess.Started> started = waiting.get(member);
@@ -132,8 +151,42 @@ final class StartupMonitor {
       // while the servers on this machine are not ready yet.
       return Optional.of(status);
     }
+    if (!areMachinesPrinted && primary(status).isEmpty() && !silentMachines(status).isEmpty()) {
+      areMachinesPrinted = true;
+      printer.accept("waiting for other machines: " + silentMachines(status));
+    }
     printReason(status);
-    return Optional.empty();
+    return Optional.of(status)
+        .filter(_ -> mayLackMachines && lacksOnlyMachines(config, waiting.keySet(), status));
+  }
+
+  private String silentMachines(ClusterStatus status) {
+    return config.servers().stream()
+        .filter(one -> status.of(one).isEmpty() && !config.isLocal(one))
+        .map(one -> "server %s on %s".formatted(one.id(), one.host()))
+        .collect(Collectors.joining(", "));
+  }
+
+  /// Returns true if `servers` wait to bootstrap a cluster, and the only obstacle is that servers
+  /// on other machines are not running. Each of those must have been dialled, because it might
+  /// reject this machine, or already have a cluster.
+  static boolean lacksOnlyMachines(
+      ServerConfig config, Collection<Member> servers, ClusterStatus status) {
+    return servers.stream()
+        .allMatch(server -> {
+          Optional<OkPayload.Status> own = status.of(server).map(ClusterStatus.Response::status);
+          List<ServerId> down =
+              own.map(OkPayload.Status::servers).orElse(List.of()).stream()
+                  .filter(row -> row.why().filter(NoLink::meansDown).isPresent())
+                  .map(ServerStatus::member)
+                  .filter(one -> status.of(one).isEmpty() && !config.isLocal(one))
+                  .map(Member::id)
+                  .toList();
+          // STATUS has no code for this condition.
+          String text = new Condition.AwaitingBootstrap(server.id(), down, new TreeMap<>()).text();
+          return status.mismatched().isEmpty()
+              && own.flatMap(OkPayload.Status::why).equals(Optional.of(text));
+        });
   }
 
   /// Returns true if the server is a voter, knows the primary and has caught up with it.
@@ -202,6 +255,10 @@ final class StartupMonitor {
   private String defaultReason(ClusterStatus status) {
     List<Member> silent =
         waiting.keySet().stream().filter(one -> status.of(one).isEmpty()).toList();
+    if (silent.stream().anyMatch(one -> waiting.get(one).isPresent())
+        && System.nanoTime() - startNanos < START_TIME_MAX.toNanos()) {
+      return "still starting";
+    }
     List<String> known =
         UnreachableServers.causes(config, silent, status).stream()
             .map(UnreachableServers.Cause::sentence)

@@ -28,13 +28,15 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Returns when the servers are ready: there is a primary, and they have caught up. Each server "
-          + "logs to data/server-N/server.log.",
-      "Exit status: 0 ready, 1 not ready yet, or the status of a server that failed to start (3: its port "
+          + "logs to data/server-N/server.log. Without --wait, a new cluster that only lacks other machines is not waited for.",
+      "Exit status: 0 ready or such a new cluster, 1 not ready in time, or the status of a server that failed to start (3: its port "
           + "or directory is in use; 4: it was rejected).",
       "Examples: up        up 2 3        up --wait 0"
     },
     mixinStandardHelpOptions = true)
 final class UpCommand extends ConfiguredCommand {
+  static final int WAIT_SECONDS = 60;
+
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
@@ -44,9 +46,8 @@ final class UpCommand extends ConfiguredCommand {
   @Option(
       names = "--wait",
       paramLabel = "SECONDS",
-      defaultValue = "60",
-      description = "Maximum time to wait until the servers are ready (default: ${DEFAULT-VALUE}).")
-  private int waitSeconds = 60;
+      description = "Maximum time to wait until the servers are ready (default: 60).")
+  private Optional<Integer> waitSeconds = Optional.empty();
 
   /// Exit status so far, from servers that failed to start.
   private int exitStatus;
@@ -57,9 +58,10 @@ final class UpCommand extends ConfiguredCommand {
     List<Member> members = LocalAddresses.localServers(config, ids);
     Map<Member, Optional<BackgroundProcess.Started>> servers;
     try (OperatorLock _ = OperatorLock.take(config.dataDir())) {
+      LoopbackData.check(config, members.getFirst().id()).ifPresent(this::printLine);
       servers = start(config, members);
     }
-    if (waitSeconds == 0 || servers.isEmpty()) {
+    if (waitSeconds.equals(Optional.of(0)) || servers.isEmpty()) {
       return exitStatus;
     }
     StartupMonitor watch =
@@ -69,7 +71,7 @@ final class UpCommand extends ConfiguredCommand {
             status -> StatusCommand.text(spec, config, status),
             exitStatus);
     servers.forEach(watch::add);
-    return watch.await(Duration.ofSeconds(waitSeconds));
+    return watch.await(Duration.ofSeconds(waitSeconds.orElse(WAIT_SECONDS)), waitSeconds.isEmpty());
   }
 
   /// Starts the servers that are not running. Returns a map from each running server to its new

@@ -95,7 +95,7 @@ public final class MemberReader {
       boolean isOwn =
           user.equals(System.getProperty("user.name")) && !file.startsWith(FileOwner.PACKAGED);
       throw entry.invalid(
-          "the host is not a loopback address, so the servers need a shared secret, but %s does not exist. Copy it from a machine of the cluster, or from data.dir if the servers have run before. For a new or restored cluster, a new secret will do, the same on every machine: `head -c 33 /dev/urandom | base64 | %s -m 600 /dev/stdin %1$s`"
+          "the host is not a loopback address, so the servers need a shared secret, but %s does not exist. Copy it from a machine of the cluster, or from data.dir if the servers have run before. For a new or restored cluster, a new secret will do, the same on every machine: `head -c 33 /dev/urandom | base64 | %s -m 600 /dev/stdin '%1$s'`"
               .formatted(file, isOwn ? "install" : "sudo install -o " + user));
     }
   }

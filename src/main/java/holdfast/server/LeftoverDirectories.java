@@ -235,7 +235,7 @@ public final class LeftoverDirectories {
 
   /// Returns the memberships in the log of `directory`, or none if it cannot be read. Takes no
   /// lock.
-  private static List<Membership> memberships(Path directory) {
+  public static List<Membership> memberships(Path directory) {
     try {
       return LogFiles.inspect(directory, new CommandCodec())
           .storedLog(new Membership(0, List.of()), 0)

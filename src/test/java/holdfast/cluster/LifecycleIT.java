@@ -1,10 +1,12 @@
 package holdfast.cluster;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import holdfast.protocol.FreePorts;
 import holdfast.util.Processes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,6 +35,26 @@ final class LifecycleIT {
       assertTrue(down.text().contains("server 1 is still running: process "), down.text());
       assertTrue(down.text().contains("server 2 stopped"), down.text());
       assertTrue(servers.isAlive(1));
+      servers.passed();
+    }
+  }
+
+  @Test
+  void newClusterThatOnlyLacksOtherMachinesIsNoFailure() throws Exception {
+    try (ServerProcesses servers = ServerProcesses.create(2)) {
+      String here = "--set=local.server=1";
+      try {
+        String up = Commands.ok(servers, "up", here);
+        assertMentions(up, "server 2 on 127.0.0.1", "not ready yet");
+        assertFalse(up.contains("does not answer"), up);
+        String web = "--set=web.address=127.0.0.1:" + FreePorts.take(1).getFirst();
+        String open = Commands.ok(servers, "open", here, web, "--set=web.url=http://localhost");
+        assertMentions(open, "already running", "not ready yet");
+        assertEquals(1, Commands.run(servers, "up", here, "--wait=1").status());
+        assertMentions(Commands.ok(servers, "up", "--set=local.server=2"), "cluster is ready");
+      } finally {
+        Commands.ok(servers, "down");
+      }
       servers.passed();
     }
   }

@@ -34,12 +34,18 @@ final class StartupMonitorTest {
       Files.writeString(file, "server.2=127.0.0.1:%d:1\n".formatted(port));
       ServerConfig config = ServerConfig.load(file, Map.of(), List.of());
       Member member = config.servers().getFirst();
-      Thread.ofVirtual().start(() -> answer(listener, port));
+      // On a busy machine, a query times out, and the monitor sends another.
+      Thread.ofVirtual()
+          .start(() -> {
+            while (!listener.isClosed()) {
+              answer(listener, port);
+            }
+          });
       List<String> printed = new ArrayList<>();
       StartupMonitor watch = new StartupMonitor(config, printed::add, _ -> "", 0);
       watch.add(member, Optional.empty());
-      assertEquals(0, watch.await(Duration.ofSeconds(10)));
-      assertEquals(List.of("server 1 is primary: the cluster is ready"), printed);
+      assertEquals(0, watch.await(Duration.ofMinutes(1), true));
+      assertEquals("server 1 is primary: the cluster is ready", printed.getLast());
     }
   }
 
@@ -73,7 +79,7 @@ final class StartupMonitorTest {
       }
       socket.getOutputStream().write(ClientCodec.ok(Optional.of("1"), status));
     } catch (IOException e) {
-      // The test has ended.
+      // The query has timed out, or the test has ended.
     }
   }
 }
