@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Simulates three machines with network namespaces connected to a switch. Under load, it replaces the servers' public
-# certificate, partitions the network in one and both directions, and moves the third machine to another address. It then
-# compares the three databases, and searches all captured packets for messages, names and passwords:
+# Simulates machines with network namespaces connected to a switch. It starts three servers as the README says, and
+# chats from a fourth machine that has only their addresses. Under load, it replaces the servers' public certificate,
+# partitions the network in one and both directions, and moves the third machine to another address. It then compares
+# the three databases, and searches all captured packets for messages, names and passwords:
 #   test-scripts/multi-machine.sh [--keep]
 # --keep keeps the logs, packets and databases. Needs Linux, root, and `ip`, `tcpdump` and `openssl` (Debian:
 # apt-get install iproute2 tcpdump openssl). It changes nothing outside its own namespaces. Exits with status 0 only if
@@ -35,6 +36,7 @@ tag=hf$$
 switch=$tag-switch
 net=10.77.0
 machines="1 2 3"
+console=4
 client_port=8091
 peer_port=8081
 
@@ -45,6 +47,7 @@ start_seconds_max=30
 certificate_seconds_max=30
 
 work_dir=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-machines-XXXXXX")
+# The operator's copy of the configuration. Each machine has its own, and its own data, in machine-N.
 config=$work_dir/servers.properties
 # Each run is a new cluster at the same addresses, so clients must not remember the previous cluster's key.
 export XDG_CONFIG_HOME=$work_dir/settings
@@ -66,7 +69,7 @@ clean_up() {
   for pid in "${pids[@]}" $verifier $capture; do
     wait "$pid" 2>/dev/null || true
   done
-  for machine in switch $machines; do
+  for machine in switch $machines $console; do
     ip netns delete "$tag-$machine" 2>/dev/null || true
   done
   if [ $passed = yes ] && [ $keep = no ]; then
@@ -85,7 +88,7 @@ on switch ip link set lo up
 on switch ip link add bridge0 type bridge
 on switch ip addr add "$net.254/24" dev bridge0
 on switch ip link set bridge0 up
-for machine in $machines; do
+for machine in $machines $console; do
   ip netns add "$tag-$machine"
   # Create the interfaces inside the namespaces, so that their names cannot collide with others.
   on switch ip link add "port$machine" type veth peer name eth0 netns "$tag-$machine"
@@ -133,19 +136,27 @@ certificate_of() {
 }
 new_certificate first.example
 
-printf '%s\n' "cluster.name=machines" "cluster.secret=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')" "data.dir=$work_dir/data" \
-  "tls.certificate=$work_dir/public.pem" "tls.key=$work_dir/public.key" >"$config"
-chmod 600 "$config"
+printf '%s\n' "cluster.name=machines" "tls.certificate=$work_dir/public.pem" "tls.key=$work_dir/public.key" >"$config"
 for machine in $machines; do
   printf 'server.%s=%s.%s:%s:%s\n' "$machine" "$net" "$machine" $client_port $peer_port >>"$config"
 done
+(umask 077; head -c 33 /dev/urandom | base64 >"$work_dir/cluster.secret")
+mkdir "$work_dir/data" "$work_dir/machine-$console"
+for machine in $machines; do
+  mkdir "$work_dir/machine-$machine"
+  cp -p "$config" "$work_dir/cluster.secret" "$work_dir/machine-$machine"
+  # The verifier compares the databases through these links.
+  ln -s "../machine-$machine/data/server-$machine" "$work_dir/data"
+done
+grep '^server\.' "$config" >"$work_dir/machine-$console/servers.properties"
 
 # Starts server $1 on its machine with the remaining arguments. Sets `started` to its pid.
 started=""
 start() {
   # exec makes the pid the server's own. Descriptor 8 must not be inherited, because closing it tells the verifier to
   # finish.
-  (exec ip netns exec "$tag-$1" "$run" "${@:2}" --config "$config" >>"$work_dir/server-$1.log" 2>&1 8>&-) &
+  (exec ip netns exec "$tag-$1" "$run" "${@:2}" --config "$work_dir/machine-$1/servers.properties" \
+    >>"$work_dir/server-$1.log" 2>&1 8>&-) &
   started=$!
   pids+=("$started")
 }
@@ -170,6 +181,16 @@ done
 await_up 3
 primary() { view | sed -n 's/.*"primary":"\([0-9]*\)".*/\1/p'; }
 say "Three machines, $net.1 to $net.3; server $(primary) is primary."
+
+# Runs the console on its machine, with the given options.
+chat() {
+  XDG_CONFIG_HOME=$work_dir/machine-$console/settings on $console "$run" chat "$@" \
+    --config "$work_dir/machine-$console/servers.properties" >"$work_dir/console.txt" 2>&1 ||
+    { cat "$work_dir/console.txt"; say "FAILED: the console on machine $console"; exit 1; }
+}
+password="password of anna"
+printf '%s\n' "/register anna" "$password" "$password" "/msg anna message 1 of anna" | chat --plain
+say "A console on $net.$console, which has no secret, has signed up and sent a message."
 
 mkfifo "$work_dir/go-on"
 (exec ip netns exec "$switch" "$root/test-scripts/test-java.sh" holdfast.tools.WriteVerifier "$config" <"$work_dir/go-on" >"$work_dir/verifier.txt" 2>&1) &
@@ -234,6 +255,10 @@ wait $verifier || status=$?
 verifier=""
 cat "$work_dir/verifier.txt"
 [ $status = 0 ] || exit 1
+
+printf '%s\n' "$password" "/history @anna" | chat --batch --user anna
+grep -q "message 1 of anna" "$work_dir/console.txt" || { say "FAILED: the console does not show its message"; exit 1; }
+say "The console still finds the cluster, and its message."
 
 kill $capture
 wait $capture || true
