@@ -189,7 +189,7 @@ chat() {
     { cat "$work_dir/console.txt"; say "FAILED: the console on machine $console"; exit 1; }
 }
 password="password of anna"
-printf '%s\n' "/register anna" "$password" "$password" "/msg anna message 1 of anna" | chat --plain
+printf '%s\n' "/register anna" "$password" "/msg anna message 1 of anna" | chat --plain
 say "A console on $net.$console, which has no secret, has signed up and sent a message."
 
 mkfifo "$work_dir/go-on"
