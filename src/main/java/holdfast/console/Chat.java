@@ -163,8 +163,6 @@ final class Chat {
   /// Number of requests whose responses have not been handled yet.
   private int open;
 
-  private boolean quiet;
-
   /// The command that the user has just been asked to confirm by typing it again. The value moves
   /// to `confirmed` when the next line is read, so only that line can confirm the command.
   private String awaitingConfirmation = "";
@@ -548,18 +546,22 @@ final class Chat {
     return isScript() ? listed.unread() : unread(listed.conversation()).count();
   }
 
-  synchronized void learn(OkPayload.Users listed) {
+  /// Records the names for completion, and returns `listed`.
+  synchronized OkPayload.Users learn(OkPayload.Users listed) {
     learn(people, listed.users().stream().map(OkPayload.User::username).toList());
     for (OkPayload.User user : listed.users()) {
       user.name()
           .filter(_ -> realNames.size() < NAMES_MAX)
           .ifPresent(name -> realNames.put(user.username(), name.toLowerCase(Locale.ROOT)));
     }
+    return listed;
   }
 
-  synchronized void learn(OkPayload.Rooms listed) {
+  /// Records the names for completion, and returns `listed`.
+  synchronized OkPayload.Rooms learn(OkPayload.Rooms listed) {
     learn(rooms, listed.rooms().stream().map(OkPayload.RoomInfo::room).toList());
     listed.rooms().forEach(room -> learnTitle(room.room(), room.options().title().orElse("")));
+    return listed;
   }
 
   /// @param title the room's title, or an empty string if it has none
@@ -669,10 +671,7 @@ final class Chat {
     open(name);
     paged = "";
     conversation(name).loading = !isScript();
-    ask(
-        list(name),
-        _ -> loadOpened(name, continues),
-        why -> onOpenFailed(name, ConsoleTexts.failure(why)));
+    ask(list(name), _ -> loadOpened(name, continues), why -> onOpenFailed(name, why));
   }
 
   private synchronized void loadOpened(String name, boolean continues) {
@@ -692,27 +691,35 @@ final class Chat {
     Unread there = unread(name);
     if (there.backlog() > 0 && !name.equals(current)) {
       long after = there.printedSeq();
-      long last = Math.min(there.lastSeq, after + PAGE_MAX);
+      long end = there.lastSeq;
       ClientRequest request =
           new ClientRequest.History(PLAIN, name, Optional.empty(), Optional.of(after), PAGE_MAX);
-      askQuietly(request, OkPayload.History.class, page -> printUnread(name, page, after, last));
+      askQuietly(request, OkPayload.History.class, page -> printUnread(name, page, after, end));
     }
   }
 
-  private synchronized void printUnread(
-      String name, OkPayload.History page, long after, long last) {
+  /// @param end the seq of the newest message before the user's own
+  private synchronized void printUnread(String name, OkPayload.History page, long after, long end) {
+    long last = page.more() ? Math.min(end, page.messages().getLast().seq()) : end;
     print(name, page.messages().stream().filter(one -> one.seq() <= last).toList());
     Unread there = unread(name);
     there.onPrinted(after + 1, last);
     var _ = there.markRead(there.printedSeq());
-    if (page.more() && there.backlog() > 0) {
-      out.info("%s has %d more unread.".formatted(name, there.backlog()));
+    if (last < end) {
+      out.info("%s has %d more unread.".formatted(name, end - last));
     }
   }
 
   /// Marks all messages of a conversation as read, because the user has asked for that.
   synchronized void skipUnread(String name) {
     change(unread(name).markRead(unread(name).lastSeq), name + " is marked as read.");
+  }
+
+  /// Opens a conversation, unless the user has opened another one during a lookup.
+  void enterIfNoneIsOpen(String name) {
+    if (current.isEmpty()) {
+      enter(name);
+    }
   }
 
   /// Opens a conversation, unless the user is in the middle of typing.
@@ -727,6 +734,10 @@ final class Chat {
   synchronized Optional<HistoryMessage> newest(boolean others) {
     return conversation(current)
         .newest(me, others, isTerminal() ? RECENT_MESSAGES : Integer.MAX_VALUE);
+  }
+
+  void onOpenFailed(String name, ChatException why) {
+    onOpenFailed(name, ConsoleTexts.failure(why));
   }
 
   /// Handles the failure to open a conversation. No conversation is open afterwards, so that the
@@ -746,9 +757,11 @@ final class Chat {
     }
   }
 
-  synchronized void members(String room, List<String> names) {
+  synchronized OkPayload.Members learn(String room, OkPayload.Members listed) {
+    List<String> names = listed.members().stream().map(OkPayload.MemberInfo::username).toList();
     conversation(room).members = names;
     learn(people, names);
+    return listed;
   }
 
   /// Returns the rooms whose member list, when it was last loaded, included the user `name`.
@@ -817,10 +830,8 @@ final class Chat {
   private void loadPage(String name, Optional<Long> before, Optional<Long> after, int limit) {
     var request = new ClientRequest.History(PLAIN, name, before, after, limit);
     long end = before.map(seq -> seq - 1).orElse(unread(name).lastSeq);
-    ask(
-        askAsync(request, OkPayload.History.class),
-        page -> print(request, page, end),
-        why -> onOpenFailed(name, ConsoleTexts.failure(why)));
+    var reply = askAsync(request, OkPayload.History.class);
+    ask(reply, page -> print(request, page, end), why -> onOpenFailed(name, why));
   }
 
   /// @param end the newest seq that the request was known to cover. The page may lack it, or any
@@ -877,7 +888,8 @@ final class Chat {
     print(name, message, here, asked, false);
   }
 
-  private synchronized void print(
+  /// @param inThread whether the message is part of a thread that the user has asked to see
+  synchronized void print(
       String name, HistoryMessage message, String here, boolean asked, boolean inThread) {
     learn("@" + message.sender());
     unread(name).onPrinted(message);
@@ -907,25 +919,11 @@ final class Chat {
     FileCommands.printLinks(this, message);
   }
 
-  /// Prints one message of a thread that the user has asked to see. The message may be the root or
-  /// a reply.
-  void printInThread(String name, HistoryMessage message) {
-    print(name, message, name, true, true);
-  }
-
   /// Prints the start of a message from a conversation that is not open. The message stays unread.
   void printExcerpt(String name, HistoryMessage message) {
     String text = Graphemes.cut(TerminalSanitizer.line(message.text()), EXCERPT_COLUMNS);
     out.message(
         new PrintedMessage(name, message.sender(), text, message.time()), me, current, false);
-  }
-
-  synchronized void quiet(boolean on) {
-    quiet = on;
-  }
-
-  synchronized boolean quiet() {
-    return quiet;
   }
 
   // ---- events

@@ -21,6 +21,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import holdfast.api.RequestTypes;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.UsageException;
 import holdfast.console.Arguments.Words;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jline.keymap.KeyMap;
@@ -254,15 +256,11 @@ final class Commands {
           entry(
               "/conversations",
               (chat, _) ->
-                  chat.ask(
-                      header -> new ClientRequest.Conversations(header, Optional.empty(), ROWS),
+                  list(
+                      chat,
+                      new ClientRequest.Conversations(PLAIN, Optional.empty(), ROWS),
                       OkPayload.Conversations.class,
-                      response ->
-                          printList(
-                              chat,
-                              "CONVERSATIONS",
-                              response,
-                              TextTable.conversations(response, chat::unreadCount))),
+                      page -> TextTable.conversations(page, chat::unreadCount)),
               "lists conversations with their unread counts"),
           entry(
                   "/rooms [PATTERN]",
@@ -319,23 +317,7 @@ final class Commands {
               },
               "sets whether only invited users can join the open room",
               "For owners of the room."),
-          entry(
-                  "/members [#ROOM]",
-                  (chat, rest) -> {
-                    String in = roomOr(chat, rest);
-                    chat.ask(
-                        header -> new ClientRequest.Members(header, in, Optional.empty(), ROWS),
-                        OkPayload.Members.class,
-                        response -> {
-                          chat.members(
-                              in,
-                              response.members().stream()
-                                  .map(OkPayload.MemberInfo::username)
-                                  .toList());
-                          printList(chat, "MEMBERS", response, TextTable.members(response));
-                        });
-                  },
-                  "lists a room's members")
+          entry("/members [#ROOM]", Commands::members, "lists a room's members")
               .withAliases("who", "names"),
           entry(
               "/invite NAME [#ROOM]",
@@ -377,11 +359,8 @@ final class Commands {
                 ClientRequest.Kick kick =
                     new ClientRequest.Kick(
                         PLAIN, in, who, Optional.of(reason).filter(text -> !text.isEmpty()));
-                NameLookups.unlessAmbiguous(
-                    chat,
-                    rest,
-                    true,
-                    () -> chat.change(kick, who + " was removed from " + in + "."));
+                String done = who + " was removed from " + in + ".";
+                NameLookups.unlessAmbiguous(chat, rest, true, () -> chat.change(kick, done));
               },
               "removes a user from a room",
               "Everyone in the room sees the reason."),
@@ -470,23 +449,7 @@ final class Commands {
                     "You have no saved messages. /save N saves one.");
               },
               "lists your saved messages"),
-          entry(
-              "/users [PATTERN]",
-              (chat, rest) ->
-                  chat.ask(
-                      header ->
-                          new ClientRequest.Users(
-                              header, pattern(rest, '@'), Optional.empty(), ROWS),
-                      OkPayload.Users.class,
-                      response -> {
-                        chat.learn(response);
-                        printList(
-                            chat,
-                            "USERS",
-                            response,
-                            TextTable.users(response, chat.dates()::dayAndTime));
-                      }),
-              "lists accounts; PATTERN is like al*"),
+          entry("/users [PATTERN]", Commands::users, "lists accounts; PATTERN is like al*"),
           entry(
               "/whois NAME",
               ProfileCommands::whois,
@@ -514,12 +477,8 @@ final class Commands {
                   printWordList(chat, IGNORE, "You ignore ", "You ignore nobody.");
                 } else {
                   String who = account(rest);
-                  updateWordList(
-                      chat,
-                      IGNORE,
-                      who,
-                      true,
-                      "Messages of %1$s are hidden. /unignore %1$s shows them.");
+                  String done = "Messages of %1$s are hidden. /unignore %1$s shows them.";
+                  updateWordList(chat, IGNORE, who, true, done);
                 }
               },
               "hides the messages of a user from you, or lists the users you ignore",
@@ -545,9 +504,9 @@ final class Commands {
           entry(
               "/dnd [on|off]",
               (chat, rest) -> {
-                chat.quiet(rest.isEmpty() ? !chat.quiet() : isOn(rest));
+                chat.preferences.quiet = rest.isEmpty() ? !chat.preferences.quiet : isOn(rest);
                 chat.out.info(
-                    chat.quiet()
+                    chat.preferences.quiet
                         ? "Do not disturb is on: no bell, no notifications. Others cannot see this."
                         : "Do not disturb is off.");
               },
@@ -601,11 +560,7 @@ final class Commands {
                   + " Changing your password ends all other sessions."),
           entry(
               "/status",
-              (chat, _) ->
-                  chat.ask(
-                      ClientRequest.Status::new,
-                      OkPayload.Status.class,
-                      response -> printList(chat, "STATUS", response, TextTable.status(response))),
+              (chat, _) -> status(chat),
               "shows the servers and how many more failures the cluster tolerates"),
           entry(
               "/server",
@@ -726,16 +681,20 @@ final class Commands {
       opening(Commands::enter).run(chat, prefixed(text, '@'));
     } else {
       String to = conversation(prefixed(words.first(), '@'));
-      var _ = chat.outbox.sendable(words.rest());
-      NameLookups.unlessAmbiguous(
-          chat,
-          text,
-          chat.isScript(),
-          () -> {
-            chat.showUnread(to);
-            chat.outbox.send(to, words.rest(), 0);
-          });
+      sendTo(chat, to, text, chat::showUnread);
     }
+  }
+
+  /// Sends a line of the form `NAME TEXT`, after passing the recipient to `first`.
+  private static void sendTo(Chat chat, String to, String line, Consumer<String> first) {
+    String text = Words.of(line).rest();
+    var _ = chat.outbox.sendable(text);
+    Runnable send =
+        () -> {
+          first.accept(to);
+          chat.outbox.send(to, text, 0);
+        };
+    NameLookups.unlessAmbiguous(chat, line, chat.isScript(), send);
   }
 
   /// Wraps an action that opens a conversation. If the action's arguments are invalid, the wrapper
@@ -787,19 +746,7 @@ final class Commands {
     if (words.rest().isEmpty()) {
       chat.enter(name);
     } else {
-      var _ = chat.outbox.sendable(words.rest());
-      NameLookups.unlessAmbiguous(
-          chat,
-          text,
-          chat.isScript(),
-          () -> {
-            if (chat.isScript()) {
-              chat.open(name);
-            } else if (chat.current().isEmpty()) {
-              chat.enter(name);
-            }
-            chat.outbox.send(name, words.rest(), 0);
-          });
+      sendTo(chat, name, text, chat.isScript() ? chat::open : chat::enterIfNoneIsOpen);
     }
   }
 
@@ -913,19 +860,36 @@ final class Commands {
 
   // ---- rooms and people
 
-  private static void printList(Chat chat, String request, OkPayload response, List<String> rows) {
-    chat.out.response(request, response);
-    chat.rows(rows);
+  /// Sends a request, and prints its response as the table that `rows` formats.
+  private static <T extends OkPayload> void list(
+      Chat chat, ClientRequest request, Class<T> type, Function<T, List<String>> rows) {
+    chat.ask(
+        chat.client.ask(request, type),
+        response -> {
+          chat.out.response(RequestTypes.of(request), response);
+          chat.rows(rows.apply(response));
+        });
   }
 
   private static void rooms(Chat chat, String pattern) {
-    chat.ask(
-        header -> new ClientRequest.Rooms(header, pattern, Optional.empty(), ROWS),
-        OkPayload.Rooms.class,
-        response -> {
-          chat.learn(response);
-          printList(chat, "ROOMS", response, TextTable.rooms(response));
-        });
+    var request = new ClientRequest.Rooms(PLAIN, pattern, Optional.empty(), ROWS);
+    list(chat, request, OkPayload.Rooms.class, page -> TextTable.rooms(chat.learn(page)));
+  }
+
+  private static void users(Chat chat, String rest) {
+    var request = new ClientRequest.Users(PLAIN, pattern(rest, '@'), Optional.empty(), ROWS);
+    LongFunction<String> time = chat.dates()::dayAndTime;
+    list(chat, request, OkPayload.Users.class, page -> TextTable.users(chat.learn(page), time));
+  }
+
+  private static void members(Chat chat, String rest) {
+    String in = roomOr(chat, rest);
+    var request = new ClientRequest.Members(PLAIN, in, Optional.empty(), ROWS);
+    list(chat, request, OkPayload.Members.class, page -> TextTable.members(chat.learn(in, page)));
+  }
+
+  private static void status(Chat chat) {
+    list(chat, new ClientRequest.Status(PLAIN), OkPayload.Status.class, TextTable::status);
   }
 
   /// Returns an action that sends a request about an account.
@@ -972,10 +936,8 @@ final class Commands {
   // ---- preferences
 
   private static void printWordList(Chat chat, String preference, String head, String ifNone) {
-    CompletableFuture<Optional<String>> list =
-        chat.isScript()
-            ? chat.preferences.read(preference)
-            : CompletableFuture.completedFuture(chat.preferences.value(preference));
+    var known = CompletableFuture.completedFuture(chat.preferences.value(preference));
+    var list = chat.isScript() ? chat.preferences.read(preference) : known;
     chat.ask(
         list.thenApply(Preferences::words),
         words -> chat.out.info(words.isEmpty() ? ifNone : head + String.join(", ", words) + "."));

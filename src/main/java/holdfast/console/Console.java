@@ -18,7 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// The chat console's main loop: sign in, chat, sign out.
@@ -44,14 +44,8 @@ public final class Console {
   /// Maximum number of conversations suggested at the first start.
   private static final int SUGGESTED_MAX = 5;
 
-  /// Maximum number of attempts to find the current session in the server's session list. One
-  /// attempt may not be enough, because a new session takes about a second to appear in the list.
-  private static final int SESSION_TRIES = 4;
-
   /// The room that every user is in.
   private static final String GENERAL = "#general";
-
-  private static final Duration SESSION_POLL_INTERVAL = Duration.ofMillis(500);
 
   private final Screen screen;
   private final Output output;
@@ -136,17 +130,10 @@ public final class Console {
   /// Signs in with a saved token. Returns empty if that fails.
   private Optional<OkPayload.LoggedIn> resume(ChatClient client, SavedSessions.Saved session) {
     try {
-      return Optional.of(
-          ChatClient.await(
-              client.ask(
-                  header ->
-                      new ClientRequest.Login(
-                          header,
-                          Optional.empty(),
-                          Optional.empty(),
-                          Optional.of(session.token()),
-                          Optional.empty()),
-                  OkPayload.LoggedIn.class)));
+      Optional<String> none = Optional.empty();
+      Function<RequestHeader, ClientRequest> login =
+          header -> new ClientRequest.Login(header, none, none, Optional.of(session.token()), none);
+      return Optional.of(ChatClient.await(client.ask(login, OkPayload.LoggedIn.class)));
     } catch (ChatException.Rejected e) {
       output.info("You are not signed in any more, " + session.username() + ".");
     } catch (ChatException e) {
@@ -285,37 +272,17 @@ public final class Console {
     try {
       if (sessions.isPresent()) {
         sessions.get().delete(username);
-        endSession(client);
       }
+      // Revoking a saved token also invalidates any copies of it.
       ChatClient.await(
           client.ask(
-              header -> new ClientRequest.Logout(header, false, false), OkPayload.Empty.class));
+              header -> new ClientRequest.Logout(header, false, sessions.isPresent()),
+              OkPayload.Empty.class));
       output.info("Signed out.");
     } catch (ChatException e) {
       output.error(ConsoleTexts.failure(e));
     } catch (IOException e) {
       output.error("Cannot delete the file that keeps you signed in: " + e.getMessage());
-    }
-  }
-
-  /// Revokes the token on all servers, which also invalidates any copies of it.
-  private static void endSession(ChatClient client) throws ChatException {
-    Optional<OkPayload.SessionInfo> current = Optional.empty();
-    for (int i = 0; i < SESSION_TRIES && current.isEmpty(); i++) {
-      if (i > 0) {
-        LockSupport.parkNanos(SESSION_POLL_INTERVAL.toNanos());
-      }
-      current =
-          ChatClient.await(client.ask(ClientRequest.Sessions::new, OkPayload.Sessions.class))
-              .sessions()
-              .stream()
-              .filter(OkPayload.SessionInfo::current)
-              .findFirst();
-    }
-    if (current.isPresent()) {
-      ClientRequest end =
-          new ClientRequest.EndSession(RequestHeader.PLAIN, current.get().session());
-      ChatClient.await(client.ask(end, OkPayload.Written.class));
     }
   }
 }

@@ -5,7 +5,6 @@ import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
-import holdfast.client.Availability;
 import holdfast.client.ChatClient;
 import holdfast.client.ClientSettings;
 import holdfast.client.Notice;
@@ -14,9 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
 /// Handles notices and events from the client library. Before sign-in, there is no [Chat] yet.
@@ -24,7 +21,7 @@ import java.util.function.UnaryOperator;
 /// exists.
 final class Events implements ChatClient.Listener, AutoCloseable {
   private final Output output;
-  private final CompletableFuture<ServerAddress> connected = new CompletableFuture<>();
+  private final CompletableFuture<Optional<ServerAddress>> connected = new CompletableFuture<>();
   private final CompletableFuture<Chat> chatFuture = new CompletableFuture<>();
   private final CompletableFuture<ChatClient> client = new CompletableFuture<>();
   private final OutageReporter outages = new OutageReporter(this::info);
@@ -54,14 +51,8 @@ final class Events implements ChatClient.Listener, AutoCloseable {
 
   /// Waits for the first server that the client connects to.
   Optional<ServerAddress> firstServer(Duration timeout) {
-    try {
-      return Optional.of(connected.get(timeout.toMillis(), TimeUnit.MILLISECONDS));
-    } catch (TimeoutException | ExecutionException e) {
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    }
+    long millis = timeout.toMillis();
+    return connected.completeOnTimeout(Optional.empty(), millis, TimeUnit.MILLISECONDS).join();
   }
 
   /// Returns the server's reason if a server ended the session.
@@ -76,7 +67,7 @@ final class Events implements ChatClient.Listener, AutoCloseable {
   @Override
   public void onNotice(Notice notice) {
     if (notice instanceof Notice.Connected(var server)) {
-      connected.complete(server);
+      connected.complete(Optional.of(server));
     } else if (notice instanceof Notice.LoggedOut(var why)) {
       logoutReason = Optional.of(why);
     }
@@ -154,7 +145,7 @@ final class Events implements ChatClient.Listener, AutoCloseable {
     chat.refresh();
   }
 
-  private void onMessage(Chat chat, ServerEvent.Message event) {
+  private static void onMessage(Chat chat, ServerEvent.Message event) {
     String name = event.conversation();
     HistoryMessage message =
         new HistoryMessage(
@@ -178,9 +169,6 @@ final class Events implements ChatClient.Listener, AutoCloseable {
             Optional.empty(),
             List.of());
     boolean sentHere = event.requestId().filter(chat.client::isOwn).isPresent();
-    if (sentHere && chat.client.availability() == Availability.AVAILABLE) {
-      outages.onWritten();
-    }
     // The first message of a new group must notify, too.
     if (!chat.awaitLookup(chat.list(name))) {
       // The list may be queued behind further events, which must not all wait for it.
@@ -240,7 +228,7 @@ final class Events implements ChatClient.Listener, AutoCloseable {
     if (isHidden) {
       chat.printExcerpt(event.conversation(), message);
     }
-    if (!chat.quiet()) {
+    if (!chat.preferences.quiet) {
       String where = isRoom ? event.sender() + " in " + event.conversation() : event.conversation();
       chat.alert(where + ": " + event.text());
     }

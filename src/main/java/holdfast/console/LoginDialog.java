@@ -4,11 +4,13 @@ import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The dialog for signing in, signing up, changing a password and deleting an account.
 final class LoginDialog {
@@ -76,6 +78,12 @@ final class LoginDialog {
     }
   }
 
+  /// Sends a request, and waits for its response.
+  private <T extends OkPayload> T call(
+      Function<RequestHeader, ClientRequest> request, Class<T> type) {
+    return ChatClient.await(client.ask(request, type));
+  }
+
   /// Runs a slash command. Returns empty if the dialog continues.
   private Optional<Result> command(String line) {
     Arguments.Words words = Arguments.Words.of(line.substring(1));
@@ -115,13 +123,11 @@ final class LoginDialog {
       return Optional.empty();
     }
     try {
-      return Optional.of(
-          new Result.SignedIn(
-              ChatClient.await(
-                  client.ask(
-                      header -> ClientRequest.Login.asGuest(header, account.get()),
-                      OkPayload.LoggedIn.class)),
-              true));
+      var login =
+          call(
+              header -> ClientRequest.Login.asGuest(header, account.get()),
+              OkPayload.LoggedIn.class);
+      return Optional.of(new Result.SignedIn(login, true));
     } catch (ChatException e) {
       output.error(ConsoleTexts.failure(e));
       return Optional.empty();
@@ -138,11 +144,10 @@ final class LoginDialog {
       return false;
     }
     try {
-      ChatClient.await(
-          client.ask(
-              header ->
-                  new ClientRequest.Register(header, name, password.get(), Optional.empty(), true),
-              OkPayload.Registered.class));
+      call(
+          header ->
+              new ClientRequest.Register(header, name, password.get(), Optional.empty(), true),
+          OkPayload.Registered.class);
       output.info(name + " is your account now. Sign in with the password.");
       return true;
     } catch (ChatException e) {
@@ -236,10 +241,9 @@ final class LoginDialog {
       return Optional.empty();
     }
     try {
-      ChatClient.await(
-          client.ask(
-              header -> new ClientRequest.SetPassword(header, Optional.of(name), old, chosen.get()),
-              OkPayload.Written.class));
+      call(
+          header -> new ClientRequest.SetPassword(header, Optional.of(name), old, chosen.get()),
+          OkPayload.Written.class);
       output.info("Password changed.");
     } catch (ChatException e) {
       output.error((e.outcomeUnknown() ? "" : "Password not changed. ") + ConsoleTexts.failure(e));
@@ -252,10 +256,7 @@ final class LoginDialog {
   private Optional<Boolean> exists(String account) {
     try {
       return Optional.of(
-          ChatClient.await(
-                  client.ask(
-                      header -> new ClientRequest.Exists(header, account),
-                      OkPayload.Existence.class))
+          call(header -> new ClientRequest.Exists(header, account), OkPayload.Existence.class)
               .exists());
     } catch (ChatException e) {
       return Optional.empty();
@@ -280,10 +281,9 @@ final class LoginDialog {
       return;
     }
     try {
-      ChatClient.await(
-          client.ask(
-              header -> new ClientRequest.SetPassword(header, Optional.empty(), old, chosen.get()),
-              OkPayload.PasswordSet.class));
+      call(
+          header -> new ClientRequest.SetPassword(header, Optional.empty(), old, chosen.get()),
+          OkPayload.PasswordSet.class);
       output.info("Password changed; all other sessions of this account are signed out.");
     } catch (ChatException e) {
       output.error((e.outcomeUnknown() ? "" : "Password not changed. ") + ConsoleTexts.failure(e));
@@ -313,10 +313,7 @@ final class LoginDialog {
 
   private void delete(String password) {
     try {
-      ChatClient.await(
-          client.ask(
-              header -> new ClientRequest.DeleteAccount(header, password),
-              OkPayload.Written.class));
+      call(header -> new ClientRequest.DeleteAccount(header, password), OkPayload.Written.class);
       output.info(name + " was deleted.");
       name = "";
     } catch (ChatException e) {
@@ -407,10 +404,9 @@ final class LoginDialog {
     while (true) {
       try {
         Optional<String> tried = given;
-        ChatClient.await(
-            client.ask(
-                header -> new ClientRequest.Register(header, account, password, tried, true),
-                OkPayload.Registered.class));
+        call(
+            header -> new ClientRequest.Register(header, account, password, tried, true),
+            OkPayload.Registered.class);
         return login(password, true);
       } catch (ChatException e) {
         output.error(ConsoleTexts.failure(e));

@@ -10,8 +10,7 @@ import java.util.function.Consumer;
 /// Tells the user why writes fail although a server responds, and when they work again.
 ///
 /// A server may still name a primary that has just lost its majority. So the end of an outage or a
-/// failover is reported only after a message was acknowledged, or the primary has lasted.
-/// Thread-safe.
+/// failover is reported only once the primary has lasted. Thread-safe.
 final class OutageReporter {
   private static final long TICK_MS = 500;
 
@@ -54,7 +53,9 @@ final class OutageReporter {
     last = now;
     Optional<String> cause = ConsoleTexts.outage(now);
     if (ticks >= STABLE_TICKS && now == Availability.AVAILABLE) {
-      onWritten();
+      allClear.ifPresent(out);
+      allClear = Optional.empty();
+      reported = Optional.empty();
     } else if (ticks >= STABLE_TICKS && cause.isPresent() && !cause.equals(reported)) {
       out.accept(cause.get() + ". Messages and changes have to wait.");
       reported = cause;
@@ -68,13 +69,5 @@ final class OutageReporter {
       allClear = Optional.of(text);
       ticks = 0;
     }
-  }
-
-  /// Records that writes work.
-  synchronized void onWritten() {
-    allClear.ifPresent(out);
-    allClear = Optional.empty();
-    reported = Optional.empty();
-    ticks = 0;
   }
 }

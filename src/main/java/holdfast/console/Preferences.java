@@ -48,6 +48,9 @@ final class Preferences {
   /// Completes when all changes of lists have ended. Used only by the input thread.
   CompletableFuture<?> listChanges = CompletableFuture.completedFuture(null);
 
+  /// Whether "do not disturb" is on. This applies only to this console.
+  volatile boolean quiet;
+
   Preferences(Chat chat) {
     this.chat = chat;
   }

@@ -44,13 +44,9 @@ final class ProfileCommands {
       return;
     }
     String name = rest.equals("-") ? "" : rest;
-    chat.ask(
-        chat.client.ask(
-            new ClientRequest.SetProfile(RequestHeader.PLAIN, Optional.of(name), Optional.empty()),
-            OkPayload.Written.class),
-        _ ->
-            chat.out.info(
-                name.isEmpty() ? "Your real name was removed." : "Your real name is set."));
+    chat.change(
+        new ClientRequest.SetProfile(RequestHeader.PLAIN, Optional.of(name), Optional.empty()),
+        name.isEmpty() ? "Your real name was removed." : "Your real name is set.");
   }
 
   /// Opens the conversation with the only account that has this real name, or else lists the

@@ -38,7 +38,7 @@ final class RoomCommands {
             header -> new ClientRequest.CreateRoom(header, room, named.rest(), isPrivate),
             OkPayload.Written.class),
         _ -> chat.out.info(room + " was created; you are its owner."),
-        why -> chat.onOpenFailed(room, ConsoleTexts.failure(why)));
+        why -> chat.onOpenFailed(room, why));
   }
 
   static void join(Chat chat, String room) {

@@ -46,10 +46,9 @@ final class ThreadCommands {
           thread -> print(chat, name, seq, thread));
     } else {
       boolean unmutes = action.equals("unmute");
-      chat.ask(
-          chat.client.ask(
-              new ClientRequest.MuteThread(PLAIN, name, seq, unmutes), OkPayload.Written.class),
-          _ -> chat.out.info(unmutes ? "The thread is no longer muted." : "The thread is muted."));
+      chat.change(
+          new ClientRequest.MuteThread(PLAIN, name, seq, unmutes),
+          unmutes ? "The thread is no longer muted." : "The thread is muted.");
     }
   }
 
@@ -146,11 +145,11 @@ final class ThreadCommands {
     synchronized (chat) {
       chat.out.info(
           "-- thread %d in %s%s --".formatted(root, name, thread.muted() ? ", muted" : ""));
-      thread.first().ifPresent(first -> chat.printInThread(name, first));
+      thread.first().ifPresent(first -> chat.print(name, first, name, true, true));
       if (thread.more()) {
         chat.out.info("Only the newest " + thread.messages().size() + " replies are shown.");
       }
-      thread.messages().forEach(reply -> chat.printInThread(name, reply));
+      thread.messages().forEach(reply -> chat.print(name, reply, name, true, true));
       chat.out.info("-- /reply " + root + " TEXT writes in this thread --");
     }
   }

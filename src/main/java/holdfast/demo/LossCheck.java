@@ -3,8 +3,6 @@ package holdfast.demo;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
-import holdfast.api.RequestHeader.AckLevel;
-import holdfast.api.RequestHeader.ReadLevel;
 import holdfast.client.ChatClient;
 import holdfast.operate.Poll;
 import holdfast.replication.log.ServerId;
@@ -130,20 +128,13 @@ public final class LossCheck {
   /// `batch`. The read is linearizable, so it must include every message acknowledged earlier.
   private static Set<Acknowledged> fetch(ChatClient receiver, List<Acknowledged> batch)
       throws InterruptedException, ExecutionException {
-    RequestHeader header =
-        new RequestHeader(
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            AckLevel.MAJORITY,
-            ReadLevel.LINEARIZABLE);
     Set<String> senders = new HashSet<>();
     Set<Acknowledged> stored = new HashSet<>();
     for (Acknowledged first : batch) {
       if (senders.add(first.sender())) {
         ClientRequest page =
             new ClientRequest.History(
-                header,
+                RequestHeader.LINEARIZABLE,
                 "@" + first.sender(),
                 Optional.empty(),
                 Optional.of(first.seq() - 1),

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
-import holdfast.api.OkPayload;
 import holdfast.client.ClientFixture;
 import holdfast.client.ClientSettings;
 import holdfast.client.FakeCluster;
@@ -26,7 +25,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -111,25 +109,8 @@ class SavedSessionsTest {
 
   @Test
   void logoutEndsTheSessionOnTheServers() {
-    server.script((peer, request) -> {
-      if (request instanceof ClientRequest.Sessions) {
-        peer.ok(
-            request,
-            new OkPayload.Sessions(
-                List.of(
-                    new OkPayload.SessionInfo(7, "phone", 1, 2, false),
-                    new OkPayload.SessionInfo(8, "console", 1, 2, true)),
-                List.of()));
-        return true;
-      }
-      if (request instanceof ClientRequest.EndSession) {
-        peer.ok(request, new OkPayload.Written("i1", OptionalInt.empty()));
-        return true;
-      }
-      return false;
-    });
     run("alice", "/logout");
-    assertEquals(8, server.next(ClientRequest.EndSession.class).session());
+    assertTrue(server.next(ClientRequest.Logout.class).end());
     assertEquals(Optional.empty(), sessions.find(""));
   }
 
