@@ -610,6 +610,11 @@ final class Chat {
     }
   }
 
+  /// Returns true if a line that the user typed, perhaps their newest message, waits for a lookup.
+  boolean isLookingUp() {
+    return !isScript() && !lastLookup.isDone();
+  }
+
   /// Waits briefly for `lookup`, and returns true if it has succeeded.
   boolean awaitLookup(CompletableFuture<?> lookup) {
     return succeeds(lookup, isLostSince(now() - LOOKUP_TIMEOUT_MS) ? 0 : LOOKUP_TIMEOUT_MS);

@@ -763,6 +763,9 @@ final class Commands {
 
   private static long newestOwn(Chat chat) {
     var _ = openConversation(chat);
+    if (chat.isLookingUp()) {
+      throw new BadLineException("An earlier line still waits for a server. Try again later.");
+    }
     return chat.newest(false).orElseThrow(Commands::noMessage).seq();
   }
 

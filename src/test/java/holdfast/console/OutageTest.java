@@ -72,7 +72,9 @@ final class OutageTest {
           peer.fail(request, ErrorCode.BEHIND);
           return true;
         });
-        console.type("/msg carol one", "a slip", "/delete", "two");
+        console.type("/msg carol one", "/delete");
+        console.await("earlier line");
+        console.type("a slip", "/delete", "two");
         console.await("servers: two");
         server.hasPrimary(true);
         Awaitility.await().until(world::texts, List.of("one", "two")::equals);
