@@ -1,10 +1,14 @@
 package holdfast.command;
 
 import holdfast.console.TerminalWriter;
+import holdfast.demo.ClusterDrill;
 import holdfast.demo.KillTwo;
 import holdfast.demo.LastSurvivor;
 import holdfast.demo.Narrator;
+import holdfast.demo.ProxyNetwork;
 import holdfast.demo.SplitBrain;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,13 +49,22 @@ final class DrillCommand extends ConfiguredCommand {
       throw new ParameterException(spec.commandLine(), "ROUNDS and N must be at least 1");
     }
     Narrator narrator = Narrator.onTerminal(TerminalWriter.unfiltered(spec.commandLine().getOut()));
-    boolean passed =
-        switch (name) {
-          case "kill-two-of-five" -> KillTwo.run(rounds, writers, options.sets(), narrator);
-          case "kill-two-of-three" -> LastSurvivor.run(rounds, writers, options.sets(), narrator);
-          case "split-brain" -> SplitBrain.run(rounds, messages, options.sets(), narrator);
-          default -> throw new ParameterException(spec.commandLine(), "NAME must be " + NAMES);
-        };
-    return passed ? 0 : ExitStatus.FAILED;
+    boolean isFive = name.equals("kill-two-of-five");
+    List<String> sets = new ArrayList<>(isFive ? List.of() : List.of(LastSurvivor.TAKEOVER));
+    sets.addAll(options.sets());
+    try (ClusterDrill drill = ClusterDrill.of(isFive ? 5 : 3, sets)) {
+      boolean passed =
+          switch (name) {
+            case "kill-two-of-five" -> new KillTwo(drill, narrator, writers).run(rounds);
+            case "kill-two-of-three" -> new LastSurvivor(drill, narrator, writers).run(rounds);
+            case "split-brain" -> {
+              try (ProxyNetwork network = ProxyNetwork.create(drill.cluster())) {
+                yield new SplitBrain(drill, narrator, network, messages).run(rounds);
+              }
+            }
+            default -> throw new ParameterException(spec.commandLine(), "NAME must be " + NAMES);
+          };
+      return passed ? 0 : ExitStatus.FAILED;
+    }
   }
 }

@@ -1,7 +1,6 @@
 package holdfast.demo;
 
 import holdfast.client.ChatException;
-import holdfast.config.ConfigException;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.Poll;
 import holdfast.replication.log.Member;
@@ -21,71 +20,52 @@ import java.util.Optional;
 /// The check behind test-scripts/split-brain.sh. Each round kills one of three servers and
 /// disconnects the other two until both continue alone. It then writes on both sides, reconnects
 /// them, and verifies that all three servers have every message exactly once.
-public final class SplitBrain {
-  private static final int SERVERS = 3;
-
-  private final ClusterDrill drill;
+public final class SplitBrain extends Scenario {
   private final ProxyNetwork network;
-  private final Narrator narrator;
-  private final Rounds rounds;
   private final int messages;
 
-  private SplitBrain(ClusterDrill drill, ProxyNetwork network, Narrator narrator, int messages) {
-    this.drill = drill;
+  /// @param drill a cluster of three servers with [LastSurvivor#TAKEOVER]
+  /// @param messages number of messages that each user writes on each side in a round
+  public SplitBrain(ClusterDrill drill, Narrator narrator, ProxyNetwork network, int messages) {
+    super(drill, narrator);
     this.network = network;
-    this.narrator = narrator;
-    this.rounds = new Rounds(drill, narrator);
     this.messages = messages;
   }
 
-  /// Runs the check. Returns true if all rounds succeeded.
-  ///
-  /// @param rounds empty for as many as fit into about a minute
-  /// @param messages number of messages that each user writes on each side in a round
-  public static boolean run(
-      Optional<Integer> rounds, int messages, List<String> sets, Narrator narrator)
-      throws IOException, ConfigException, InterruptedException, SQLException {
-    List<String> all = new ArrayList<>(List.of(LastSurvivor.TAKEOVER));
-    all.addAll(sets);
-    try (ClusterDrill drill = ClusterDrill.of(SERVERS, all);
-        ProxyNetwork network = ProxyNetwork.create(drill.cluster());
-        var _ = drill.cluster().closeOnSignal(narrator)) {
-      return new SplitBrain(drill, network, narrator, messages).run(rounds);
+  @Override
+  String description() {
+    return "Three servers. Each round kills one, disconnects the other two from each other, lets users write on both sides, and reconnects all.";
+  }
+
+  @Override
+  void prepare() throws DrillException, IOException, InterruptedException {
+    for (Member member : drill.cluster().members()) {
+      network.start(member.id());
     }
+    drill.awaitAllUp();
   }
 
-  private boolean run(Optional<Integer> number)
-      throws IOException, InterruptedException, SQLException {
-    narrator.chapter(
-        "Three servers in %s. Each round kills one, disconnects the other two from each other, lets users"
-                .formatted(drill.cluster().directory())
-            + " write on both sides, and reconnects all.");
-    return rounds.run(
-        number,
-        () -> {
-          for (Member member : drill.cluster().members()) {
-            network.start(member.id());
-          }
-          drill.awaitAllUp();
-        },
-        this::round);
+  @Override
+  String summary() {
+    return "Every message of both sides exists exactly once on all three servers.";
   }
 
-  private boolean round(int round)
-      throws InterruptedException, DrillException, IOException, SQLException {
+  @Override
+  void round(int round) throws InterruptedException, DrillException, IOException, SQLException {
     LocalCluster cluster = drill.cluster();
-    ServerId third = cluster.members().get(round % SERVERS).id();
-    rounds.awaitTolerated(1);
+    ServerId third = cluster.members().get(round % cluster.members().size()).id();
+    awaitTolerated(1);
     try (SplitUsers users = SplitUsers.signUp(round, cluster.members(), drill.acknowledged())) {
       cluster.kill(third);
-      awaitPairWithout(third);
+      // Only one of two voters may continue alone.
+      drill.awaitPrimary("server " + third + " to lose its vote", p -> isPairWithout(p, third));
       List<Member> pair =
           cluster.members().stream().filter(member -> !member.id().equals(third)).toList();
       Member left = pair.getFirst();
       Member right = pair.getLast();
       network.disconnect(left.id(), right.id());
-      rounds.awaitSolo(left);
-      rounds.awaitSolo(right);
+      awaitSolo(left);
+      awaitSolo(right);
       users.write(left, right, messages);
       // Alternates between restarting the third server before and after the reconnection.
       boolean thirdFirst = round % 2 == 0;
@@ -97,19 +77,13 @@ public final class SplitBrain {
         network.start(third);
       }
       drill.awaitAllUp();
-      rounds.awaitTolerated(1);
-      rounds.awaitRescued();
+      awaitTolerated(1);
+      awaitRescued();
       users.writeTogether();
-      return conclude(round, left, right);
+      conclude(round, left, right);
     } catch (ChatException e) {
       throw new DrillException("unexpected rejection: " + e.getMessage());
     }
-  }
-
-  /// Waits until the remaining two servers are the only voters. Only then may either continue
-  /// alone.
-  private void awaitPairWithout(ServerId third) throws InterruptedException, DrillException {
-    drill.awaitPrimary("server " + third + " to lose its vote", p -> isPairWithout(p, third));
   }
 
   private static boolean isPairWithout(ClusterStatus.Response primary, ServerId third) {
@@ -119,11 +93,11 @@ public final class SplitBrain {
             .noneMatch(row -> row.voter() && row.serverId().equals(third.toString()));
   }
 
-  private boolean conclude(int round, Member left, Member right)
+  private void conclude(int round, Member left, Member right)
       throws InterruptedException, DrillException, SQLException {
     // Messages of the losing timeline get new seqs, in the same order.
     LossCheck.Report report = drill.compare(List.of());
-    List<String> faults = rounds.faults(report);
+    List<String> faults = new ArrayList<>(report.faults());
     // The databases may have been equal just before the last messages were committed to them.
     Path file = drill.cluster().databases().get(left.id());
     if (Poll.until(
@@ -131,15 +105,8 @@ public final class SplitBrain {
         .isEmpty()) {
       faults.addAll(missing(file));
     }
-    String line =
-        "round %2d: servers %s and %s each alone; together %s messages, %s"
-            .formatted(
-                round,
-                left.id(),
-                right.id(),
-                Narrator.grouped(report.messages()),
-                faults.isEmpty() ? "equal on all three" : "WITH FAULTS");
-    return rounds.report(line, faults);
+    String events = "servers %s and %s each alone, then merged".formatted(left.id(), right.id());
+    report(round, events, new LossCheck.Report(report.messages(), report.digests(), faults));
   }
 
   /// Returns the acknowledged messages that are missing from this database, or stored before an

@@ -14,41 +14,48 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Runs the rounds of a check, and stops at the first failure. After a failure, logs and databases
-/// are kept for analysis.
-final class Rounds {
+/// Base class of the drills. Runs their rounds, and stops at the first failure. After a failure,
+/// logs and databases are kept for analysis.
+public abstract class Scenario {
+  /// Time between two messages of a writer.
+  static final Duration WRITE_INTERVAL = Duration.ofMillis(20);
+
+  /// Number of undisturbed messages between two steps.
+  private static final long MESSAGES_BETWEEN_STEPS = 200;
+
   /// Unless the number of rounds is given, a round starts only if it should end within this time.
   private static final Duration DEFAULT_DURATION = Duration.ofSeconds(75);
 
   /// The usual duration of a round on two cores.
   private static final long ROUND_SECONDS = 20;
 
-  private final ClusterDrill drill;
-  private final Narrator narrator;
+  final ClusterDrill drill;
+  final Narrator narrator;
 
-  Rounds(ClusterDrill drill, Narrator narrator) {
+  Scenario(ClusterDrill drill, Narrator narrator) {
     this.drill = drill;
     this.narrator = narrator;
   }
 
-  /// Runs before the first round.
-  @FunctionalInterface
-  interface Preparation {
-    void run() throws DrillException, IOException, InterruptedException, SQLException;
-  }
+  /// Says what a round does.
+  abstract String description();
 
-  /// One round.
-  @FunctionalInterface
-  interface Round {
-    /// Runs the round and reports any faults. Returns true if it succeeded.
-    boolean run(int number) throws DrillException, IOException, InterruptedException, SQLException;
-  }
+  /// Starts the servers and the load.
+  abstract void prepare() throws DrillException, IOException, InterruptedException;
+
+  /// Runs one round, and ends it with [#report].
+  abstract void round(int round)
+      throws DrillException, IOException, InterruptedException, SQLException;
+
+  /// Sums up the rounds after all have succeeded.
+  abstract String summary();
 
   /// Returns true if all rounds succeeded.
   ///
   /// @param rounds empty for as many as fit into `DEFAULT_DURATION`, but at least one
-  boolean run(Optional<Integer> rounds, Preparation preparation, Round round)
+  public boolean run(Optional<Integer> rounds)
       throws IOException, InterruptedException, SQLException {
+    narrator.chapter(description());
     narrator.say(
         rounds
             .map(n -> "This takes about %d s on two cores.".formatted((n + 1L) * ROUND_SECONDS))
@@ -56,49 +63,49 @@ final class Rounds {
     long deadline = System.nanoTime() + DEFAULT_DURATION.toNanos();
     Thread reporter =
         narrator.reportSilences(() -> drill.progress().current().orElse("still running"));
-    try {
-      preparation.run();
+    try (var _ = drill.cluster().closeOnSignal(narrator)) {
+      prepare();
       int done = 0;
       for (boolean more = true; more; ) {
         long begun = System.nanoTime();
-        if (!round.run(++done)) {
-          return keepFiles();
-        }
+        round(++done);
         long now = System.nanoTime();
         more = rounds.isPresent() ? done < rounds.get() : now - begun < deadline - now;
       }
       narrator.good(
           "%d %s: no acknowledged message lost, duplicated or reordered"
               .formatted(done, done == 1 ? "round" : "rounds"));
+      narrator.say(summary());
       return true;
     } catch (DrillException e) {
       narrator.bad("FAILED: " + e.getMessage());
-      return keepFiles();
+      narrator.say("Logs and databases are kept in " + drill.cluster().directory());
+      drill.cluster().keepFiles();
+      return false;
     } finally {
       reporter.interrupt();
     }
   }
 
-  /// Reports a round. Returns true if there are no faults.
-  boolean report(String line, List<String> faults) {
-    if (faults.isEmpty()) {
-      narrator.say(line);
-      return true;
+  /// Prints the `events` of a round and its result.
+  ///
+  /// @throws DrillException if there are faults, or rescued writes could not be replayed
+  void report(int round, String events, LossCheck.Report result) throws DrillException {
+    String line = "round %2d: %s; %,d messages".formatted(round, events, result.messages());
+    List<String> faults = new ArrayList<>(result.faults());
+    long unreplayable = rows("SELECT count(*) FROM unreplayable");
+    if (unreplayable > 0) {
+      faults.add(unreplayable + " writes could not be replayed");
     }
-    narrator.bad(line);
-    faults.forEach(narrator::bad);
-    return false;
+    if (!faults.isEmpty()) {
+      throw new DrillException(line + "\n  " + String.join("\n  ", faults));
+    }
+    narrator.say(line + ", equal on all servers");
   }
 
-  private boolean keepFiles() {
-    narrator.say("Logs and databases are kept in " + drill.cluster().directory());
-    drill.cluster().keepFiles();
-    return false;
-  }
-
-  /// Waits until `messages` more messages are acknowledged.
-  void awaitMessages(int messages) throws InterruptedException, DrillException {
-    long wanted = (long) drill.acknowledged().count() + messages;
+  /// Waits until `MESSAGES_BETWEEN_STEPS` more messages are acknowledged.
+  void awaitMessages() throws InterruptedException, DrillException {
+    long wanted = drill.acknowledged().count() + MESSAGES_BETWEEN_STEPS;
     drill.progress().await("more messages", () -> wanted - drill.acknowledged().count());
   }
 
@@ -121,16 +128,6 @@ final class Rounds {
   void awaitRescued() throws InterruptedException, DrillException {
     String waiting = "SELECT count(*) FROM rescued WHERE done = 0";
     drill.progress().await("the replay of all rescued writes", () -> rows(waiting));
-  }
-
-  /// Returns the faults in `report`, plus one if any rescued writes could not be replayed.
-  List<String> faults(LossCheck.Report report) {
-    List<String> faults = new ArrayList<>(report.faults());
-    long unreplayable = rows("SELECT count(*) FROM unreplayable");
-    if (unreplayable > 0) {
-      faults.add(unreplayable + " writes could not be replayed");
-    }
-    return faults;
   }
 
   private long rows(String query) {
