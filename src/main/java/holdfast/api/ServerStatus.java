@@ -60,28 +60,15 @@ public record ServerStatus(
 
   /// Returns a copy that is marked as not up, and keeps the last known values.
   public ServerStatus asUnreachable() {
-    return new ServerStatus(
-        serverId,
-        host,
-        clientPort,
-        peerPort,
-        role,
-        term,
-        false,
-        lastIndex,
-        commitIndex,
-        appliedIndex,
-        voter,
-        lagMs,
-        clients,
-        version,
-        vitals,
-        why,
-        distance);
+    return with(false, distance);
   }
 
   /// Returns a copy with the measured distance.
   public ServerStatus withDistance(Optional<Distance> measured) {
+    return with(up, measured);
+  }
+
+  private ServerStatus with(boolean isUp, Optional<Distance> measured) {
     return new ServerStatus(
         serverId,
         host,
@@ -89,7 +76,7 @@ public record ServerStatus(
         peerPort,
         role,
         term,
-        up,
+        isUp,
         lastIndex,
         commitIndex,
         appliedIndex,
