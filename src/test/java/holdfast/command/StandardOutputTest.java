@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Test;
 /// Tests commands whose output fails or is closed, in separate processes.
 final class StandardOutputTest {
   private static final int TIMEOUT_SECONDS = 60;
+  private static final String RUN =
+      "run() { \"$java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \"$@\"; }; ";
 
   /// A command that prints `arguments[0]` and then blocks forever.
   static final class Follower {
@@ -27,18 +29,14 @@ final class StandardOutputTest {
     }
   }
 
-  /// Runs `script` in a shell and returns its output. In the script, `$run` starts Java with the
+  /// Runs `script` in a shell and returns its output. In the script, `run` starts Java with the
   /// class path.
   private static String shell(String script) throws IOException, InterruptedException {
-    ProcessBuilder shell = new ProcessBuilder("bash", "-c", script).redirectErrorStream(true);
+    ProcessBuilder shell = new ProcessBuilder("bash", "-c", RUN + script).redirectErrorStream(true);
     shell
         .environment()
-        .put(
-            "run",
-            "%s -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -cp %s"
-                .formatted(
-                    Path.of(System.getProperty("java.home"), "bin", "java"),
-                    System.getProperty("java.class.path")));
+        .put("java", Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    shell.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     Process process = Processes.start(shell);
     try {
       process.getOutputStream().close();
@@ -54,7 +52,7 @@ final class StandardOutputTest {
     assumeTrue(Files.exists(Path.of("/dev/full")));
     assertEquals(
         "holdfast: the output is incomplete: No space left on device\n1\n",
-        shell("$run holdfast.Holdfast --version >/dev/full; echo $?"));
+        shell("run holdfast.Holdfast --version >/dev/full; echo $?"));
   }
 
   @Test
@@ -62,6 +60,6 @@ final class StandardOutputTest {
     assertEquals(
         "line\n1\n",
         shell(
-            "$run 'holdfast.command.StandardOutputTest$Follower' line | head -1; echo ${PIPESTATUS[0]}"));
+            "run 'holdfast.command.StandardOutputTest$Follower' line | head -1; echo ${PIPESTATUS[0]}"));
   }
 }
