@@ -71,7 +71,7 @@ class JoinCommand extends SetupCommand {
   @Override
   public Integer call() throws Exception {
     Enrollment enrollment = Enrollment.parse(line.isPresent() ? line.get() : read());
-    ServerConfig before = options.loadForClient();
+    ServerConfig before = options.loadForChat();
     Path file = RootSafe.resolve(options.file());
     ServerId id = enrollment.id();
     boolean hasData = LeftoverDirectories.isUsed(before.directory(id));

@@ -28,9 +28,12 @@ import java.util.stream.Stream;
 /// @param isFinal whether waiting for more servers is pointless
 record LineCheck(Optional<String> index, Optional<String> objection, boolean isFinal) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Comparator<ClusterStatus.Response> BY_TERM =
+      Comparator.comparingLong(one -> one.status().term());
 
   /// Asks the servers once. The highest term decides, because a restore raises the term, and
-  /// servers of the replaced cluster may still run.
+  /// servers of the replaced cluster may still run. Within a term, the longest log knows the
+  /// members best.
   ///
   /// @param config the configuration in the line
   /// @param own the server that the line is for
@@ -45,7 +48,7 @@ record LineCheck(Optional<String> index, Optional<String> objection, boolean isF
     Optional<ClusterStatus.Response> newest =
         status.responses().stream()
             .filter(one -> one.own().filter(row -> row.appliedIndex() > 0).isPresent())
-            .max(Comparator.comparingLong(one -> one.status().term()));
+            .max(BY_TERM.thenComparingLong(one -> one.own().orElseThrow().lastIndex()));
     Optional<String> index = newest.flatMap(one -> index(config, config.dialed(one.member())));
     String objection;
     if (index.isEmpty()) {

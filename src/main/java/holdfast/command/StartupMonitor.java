@@ -54,7 +54,7 @@ final class StartupMonitor {
   private Optional<String> reason = Optional.empty();
   private long reasonNanos;
   private boolean isReasonPrinted;
-  private boolean areMachinesPrinted;
+  private boolean isFirstPoll = true;
   private final long startNanos = System.nanoTime();
 
   /// Exit status so far.
@@ -151,9 +151,11 @@ final class StartupMonitor {
       // while the servers on this machine are not ready yet.
       return Optional.of(status);
     }
-    if (!areMachinesPrinted && primary(status).isEmpty() && !silentMachines(status).isEmpty()) {
-      areMachinesPrinted = true;
-      printer.accept("waiting for other machines: " + silentMachines(status));
+    // Only once, because finding the members may read the logs.
+    String machines = isFirstPoll && primary(status).isEmpty() ? silentMachines(status) : "";
+    isFirstPoll = false;
+    if (!machines.isEmpty()) {
+      printer.accept("waiting for other machines: " + machines);
     }
     printReason(status);
     return Optional.of(status)
@@ -161,7 +163,7 @@ final class StartupMonitor {
   }
 
   private String silentMachines(ClusterStatus status) {
-    return config.servers().stream()
+    return status.members(config).stream()
         .filter(one -> status.of(one).isEmpty() && !config.isLocal(one))
         .map(one -> "server %s on %s".formatted(one.id(), one.host()))
         .collect(Collectors.joining(", "));
