@@ -91,6 +91,10 @@ final class ClientLoop {
   /// outcome since.
   private boolean writesFail;
 
+  /// Whether STATUS reports that the primary cannot commit, or writes from before its election
+  /// still wait. A primary is elected before the majority has caught up with it.
+  private boolean isStalled;
+
   /// Written only by the loop.
   volatile Availability availability = Availability.NO_SERVER;
 
@@ -342,10 +346,13 @@ final class ClientLoop {
       case READ -> {
         if (payload.isPresent() && payload.get() instanceof OkPayload.Status status) {
           onPrimary(status.primary().isPresent(), now);
+          isStalled &= requests.has(ClientRequest.Write.class);
+          isStalled |= status.commitStall().isPresent();
         }
       }
       case WRITE -> {
         writesFail = false;
+        isStalled = false;
         payload.ifPresent(response -> onWritten(link, request, response));
         requests.resetBackoff();
         link.target().resetFailures();
@@ -521,9 +528,10 @@ final class ClientLoop {
       availability = Availability.NO_SERVER;
     } else if (primaryPollAt.isPresent()) {
       writesFail = false;
+      isStalled = requests.has(ClientRequest.Write.class);
       availability = Availability.NO_PRIMARY;
     } else {
-      availability = writesFail ? Availability.WRITES_FAIL : Availability.AVAILABLE;
+      availability = writesFail || isStalled ? Availability.WRITES_FAIL : Availability.AVAILABLE;
     }
   }
 

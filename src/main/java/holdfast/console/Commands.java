@@ -763,9 +763,6 @@ final class Commands {
 
   private static long newestOwn(Chat chat) {
     var _ = openConversation(chat);
-    if (chat.isLookingUp()) {
-      throw new BadLineException("An earlier line still waits for a server. Try again later.");
-    }
     return chat.newest(false).orElseThrow(Commands::noMessage).seq();
   }
 
@@ -777,6 +774,9 @@ final class Commands {
   /// Withdraws the user's newest message in a conversation, provided that no server has
   /// acknowledged the message. Returns true if a message was withdrawn.
   private static boolean removeUnsent(Chat chat, String name) {
+    if (chat.isLookingUp()) {
+      throw new BadLineException("An earlier line still waits for a server. Try again later.");
+    }
     return chat.outbox.removeLast(
         name, chat.newest(false).map(OkPayload.HistoryMessage::time).orElse(0L));
   }

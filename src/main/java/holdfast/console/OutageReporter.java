@@ -47,7 +47,7 @@ final class OutageReporter {
     }
   }
 
-  /// Returns true if the server should be asked whether it still has a primary.
+  /// Returns true if the server should be asked whether it has a primary that commits.
   synchronized boolean onTick(Availability now) {
     ticks = now == last ? ticks + 1 : 0;
     last = now;
@@ -61,7 +61,7 @@ final class OutageReporter {
       reported = cause;
       allClear = Optional.of("The servers accept messages again.");
     }
-    return now == Availability.AVAILABLE && allClear.isPresent();
+    return now == Availability.AVAILABLE ? allClear.isPresent() : now == Availability.WRITES_FAIL;
   }
 
   synchronized void onFailedOver(String text) {

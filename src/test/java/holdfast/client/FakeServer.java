@@ -93,6 +93,12 @@ public final class FakeServer implements AutoCloseable {
     });
   }
 
+  /// Reports a primary, but responds to no write.
+  public void hasPrimaryThatCannotCommit() {
+    script((_, request) -> request instanceof ClientRequest.Write);
+    knowsPrimary = true;
+  }
+
   /// Stops accepting connections, like a server that is shutting down. Open ones continue.
   void stopAccepting() {
     refusing = true;

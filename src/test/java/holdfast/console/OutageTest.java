@@ -74,10 +74,29 @@ final class OutageTest {
         });
         console.type("/msg carol one", "/delete");
         console.await("earlier line");
-        console.type("a slip", "/delete", "two");
+        console.type("two");
         console.await("servers: two");
         server.hasPrimary(true);
         Awaitility.await().until(world::texts, List.of("one", "two")::equals);
+      }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void newPrimaryThatCommitsNothingGivesNoAllClear() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (PlainConsole console = new PlainConsole(server.address().port(), "alice")) {
+        console.type("/room #plans");
+        console.await("No messages");
+        server.hasPrimary(false);
+        console.type("one");
+        console.await("No primary");
+        server.hasPrimaryThatCannotCommit();
+        String shown = console.await("can store");
+        assertFalse(shown.contains("again"), shown);
       }
     }
   }
