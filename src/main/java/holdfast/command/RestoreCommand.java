@@ -345,7 +345,7 @@ final class RestoreCommand extends ConfiguredCommand {
                 Systemd.startCommand(config, created.seeded().stream().map(Member::id).toList())));
     if (!created.elsewhere().isEmpty()) {
       printLine(
-          "Then start %s with empty data directories: on each machine, run its command below, which renames the old one. The commands contain the cluster secret, so keep them private. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
+          "Then start %s with empty data directories: on each machine, run its command below, which renames the old one. A machine that has this config file and secret, and no data, can just start its server. The commands contain the cluster secret, so keep them private. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
               .formatted(serverList(created.elsewhere())));
     }
     for (Member other : created.elsewhere()) {
