@@ -196,14 +196,14 @@ public final class Demo {
     LossCheck.Report report = drill.compare();
     for (Map.Entry<ServerId, String> digest : report.digests().entrySet()) {
       narrator.say(
-          "server %s: %s messages on disk, digest %s"
-              .formatted(digest.getKey(), Narrator.grouped(report.messages()), digest.getValue()));
+          "server %s: %,d messages on disk, digest %s"
+              .formatted(digest.getKey(), report.messages(), digest.getValue()));
     }
     boolean passed = report.faults().isEmpty();
     if (passed) {
       narrator.good(
-          "All five hold the same messages in the same order. Each of the %s acknowledged messages is"
-              .formatted(Narrator.grouped(drill.acknowledged().count())));
+          "All five hold the same messages in the same order. Each of the %,d acknowledged messages is"
+              .formatted(drill.acknowledged().count()));
       narrator.good("there exactly once, in its sender's order.");
     } else {
       report.faults().forEach(narrator::bad);

@@ -105,9 +105,4 @@ public final class Narrator {
   synchronized void mute() {
     muted = true;
   }
-
-  /// Formats a number like `1,234,567`.
-  public static String grouped(long number) {
-    return String.format(Locale.ROOT, "%,d", number);
-  }
 }

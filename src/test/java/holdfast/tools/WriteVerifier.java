@@ -56,8 +56,8 @@ public final class WriteVerifier {
       narrator.say(
           String.format(
               Locale.ROOT,
-              "%s messages acknowledged; longest time without an acknowledgement: %d ms",
-              Narrator.grouped(acknowledged.count()),
+              "%,d messages acknowledged; longest time without an acknowledgement: %d ms",
+              acknowledged.count(),
               load.longestWaitsSince(startNanos).stream()
                   .mapToLong(Duration::toMillis)
                   .max()
@@ -81,8 +81,7 @@ public final class WriteVerifier {
         .digests()
         .forEach((id, digest) ->
             narrator.say(
-                "server %s: %s messages, digest %s"
-                    .formatted(id, Narrator.grouped(report.messages()), digest)));
+                "server %s: %,d messages, digest %s".formatted(id, report.messages(), digest)));
     report.faults().forEach(narrator::bad);
     if (report.faults().isEmpty()) {
       narrator.good(

@@ -1,6 +1,7 @@
 package holdfast.gateway.web;
 
 import holdfast.api.service.RequestRejectedException;
+import holdfast.chat.model.Digest;
 import holdfast.session.limits.WorkerPool;
 import holdfast.util.ProgramLocation;
 import holdfast.util.WebLibraries;
@@ -12,8 +13,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Base64;
@@ -274,7 +273,7 @@ final class WebFiles implements AutoCloseable {
     SortedMap<String, String> sources = new TreeMap<>(PAGES);
     all.forEach(
         source -> sources.put(isAsset(source) ? assetPath(version, source) : source, source));
-    String loaderHash = Base64.getEncoder().encodeToString(sha256(bytes(loader())));
+    String loaderHash = Base64.getEncoder().encodeToString(Digest.sha256().digest(bytes(loader())));
     catalog = Optional.of(new Catalog(version, "'sha256-" + loaderHash + "'", sources));
     return catalog.get();
   }
@@ -332,15 +331,7 @@ final class WebFiles implements AutoCloseable {
   }
 
   private static String tag(byte[] content) {
-    return HexFormat.of().formatHex(sha256(content)).substring(0, TAG_LENGTH);
-  }
-
-  private static byte[] sha256(byte[] content) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(content);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java runtime does not support SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Digest.sha256().digest(content)).substring(0, TAG_LENGTH);
   }
 
   /// Lists the files that the service worker caches when it is installed. Service workers from
