@@ -54,8 +54,7 @@ public final class LastSurvivor extends Scenario {
     Failover two =
         drill.awaitFailover(
             new ClusterDrill.Crash(victim, pair.status().term(), drill.cluster().kill(victim)));
-    Member survivor = member(two.successor());
-    awaitSolo(survivor);
+    awaitSolo(drill.cluster().running().getFirst());
     awaitMessages();
     restartBoth(round, one.killed(), two.killed());
     drill.awaitAllUp();
@@ -91,13 +90,6 @@ public final class LastSurvivor extends Scenario {
     return drill.cluster().members().stream()
         .map(Member::id)
         .filter(id -> !id.equals(primary) && !id.equals(dead))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private Member member(ServerId id) {
-    return drill.cluster().members().stream()
-        .filter(member -> member.id().equals(id))
         .findFirst()
         .orElseThrow();
   }

@@ -34,11 +34,6 @@ public record Effects(
     responses = List.copyOf(responses);
   }
 
-  /// Returns whether an fsync is needed before `sendAfterSync` may be sent.
-  public boolean mustSync() {
-    return hardState.isPresent() || !entries.isEmpty();
-  }
-
   /// A message with its receiver.
   public record Envelope(ServerId to, PeerMessage message) {}
 }

@@ -47,17 +47,13 @@ public record StoreSettings(
 
   /// Returns a copy that preallocates the write-ahead log.
   public StoreSettings withWalReserved(long walBytes) {
-    return with(log, walBytes, commitDelayNanos, rowsPerConversation);
+    return new StoreSettings(indexTailMax, log, walBytes, commitDelayNanos, rowsPerConversation);
   }
 
   /// Returns a copy with the given commit delay.
   public StoreSettings withCommitDelay(Duration delay) {
-    return with(log, walBytesReserved, delay.toNanos(), rowsPerConversation);
-  }
-
-  /// Returns a copy with the given `rowsPerConversation`.
-  StoreSettings withRowsPerConversation(int rows) {
-    return with(log, walBytesReserved, commitDelayNanos, rows);
+    return new StoreSettings(
+        indexTailMax, log, walBytesReserved, delay.toNanos(), rowsPerConversation);
   }
 
   /// Returns a copy with the given clock.
@@ -66,10 +62,7 @@ public record StoreSettings(
   ///   deterministic: the same calls always produce the same files
   public StoreSettings withClock(InstantSource clock, boolean background) {
     LogFiles.Settings timed = new LogFiles.Settings(log.fileBytes(), clock, background);
-    return with(timed, walBytesReserved, commitDelayNanos, rowsPerConversation);
-  }
-
-  private StoreSettings with(LogFiles.Settings files, long wal, long delay, int rows) {
-    return new StoreSettings(indexTailMax, files, wal, delay, rows);
+    return new StoreSettings(
+        indexTailMax, timed, walBytesReserved, commitDelayNanos, rowsPerConversation);
   }
 }

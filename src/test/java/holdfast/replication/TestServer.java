@@ -211,7 +211,7 @@ final class TestServer {
       trace.accept(id + " responds " + response);
       responses.add(response);
     }
-    if (effects.mustSync()) {
+    if (effects.hardState().isPresent() || !effects.entries().isEmpty()) {
       step(new Event.Synced(disk.isEmpty() ? LogPosition.NONE : disk.getLast().position()));
     }
     if (effects.commitIndex() > applied) {

@@ -134,7 +134,7 @@ public final class TestCore {
     }
     disk.addAll(effects.entries());
     effects.responses().forEach(responseListener);
-    if (effects.mustSync() && !diskFull) {
+    if ((effects.hardState().isPresent() || !effects.entries().isEmpty()) && !diskFull) {
       step(new Event.Synced(replica.last()));
     }
     if (effects.commitIndex() > applied) {

@@ -75,9 +75,9 @@ final class ReadsModelTest {
       random = new SplittableRandom(seed);
       model = new ChatModel();
       // A low limit causes constant merges, and a high one causes none.
-      StoreSettings settings =
-          new StoreSettings(seed % 2 == 0 ? 16 : 400, 0)
-              .withRowsPerConversation(LOOKUP_COSTS.get((int) seed % LOOKUP_COSTS.size()));
+      StoreSettings base = new StoreSettings(seed % 2 == 0 ? 16 : 400, 0);
+      int cost = LOOKUP_COSTS.get((int) seed % LOOKUP_COSTS.size());
+      StoreSettings settings = new StoreSettings(base.indexTailMax(), base.log(), 0, 0, cost);
       try (StoreFixture opened = new StoreFixture(directory.resolve("seed" + seed), settings)) {
         fixture = opened;
         run(seed);

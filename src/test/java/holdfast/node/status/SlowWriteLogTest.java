@@ -41,7 +41,7 @@ final class SlowWriteLogTest {
     log.onStep(replica, effects);
     nowMs += diskMs;
     log.onPersisted(effects, effects.commitIndex());
-    if (effects.mustSync()) {
+    if (effects.hardState().isPresent() || !effects.entries().isEmpty()) {
       replica.step(new Event.Synced(replica.last()));
     }
   }
