@@ -176,7 +176,7 @@ class JoinCommand extends SetupCommand {
     }
     if (check.index().isEmpty() && isUsed) {
       throw rejected(
-          "no server confirms that this line is current. First start %s (after a restore, the restored one), then run this command again"
+          "no server confirms that this line is current. First start %s (after a restore, the restored one) and let this machine reach that port, then run this command again"
               .formatted(others));
     }
     if (check.index().isEmpty()) {
@@ -202,9 +202,11 @@ class JoinCommand extends SetupCommand {
       }
     }
     if (LeftoverDirectories.isUsed(own)
-        && (enrollment.cluster().isEmpty() || LeftoverDirectories.clusterOf(own).isEmpty())) {
+        && (enrollment.cluster().isEmpty()
+            || LeftoverDirectories.clusterOf(own).isEmpty()
+            || check.precedes(own))) {
       throw rejected(
-          "cannot tell whether a restore has replaced the data in %s. If so, move that directory out of data.dir, and run this command again; otherwise see `status`"
+          "cannot tell whether a restore has replaced the data in %s. If so, move that directory out of data.dir, and run this command again; otherwise the line is outdated, see `status`"
               .formatted(own));
     }
   }

@@ -4,6 +4,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.IndexToken;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import holdfast.chat.model.EntryId;
 import holdfast.client.ChatException;
 import holdfast.client.DirectClient;
 import holdfast.config.ServerConfig;
@@ -11,6 +12,7 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.server.LeftoverDirectories;
+import holdfast.storage.log.LogFiles;
 import holdfast.transport.tls.ServerTrust;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,9 +26,10 @@ import java.util.stream.Stream;
 /// needed.
 ///
 /// @param index an [IndexToken] of the running cluster, or empty if none was found
+/// @param term the highest term of that cluster
 /// @param objection why the line is outdated
 /// @param isFinal whether waiting for more servers is pointless
-record LineCheck(Optional<String> index, Optional<String> objection, boolean isFinal) {
+record LineCheck(Optional<String> index, long term, Optional<String> objection, boolean isFinal) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Comparator<ClusterStatus.Response> BY_TERM =
       Comparator.comparingLong(one -> one.status().term());
@@ -50,10 +53,11 @@ record LineCheck(Optional<String> index, Optional<String> objection, boolean isF
             .filter(one -> one.own().filter(row -> row.appliedIndex() > 0).isPresent())
             .max(BY_TERM.thenComparingLong(one -> one.own().orElseThrow().lastIndex()));
     Optional<String> index = newest.flatMap(one -> index(config, config.dialed(one.member())));
+    long term = newest.map(one -> one.status().term()).orElse(0L);
     String objection;
     if (index.isEmpty()) {
       if (newest.isPresent() || status.mismatched().stream().allMatch(own.id()::equals)) {
-        return new LineCheck(index, Optional.empty(), false);
+        return new LineCheck(index, term, Optional.empty(), false);
       }
       objection = "its servers have another secret";
     } else if (cluster.filter(id -> IndexToken.idIn(id, index.get()).isEmpty()).isPresent()) {
@@ -63,9 +67,9 @@ record LineCheck(Optional<String> index, Optional<String> objection, boolean isF
     } else if (!own.isIn(newest.get().members())) {
       objection = "server %s has been removed, replaced or moved".formatted(own.id());
     } else {
-      return new LineCheck(index, Optional.empty(), true);
+      return new LineCheck(index, term, Optional.empty(), true);
     }
-    return new LineCheck(index, Optional.of(objection), isComplete);
+    return new LineCheck(index, term, Optional.of(objection), isComplete);
   }
 
   private static Optional<String> index(ServerConfig config, Member at) {
@@ -76,6 +80,14 @@ record LineCheck(Optional<String> index, Optional<String> objection, boolean isF
     } catch (IOException | ChatException e) {
       return Optional.empty();
     }
+  }
+
+  /// Returns true if a restore gave `directory` a later timeline than the running cluster has. That
+  /// cluster is then the replaced one, unless an even older backup has been restored since.
+  boolean precedes(Path directory) throws IOException {
+    long stored = LogFiles.inspect(directory, _ -> Optional.empty()).hardState().term();
+    long timeline = EntryId.timelineOfTerm(stored);
+    return timeline % (1 << EntryId.CREATOR_BITS) == 0 && timeline > EntryId.timelineOfTerm(term);
   }
 
   /// Returns true if `directory` belongs to the running cluster.

@@ -79,6 +79,9 @@ final class JoinTableTest {
   static void start() throws Exception {
     try (TestServers old = TestServers.start(replaced, 1)) {
       old.newUser("old");
+      String config = "--config=" + replaced.resolve("servers.properties");
+      String backup = replaced.resolve("backup").toString();
+      assertEquals(0, HoldfastCommand.commandLine().execute("backup", backup, config));
     }
     servers = TestServers.start(current, 2, "cluster.secret=" + SECRET);
     servers.newUser("anna");
@@ -148,6 +151,18 @@ final class JoinTableTest {
     prepare(Machine.REPLACED);
     copy(current.resolve("data/server-2"), own().resolveSibling("server-2.old-1"));
     expect(Outcome.REJECTED, Line.CURRENT);
+  }
+
+  /// Here, too. This machine never had the old cluster's data.
+  @Test
+  void aReplacedClusterCannotConfirmItsLineToARestoredMachine() throws Exception {
+    Files.writeString(directory.resolve("cluster.secret"), SECRET);
+    Files.writeString(file(), "server.2=127.0.0.1:5:6\n");
+    String source = replaced.resolve("backup").toString();
+    String[] restore = {"restore", source, "--yes", "--members=file", "--config=" + file()};
+    assertEquals(0, HoldfastCommand.commandLine().execute(restore));
+    expect(Outcome.REJECTED, Line.CURRENT);
+    assertMentions(printed.toString(), "outdated");
   }
 
   @Test
