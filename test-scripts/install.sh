@@ -418,7 +418,10 @@ part_cluster() {
   local number password link code ok='"type":"OK"' general='"conversation":"#general"'
   start_ca
   for number in 1 2 3; do on "$number" install_machine; done
+  # Machine 3 gets another disk, while the server that the package started still runs on the first.
+  on 3 as_root "install -d -m 700 -o holdfast /srv/chat && sed -i 's|^data.dir=.*|data.dir=/srv/chat|' /etc/holdfast/servers.properties"
   go_live
+  [ -s "$work_dir/3/srv/chat/server-3/holdfast.db" ] || fail "server 3 does not use its machine's data.dir"
 
   password=$(sed -n 's/^Sign in .* one-time password //p' "$work_dir/said")
   on 2 expect "$ok" SET_PASSWORD '"username":"anna","old":"'"$password"'","new":"correct horse"'

@@ -3,6 +3,7 @@ package holdfast.operate;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.FileOwner;
 import java.io.IOException;
@@ -50,9 +51,10 @@ public final class Systemd {
   }
 
   /// Starts a server on this machine, and returns when it is ready or is waiting for other servers.
+  /// Its unit may still run another server, from before `data.dir` was changed.
   public static void start(ServerConfig config, ServerId id)
       throws IOException, InterruptedException {
-    run("start", unit(config, id));
+    run(DataDirectory.isLocked(config.directory(id)) ? "start" : "restart", unit(config, id));
   }
 
   /// Returns instructions for stopping or restarting a server that was not started by `up`.
