@@ -5,13 +5,16 @@ import holdfast.client.HostPort;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.console.ConsoleStart;
+import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
+import holdfast.replication.log.Member;
 import holdfast.transport.tls.ServerTrust;
 import holdfast.util.UserDirectories;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -84,8 +87,7 @@ final class ChatCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws ConfigException {
     Path state = UserDirectories.state(System.getenv());
-    ClientSettings settings = servers.isEmpty() ? settings() : settings().savingServersIn(state);
-    return ConsoleStart.run(settings, options(), System.getenv());
+    return ConsoleStart.run(settings().savingServersIn(state), options(), System.getenv());
   }
 
   ConsoleStart.Options options() {
@@ -110,13 +112,16 @@ final class ChatCommand extends ConfiguredCommand {
         : remembering;
   }
 
-  /// Returns the servers given as arguments, or those of the configuration file.
+  /// Returns the servers given as arguments, or those that the config file or this machine's data
+  /// knows. The client learns the current members from the first that responds.
   List<HostPort> addresses() throws ConfigException {
     if (servers.isEmpty()) {
       ServerConfig config = options.loadForChat();
-      return config.servers().stream()
+      List<Member> stored = ClusterStatus.storedMembers(config).orElse(List.of());
+      return Stream.concat(config.servers().stream(), stored.stream())
           .map(config::dialed)
           .map(member -> new HostPort(member.host(), member.clientPort()))
+          .distinct()
           .toList();
     }
     List<HostPort> addresses = new ArrayList<>();

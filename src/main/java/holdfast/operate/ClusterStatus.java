@@ -178,13 +178,19 @@ public record ClusterStatus(
   }
 
   /// Returns one of the [#members]. A server on this machine needs no query, because it listens at
-  /// its address in the config file.
+  /// its address in the config file. An address that responds wins over the stored one, which stays
+  /// outdated after a move of all servers until there is a majority.
   public static Member member(ServerConfig config, ServerId id)
       throws ConfigException, InterruptedException {
-    boolean isLocal =
-        config.servers().stream().anyMatch(one -> one.id().equals(id) && config.isLocal(one));
-    List<Member> known = isLocal ? List.of() : queryCluster(config).members(config);
-    Optional<Member> found = known.stream().filter(one -> one.id().equals(id)).findFirst();
+    if (LocalAddresses.localServers(config).stream().anyMatch(one -> one.id().equals(id))) {
+      return config.server(id);
+    }
+    ClusterStatus status = queryCluster(config);
+    Optional<Member> found =
+        Stream.concat(
+                status.responses.stream().map(Response::member), status.members(config).stream())
+            .filter(one -> one.id().equals(id))
+            .findFirst();
     return found.isPresent() ? found.get() : config.server(id);
   }
 

@@ -7,9 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.RoomOptions;
+import holdfast.config.ServerConfig;
+import holdfast.demo.FaultProxy;
+import holdfast.operate.ClusterStatus;
 import holdfast.protocol.FileClient;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
+import holdfast.replication.log.ServerId;
 import holdfast.storage.RawSql;
 import holdfast.storage.chat.AdminReads;
 import holdfast.storage.chat.ChatRows;
@@ -28,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -222,11 +227,25 @@ final class RestoreCommandTest {
       // Now only the data of server 1 leads to server 2.
       servers.server(1).close();
       assertEquals(0, run(directory, "health", "2", "--live"), printed::toString);
+      ChatCommand chat = CommandLine.populateCommand(new ChatCommand(), "--config=" + file);
+      assertEquals(3, chat.addresses().size());
       servers.server(2).close();
       assertEquals(1, run(directory, "check", "accept-loss", "2"), printed::toString);
       Facts.assertMentions(printed.toString(), "Server 3");
       assertEquals(1, run(directory, "status"), printed::toString);
       Facts.assertMentions(printed.toString(), "127.0.0.1:" + servers.port(3));
+    }
+  }
+
+  @Test
+  void anAddressThatRespondsWinsOverTheStoredOne() throws Exception {
+    try (TestServers servers = TestServers.start(directory, 2);
+        FaultProxy moved = FaultProxy.to(servers.port(2))) {
+      Path file = directory.resolve("servers.properties");
+      Files.writeString(
+          file, Files.readString(file).replace(":" + servers.port(2), ":" + moved.port()));
+      ServerConfig config = ServerConfig.load(file, Map.of(), List.of("local.server=1"));
+      assertEquals(moved.port(), ClusterStatus.member(config, new ServerId(2)).clientPort());
     }
   }
 
