@@ -160,7 +160,7 @@ public interface ChatState {
 
   /// Trims the audit log after an action has been added. Deletes the one action, if any, that the
   /// addition has pushed out of the newest `AdminAction.NEWEST_KEPT` actions. Permanent actions
-  /// (see `AdminAction.isPermanent`) are neither counted nor deleted.
+  /// (see `AdminAction.NEWEST_KEPT`) are neither counted nor deleted.
   void evictAdminAction();
 
   /// Deletes up to `max` audit log actions that are older than `time`, oldest first. Permanent

@@ -1132,7 +1132,7 @@ public final class MemoryChatState implements ChatState {
     if (actions.size() <= AdminAction.NEWEST_KEPT) {
       return List.of();
     }
-    List<AdminAction> all = actions.values().stream().filter(a -> !a.isPermanent()).toList();
+    List<AdminAction> all = actions.values().stream().filter(a -> !isPermanent(a)).toList();
     return all.subList(0, Math.max(0, all.size() - AdminAction.NEWEST_KEPT));
   }
 
@@ -1150,7 +1150,7 @@ public final class MemoryChatState implements ChatState {
   @Override
   public int resetsByAdministrators(long account) {
     return (int)
-        actions.values().stream().filter(a -> a.isPermanent() && a.account() == account).count();
+        actions.values().stream().filter(a -> isPermanent(a) && a.account() == account).count();
   }
 
   @Override
@@ -1465,5 +1465,9 @@ public final class MemoryChatState implements ChatState {
   private static <K, V> Map<K, V> rowsOf(Map<K, ? extends Map<K, V>> table, K key) {
     Map<K, V> rows = table.get(key);
     return rows == null ? Map.of() : rows;
+  }
+
+  private static boolean isPermanent(AdminAction action) {
+    return action.kind() == AdminAction.Kind.RESET_PASSWORD && action.by() != 0;
   }
 }

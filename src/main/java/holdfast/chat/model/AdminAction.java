@@ -9,10 +9,13 @@ package holdfast.chat.model;
 /// @param detail depends on the kind, and never contains a secret
 public record AdminAction(
     long id, long time, long by, Kind kind, long account, long room, String detail) {
-  /// The number of most recent actions that are kept regardless of their age. Permanent actions
-  /// (see [#isPermanent]) do not count toward this number. From command version 3 on, older actions
-  /// are also kept until `RETENTION_MS` has passed. Before that, they are deleted immediately,
-  /// unless they are permanent.
+  /// The number of most recent actions that are kept regardless of their age. Permanent actions do
+  /// not count toward this number. From command version 3 on, older actions are also kept until
+  /// `RETENTION_MS` has passed. Before that, they are deleted immediately, unless they are
+  /// permanent.
+  ///
+  /// Password resets by administrators are permanent. An administrator who resets a password can
+  /// sign in to the account, and must not be able to hide the reset from the account's owner.
   public static final int NEWEST_KEPT = 10_000;
 
   /// Every action is kept at least this long.
@@ -43,12 +46,5 @@ public record AdminAction(
     LIFT_SSO,
     EXEMPT_FROM_SSO,
     END_SSO_EXEMPTION
-  }
-
-  /// Returns whether this action stays in the audit log forever, which is true of password resets
-  /// by administrators. An administrator who resets a password can sign in to the account, and must
-  /// not be able to hide the reset from the account's owner.
-  public boolean isPermanent() {
-    return kind == Kind.RESET_PASSWORD && by != 0;
   }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /// The queries for operators and administrators: the list of accounts, and the audit log.
 public final class AdminReads {
-  /// Selects the rows of `admin_action` for which `AdminAction.isPermanent` holds.
+  /// Selects the permanent rows of `admin_action` (see `AdminAction.NEWEST_KEPT`).
   static final String PERMANENT = "(kind = 'RESET_PASSWORD' AND by <> 0)";
 
   private static final String ACTIONS =
