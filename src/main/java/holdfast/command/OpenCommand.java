@@ -261,8 +261,8 @@ final class OpenCommand extends ConfiguredCommand {
 
   private void printCopyAdvice(ServerConfig config, List<Member> here) {
     String others =
-        config.servers().stream()
-            .filter(member -> !here.contains(member))
+        ClusterStatus.storedMembers(config).orElse(config.servers()).stream()
+            .filter(member -> !member.isIn(here))
             .map(Member::host)
             .distinct()
             .collect(Collectors.joining(", "));
