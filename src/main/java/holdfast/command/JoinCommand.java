@@ -78,10 +78,15 @@ class JoinCommand extends SetupCommand {
     String text = enrollment.fileFor(ServersFile.read(file), hasData);
     ServerConfig after =
         ServerConfig.preview(options.file(), text, enrollment.secret(), options.sets());
+    boolean isMember = enrollment.isClusterOf(before);
+    if (isMember && hasData && after.server(id).isIn(before.servers())) {
+      // A member keeps its own settings. Only its lines for the other servers may be outdated.
+      text = ServersFile.withServers(ServersFile.read(file), after.servers());
+      after = ServerConfig.preview(options.file(), text, enrollment.secret(), options.sets());
+    }
     Path own = after.directory(id);
     Set<Path> present = new TreeSet<>(LeftoverDirectories.directories(before.dataDir()));
     present.addAll(LeftoverDirectories.directories(after.dataDir()));
-    boolean isMember = enrollment.isClusterOf(before);
     boolean isUsed = isMember || present.stream().anyMatch(LeftoverDirectories::isUsed);
     LineCheck check = confirm(enrollment, after, isUsed);
     boolean isKept = check.owns(own);
@@ -154,7 +159,7 @@ class JoinCommand extends SetupCommand {
     if (!config.isLocal(own)
         && !(enrollment.isMoved() && DirectorySummary.hasData(config.directory(id)))) {
       throw rejected(
-          "this line is for server %1$s at %2$s, which is not this machine. If the address is wrong, run `move %1$s HOST` on a machine of the cluster, and use the line that it prints. %3$s"
+          "this line is for server %1$s at %2$s, which is not this machine. Run it there. If the address is wrong, run `move %1$s HOST` on a machine of the cluster, and use the line that it prints. %3$s"
               .formatted(id, own.host(), config.natAdvice(id.toString())));
     }
     String others =
@@ -171,7 +176,7 @@ class JoinCommand extends SetupCommand {
     }
     if (check.objection().isPresent()) {
       throw rejected(
-          "this line is outdated: %s. `add` on a machine of the cluster prints a current line"
+          "this line is outdated: %s. Use the line from the latest `restore`, or from `add` on a machine of the cluster"
               .formatted(check.objection().get()));
     }
     if (check.index().isEmpty() && isUsed) {

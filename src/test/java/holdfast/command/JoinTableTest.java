@@ -172,6 +172,14 @@ final class JoinTableTest {
     expect(Outcome.CONFIGURED, Line.CURRENT);
   }
 
+  @Test
+  void afterARestoreAMemberGetsTheCurrentServersAndKeepsItsSettings() throws Exception {
+    prepare(Machine.REPLACED);
+    Files.writeString(file(), Files.readString(file()).replace("server.1=", "server.7="));
+    expect(Outcome.RENAMED, Line.CURRENT);
+    assertMentions(Files.readString(file()), "server.1=", "log.keep=512MiB");
+  }
+
   private Path file() {
     return directory.resolve("servers.properties");
   }
