@@ -565,3 +565,39 @@ test('writing while a room waits for the connection keeps the missed messages un
   const { open, unsent } = alice.state;
   assert.deepEqual([open.firstUnread, unsent, ...[ROOM, '@bob'].map(name => unreadOf(alice.state, name).mainView[0])], [1, {}, 1, 2]);
 });
+
+test('a pending invitation does not affect what is unread after a slow replay', async () => {
+  for (const writes of [true, false]) {
+    const { clock, cluster, browsers, alice } = await twoPeople();
+    const { chat } = cluster;
+    chat.write('bob', 'CREATE_ROOM', { room: '#launch' });
+    chat.write('bob', 'INVITE', { room: '#launch', username: 'alice' });
+    cluster.push();
+    await clock.advance(SETTLE_MS);
+    browsers.alice.goOffline();
+    for (let i = 0; i < 30; i++) chat.write('bob', 'SEND', { to: ROOM, text: 'news' });
+    await clock.advance(SHORT_MS);
+    if (writes) alice.send('mine');
+    cluster.holdsEvents = true;
+    browsers.alice.goOnline();
+    await clock.until(() => alice.state.isReplaying, 'the reconnection', RECONNECT_MS);
+    await clock.advance(300);
+    cluster.holdsEvents = false;
+    cluster.push();
+    await clock.advance(RECONNECT_MS);
+    assert.equal(unreadOf(alice.state, ROOM).mainView[0], 1);
+    if (!writes) assert.equal(alice.state.open.firstUnread, 1);
+  }
+});
+
+test('a conversation that began during a short absence opens at its first message', async () => {
+  const { clock, cluster, browsers, alice } = await twoPeople();
+  browsers.alice.goOffline();
+  for (let i = 0; i < 80; i++) cluster.chat.write('bob', 'SEND', { to: '@alice', text: 'news' });
+  await clock.advance(SHORT_MS);
+  alice.open('@bob');
+  browsers.alice.goOnline();
+  await clock.advance(RECONNECT_MS);
+  const { firstUnread, messages } = alice.state.open;
+  assert.deepEqual([firstUnread, messages[0].seq], [1, 1]);
+});

@@ -15,6 +15,9 @@ export class Cluster {
   // If true, servers respond to every login with a cursor as they do after a restore.
   resetsCursors = false;
 
+  // If true, servers respond to requests but send no events, as in a slow replay.
+  holdsEvents = false;
+
   chat = new Chat();
   hasPrimary = true;
 
@@ -147,7 +150,7 @@ class Link {
 
   push() {
     this.server.run(() => {
-      if (!this.account || this.server.isCutOff) return;
+      if (!this.account || this.server.isCutOff || this.cluster.holdsEvents) return;
       const { chat } = this.cluster;
       if (!chat.accounts.get(this.account).tokens.has(this.#token)) {
         this.account = null;

@@ -131,12 +131,14 @@ export class Sync {
     while (!isListed(this.#store.state, name)) await new Promise(resolve => this.#pageWaiters.push(resolve));
   }
 
-  // Updates one of the recent conversations. The others are left to their events: a message that has waited for the
+  // Adds or updates one recent conversation. The others are left to their events: a message that has waited for the
   // connection may have moved their read positions past messages that must be kept unread.
   #listAgain(name) {
     return this.read('CONVERSATIONS', { limit: PAGE, timeline: true }, (state, { conversations }) => {
-      const loaded = conversationsLoaded(state, conversations, new Set(), this.#draftOf);
-      return changeConversation(state, name, () => conversationOf(loaded, name));
+      const wanted = conversations.filter(each => each.conversation === name);
+      const loaded = conversationsLoaded(state, wanted, new Set(), this.#draftOf);
+      // A known conversation keeps its place in the list.
+      return conversationOf(state, name) ? changeConversation(state, name, () => conversationOf(loaded, name)) : loaded;
     });
   }
 
@@ -194,8 +196,11 @@ export class Sync {
   }
 
   // Reloads the invitations, if there are any. No event reports that one was revoked, or declined on another device.
+  // The conversations are left to their events, as in `#listAgain`.
   refreshInvitations() {
-    if (this.#store.state.invitedTo.length > 0) this.#refreshSoon();
+    if (this.#store.state.invitedTo.length === 0) return;
+    const apply = (state, { invited }) => ({ ...state, invitedTo: invited ?? INITIAL.invitedTo });
+    this.#timers.once('invitations', REFRESH_DELAY_MS, () => this.read('CONVERSATIONS', { limit: 1 }, apply));
   }
 
   // Reloads presence after a reconnect. PRESENCE events report only changes and are not replayed.
