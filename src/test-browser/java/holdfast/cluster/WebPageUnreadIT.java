@@ -345,6 +345,18 @@ final class WebPageUnreadIT {
   }
 
   @Test
+  void decliningAnInvitationInAWideWindowOpensAnotherConversation() throws Exception {
+    RawClient dirk = user("dirk", "#d-declined");
+    user("dora", "#d-home");
+    dirk.ok("INVITE", "{'room':'#d-declined','username':'dora'}");
+    ChatPage page = signIn(browsers.visitor(), servers, "dora");
+    assertThat(page.page()).hasTitle("(1) #d-home – Holdfast");
+    link(page, "d-declined").click();
+    page.page().locator("main").getByText("No, thanks").click();
+    assertThat(page.page()).hasTitle("#d-home – Holdfast");
+  }
+
+  @Test
   void enterJoinsTheBestMatchAndALinkAsksOnlyThoseOutsideItsRoom() throws Exception {
     RawClient uma = user("uma", "#codes", "#design");
     RawClient uri = user("uri");

@@ -3,7 +3,7 @@
 import { unreadOf } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
 import { client, isRoom, errorMessage, title, useChat } from './client.js';
-import { go, messageAddress } from './address.js';
+import { conversationAddress, go, messageAddress, WIDE } from './address.js';
 import { Composer, useWriting } from './composer.js';
 import { About, ThreadPanel } from './deferred.js';
 import { Head } from './header.js';
@@ -75,7 +75,11 @@ function Rejected({ name, error }) {
     }
   };
   if (error?.code === 'NOT_A_MEMBER' && isRoom(name)) {
-    const decline = () => attempt(client.leaveRoom(name).then(() => go('#/')));
+    const decline = () => {
+      // In a wide window, the list's address would open this room again.
+      const next = WIDE.matches && client.state.conversations[0];
+      attempt(client.leaveRoom(name).then(() => go(next ? conversationAddress(next.name) : '#/')));
+    };
     return html`<div class="empty"><h2>${isInvited ? `You are invited to ${shown}` : errorMessage(error).slice(0, -1).replace(name, () => shown)}</h2>
       <p>Join it to read and send messages.</p>
       <button type="button" class="button primary wraps" onClick=${act(() => client.joinRoom(name))}>Join ${shown}</button>
