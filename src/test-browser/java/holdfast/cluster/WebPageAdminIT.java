@@ -50,6 +50,10 @@ final class WebPageAdminIT {
       signUpSuggestsTheAccountName();
       theLinkOpensTheChatForAMember(
           teamLink, new ChatPage(browsers.open(browsers.phone(), teamLink)));
+      anna.button("Withdraw").tap();
+      assertThat(anna.button("Withdraw")).hasCount(0);
+      aRevokedLinkOpensTheChatForAMember(
+          teamLink, new ChatPage(browsers.open(browsers.phone(), teamLink)));
       aForgottenPasswordIsReset();
       anAnnouncementAndTheRecordAreShown();
       aRoomHasATitleAndBecomesReadOnly();
@@ -102,6 +106,25 @@ final class WebPageAdminIT {
     colleague.page().navigate(teamLink);
     colleague.page().waitForURL("**/#/");
     assertThat(link(colleague, "#general")).isVisible();
+  }
+
+  private void aRevokedLinkOpensTheChatForAMember(String teamLink, ChatPage device) {
+    Locator alert = device.page().getByRole(AriaRole.ALERT);
+    alert.getByText("not valid").waitFor();
+    device.textbox("Username").fill("jorg.muller");
+    device.textbox("Password").fill("a mistyped password");
+    device.textbox("Password").press("Enter");
+    alert.getByText("password").waitFor();
+    device.createAccount("jorg.muller");
+    link(device, "#general").waitFor();
+
+    // The member is now signed in, and opens the link as a bookmark.
+    device.page().navigate("about:blank");
+    device.page().navigate(teamLink);
+    alert.getByText("not valid").waitFor();
+    assertThat(link(device, "#general")).isVisible();
+    assertThat(device.page().getByRole(AriaRole.DIALOG)).hasCount(0);
+    device.page().close();
   }
 
   private void aForgottenPasswordIsReset() {

@@ -31,7 +31,7 @@ function explanation(error, name, inviteCode) {
       return 'This was a one-time password. Choose your own now.';
     case 'INVITE_CODE_NEEDED':
       return inviteCode
-        ? 'This invite code is not valid or has expired. Ask for a new one.'
+        ? 'This invite code is not valid or has expired. If you have an account, check your username and password. Otherwise, ask for a new code.'
         : 'New accounts need an invite code here. Ask an administrator.';
     default:
       return errorMessage(error);
