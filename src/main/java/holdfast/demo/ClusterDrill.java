@@ -160,10 +160,11 @@ public final class ClusterDrill implements AutoCloseable {
     progress.await(
         what,
         () -> {
-          Optional<ClusterStatus.Response> primary = status().primary();
+          ClusterStatus status = status();
+          Optional<ClusterStatus.Response> primary = status.primary();
           primary.ifPresent(last::set);
           return primary
-              .map(p -> condition.test(p) ? 0 : 1 + missingEntries(p, commitIndex(p)))
+              .map(p -> condition.test(p) ? 0 : 1 + work(status, cluster.running(), commitIndex(p)))
               .orElse(Long.MAX_VALUE);
         });
     return last.get();
@@ -173,12 +174,17 @@ public final class ClusterDrill implements AutoCloseable {
     return server.own().map(ServerStatus::commitIndex).orElse(0L);
   }
 
-  /// Returns the number of entries up to `index` that the running servers lack, in total.
-  private long missingEntries(ClusterStatus.Response primary, long index) {
-    return cluster.running().stream()
-        .map(member -> primary.row(member).filter(ServerStatus::up))
-        .mapToLong(row -> Math.max(0, index - row.map(ServerStatus::lastIndex).orElse(0L)))
-        .sum();
+  /// Returns the remaining work: the entries up to `index` that the `running` servers lack, plus
+  /// one for each that does not respond. A server that has started is thus progress, even if the
+  /// primary sees none of its entries until it has installed a snapshot.
+  static long work(ClusterStatus status, List<Member> running, long index) {
+    long work = running.stream().filter(member -> status.of(member).isEmpty()).count();
+    for (Member member : running) {
+      Optional<ServerStatus> row = status.primary().flatMap(primary -> primary.row(member));
+      work +=
+          Math.max(0, index - row.filter(ServerStatus::up).map(ServerStatus::lastIndex).orElse(0L));
+    }
+    return work;
   }
 
   /// Restarts killed servers.
@@ -192,8 +198,7 @@ public final class ClusterDrill implements AutoCloseable {
   public void awaitAllUp() throws InterruptedException, DrillException {
     long committed = commitIndex(awaitPrimary(0, STALL_TIMEOUT));
     progress.await(
-        "the servers to start and catch up",
-        () -> status().primary().map(p -> missingEntries(p, committed)).orElse(Long.MAX_VALUE));
+        "the servers to start and catch up", () -> work(status(), cluster.running(), committed));
     awaitPrimary("all servers to be up and vote", primary -> areUp(primary, committed));
   }
 

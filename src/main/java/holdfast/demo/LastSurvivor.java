@@ -50,7 +50,11 @@ public final class LastSurvivor extends Scenario {
     ClusterStatus.Response pair = awaitTolerated(1);
     // Alternates between the primary and the backup of the remaining two.
     ServerId victim =
-        round % 2 == 1 ? pair.member().id() : backup(pair.member().id(), one.killed());
+        drill.cluster().running().stream()
+            .map(Member::id)
+            .filter(id -> id.equals(pair.member().id()) == (round % 2 == 1))
+            .findFirst()
+            .orElseThrow();
     Failover two =
         drill.awaitFailover(
             new ClusterDrill.Crash(victim, pair.status().term(), drill.cluster().kill(victim)));
@@ -84,14 +88,6 @@ public final class LastSurvivor extends Scenario {
       awaitMessages();
     }
     drill.restart(List.of(isReversed ? killedFirst : killedLast));
-  }
-
-  private ServerId backup(ServerId primary, ServerId dead) {
-    return drill.cluster().members().stream()
-        .map(Member::id)
-        .filter(id -> !id.equals(primary) && !id.equals(dead))
-        .findFirst()
-        .orElseThrow();
   }
 
   @Override
