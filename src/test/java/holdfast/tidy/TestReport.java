@@ -2,6 +2,7 @@ package holdfast.tidy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import ch.qos.logback.classic.Logger;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +23,7 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
+import org.slf4j.LoggerFactory;
 
 /// Keeps the output of a test run short. Output from tests and their servers goes to a file in the
 /// directory named by the property `test.logs`, and is shown only if a test fails. At the end, it
@@ -55,6 +57,14 @@ public final class TestReport implements TestExecutionListener {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    keepLogQueueRunning();
+  }
+
+  /// Renames the log's queue, so that `LogQueue.flush` does not find it. Otherwise a test that runs
+  /// the `server` command would end the log for all later tests.
+  private static void keepLogQueueRunning() {
+    Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.iteratorForAppenders().forEachRemaining(queue -> queue.setName("tests"));
   }
 
   @Override
