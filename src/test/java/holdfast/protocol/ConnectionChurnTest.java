@@ -78,6 +78,10 @@ final class ConnectionChurnTest {
 
   private static final int FLOODERS = 64;
   private static final int FLOOD_REQUESTS = 20_000;
+  private static final Duration FLOOD_PHASE_TIMEOUT = Duration.ofSeconds(90);
+
+  /// More than the flooders' requests take, and half of the share at which evictions begin.
+  private static final long QUEUED_BYTES = 4 << 20;
 
   /// The growth of the heap that is allowed during a flood, beyond the memory that is charged.
   private static final long UNCHARGED_BYTES_MAX = 24 << 20;
@@ -571,15 +575,25 @@ final class ConnectionChurnTest {
             return socket;
           });
     }
+    // Measuring the heap stops the servers too, for longer the more that earlier tests have left on
+    // it. So measure only once the kernel's buffers are full, and responses queue up in the server.
+    await("the flooders' responses are queued")
+        .atMost(FLOOD_PHASE_TIMEOUT)
+        .pollInterval(Duration.ofMillis(20))
+        .until(
+            servers.server(number)::clientResources,
+            held -> held.get("bytes") > QUEUED_BYTES || held.get("connections") < FLOODERS);
     await("the flooders are evicted")
-        .atMost(Duration.ofMinutes(3))
+        .atMost(FLOOD_PHASE_TIMEOUT)
         .pollInterval(Duration.ofMillis(300))
-        .until(() -> {
-          long grown = liveHeapBytes() - before;
-          long allowed = HEAP_BYTES / 8 * 3 + UNCHARGED_BYTES_MAX;
-          assertTrue(grown < allowed, "the heap has grown by %d MiB".formatted(grown >> 20));
-          return servers.server(number).clientResources().get("connections") < FLOODERS / 4;
-        });
+        .until(
+            () -> {
+              long grown = liveHeapBytes() - before;
+              long allowed = HEAP_BYTES / 8 * 3 + UNCHARGED_BYTES_MAX;
+              assertTrue(grown < allowed, "the heap has grown by %d MiB".formatted(grown >> 20));
+              return servers.server(number).clientResources();
+            },
+            held -> held.get("connections") < FLOODERS / 4);
     resetAll();
   }
 
