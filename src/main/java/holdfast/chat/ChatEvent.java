@@ -10,9 +10,28 @@ import java.util.Optional;
 /// A client-visible effect of a command. `id` is the command's id, and `part` numbers the events of
 /// one command from 0.
 public sealed interface ChatEvent {
+  /// The estimated size of an encoded line without its text, in characters.
+  int LINE_SIZE = 200;
+
+  /// A batch of missed events ends once their total [#size] exceeds this. That bounds its memory,
+  /// and encoding it takes a few ms.
+  int BATCH_SIZE_MAX = 64 << 10;
+
   long id();
 
   int part();
+
+  /// Returns the text of a message, edit or announcement, and otherwise an empty string.
+  default String text() {
+    return this instanceof MessageSent sent ? sent.content().text() : "";
+  }
+
+  /// Returns the estimated size of the encoded event, in characters. IRC needs a line with its own
+  /// header for each line of the text and for each file, so a short text can be large.
+  default long size() {
+    int files = this instanceof MessageSent sent ? sent.content().files().size() : 0;
+    return text().length() + LINE_SIZE * (Math.max(1, text().lines().count()) + files);
+  }
 
   /// A new message. The event is sent to both accounts of a direct conversation, or to the accounts
   /// that are members of the room at this point in the log. A client that catches up later receives

@@ -50,13 +50,6 @@ final class EventPublisher {
 
   private static final long CROWDED_BURST_NANOS = 30_000_000;
 
-  /// Maximum size of the missed events that one call of `goLive` encodes, in characters. This takes
-  /// a few ms. `CatchUp` sends the rest from another thread.
-  private static final int REPLAYED_CHARACTERS_MAX = 64 << 10;
-
-  /// The estimated size of an event without its text, in characters.
-  private static final int EVENT_CHARACTERS = 200;
-
   private final ChatState state;
   private final NameCache nameCache;
   private final RecentEvents recent;
@@ -140,12 +133,12 @@ final class EventPublisher {
     List<ChatEvent> missed = withCurrentTexts(recent.after(client.position(), parties));
     Set<Long> hidden = hiddenBy(login.account(), missed);
     EventFilter filter = new EventFilter(login.account(), joined(login.account(), rooms, missed));
-    int characters = 0;
+    long size = 0;
     for (ChatEvent event : missed) {
-      if (characters > REPLAYED_CHARACTERS_MAX) {
+      if (size > ChatEvent.BATCH_SIZE_MAX) {
         return false;
       }
-      characters += EVENT_CHARACTERS + EventRing.textOf(event).length();
+      size += event.size();
       boolean shown = !(event instanceof ChatEvent.MessageSent m && hidden.contains(m.id()));
       if (shown && filter.accepts(event)) {
         Optional<SharedEvent> shared = encoder.event(event, login.account());

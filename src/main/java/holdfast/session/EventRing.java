@@ -128,22 +128,13 @@ final class EventRing {
     if (event instanceof ChatEvent.MessageSent message && isPlain(message)) {
       put(slot, message);
     } else {
-      int count = Math.min(textOf(event).length(), characters.length / LARGE_DIVISOR);
+      int count = Math.min(event.text().length(), characters.length / LARGE_DIVISOR);
       makeRoom(count);
       objects[slot] = event;
       offsets[slot] = charactersEnd;
       charactersEnd += count;
     }
     next++;
-  }
-
-  /// Returns the text of a message or an edit, and an empty string for any other event.
-  static String textOf(ChatEvent event) {
-    return switch (event) {
-      case ChatEvent.MessageSent sent -> sent.content().text();
-      case ChatEvent.MessageEdited edited -> edited.text();
-      case ChatEvent _ -> "";
-    };
   }
 
   private boolean isPlain(ChatEvent.MessageSent message) {

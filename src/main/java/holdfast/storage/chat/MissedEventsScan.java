@@ -44,10 +44,6 @@ public final class MissedEventsScan {
   /// than a single command can write, so the result always contains at least one complete command.
   private static final int PARTS_MAX = 80;
 
-  /// A call stops reading messages once their texts total more than this many characters, which
-  /// bounds its memory use.
-  private static final int TEXTS_MAX = 64 << 10;
-
   private final Sqlite main;
   private final ConversationReads conversations;
   private final int rowsPerConversation;
@@ -101,9 +97,9 @@ public final class MissedEventsScan {
       range.limitTo(found.getLast());
     }
     boolean hides = messageRows.hidesAny(filter.account());
-    int characters = 0;
+    long size = 0;
     for (long id : found) {
-      if (characters > TEXTS_MAX) {
+      if (size > ChatEvent.BATCH_SIZE_MAX) {
         range.limitTo(id - 1);
         break;
       }
@@ -115,10 +111,10 @@ public final class MissedEventsScan {
       boolean hidden =
           hides && messageRows.isHidden(filter.account(), message.conversation(), message.seq());
       if (!hidden && filter.accepts(message.conversation(), message.id())) {
-        characters += message.text().length();
         range.events.add(
             ChatEvent.MessageSent.of(
                 message, threads.rootSeq(message), messageRows.notified(message)));
+        size += range.events.getLast().size();
       }
     }
   }
@@ -142,9 +138,9 @@ public final class MissedEventsScan {
       range.limitTo(found.getLast().id() - 1);
     }
     int from = 0;
-    int characters = 0;
+    long size = 0;
     while (from < found.size()) {
-      if (characters > TEXTS_MAX) {
+      if (size > ChatEvent.BATCH_SIZE_MAX) {
         range.limitTo(found.get(from).id() - 1);
         break;
       }
@@ -159,9 +155,7 @@ public final class MissedEventsScan {
       if (filter.accepts(found.get(from).conversation(), found.get(from).id())) {
         Optional<ChatEvent> event = eventOf(found.subList(from, to));
         event.ifPresent(range.events::add);
-        if (event.isPresent() && event.get() instanceof ChatEvent.MessageEdited edited) {
-          characters += edited.text().length();
-        }
+        size += event.map(ChatEvent::size).orElse(0L);
       }
       from = to;
     }

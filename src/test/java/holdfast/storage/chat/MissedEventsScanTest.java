@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Edge cases of missed events. `ReadsModelTest` covers the general case.
 final class MissedEventsScanTest {
@@ -106,18 +108,21 @@ final class MissedEventsScanTest {
     assertEquals(FAR, third.lastId());
   }
 
-  /// A thousand messages of the maximum length would take 32 MB.
-  @Test
-  void longTextsMakeAPageShort() {
+  /// A thousand messages of the maximum length would take 32 MB, and a thousand short ones can be
+  /// 100,000 lines on IRC.
+  @ParameterizedTest
+  @CsvSource({"🐙, 8192", "'a\n', 100"})
+  void longTextsAndManyLinesMakeAPageShort(String part, int count) {
     store.begin();
     for (int seq = 1; seq <= 100; seq++) {
-      send(10 + seq, ConversationId.direct(1, 2), seq, "🐙".repeat(8_192));
+      send(10 + seq, ConversationId.direct(1, 2), seq, part.repeat(count));
     }
     applied(200);
     MissedEvents.Page page = page(2, 0, 0, 1_000);
     int found = 0;
+    assertTrue(page.more());
     while (page.more()) {
-      assertEquals(5, page.events().size());
+      assertEquals(4, page.events().size());
       found += page.events().size();
       page = page(2, page.lastId(), page.lastPart(), 1_000);
     }
