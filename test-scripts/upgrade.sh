@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.3.0. Change it with the first commit after a release.
-LAST_RELEASE=5b48e053bd59f80669528d14cb6953d67fd2bcfa
+# Version 1.3.1. Change it with the first commit after a release.
+LAST_RELEASE=260ef1be44547a5d8a02c54f9c3b6e1cc270693e
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
