@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.util.Facts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,6 +41,44 @@ class IrcTest {
                   () -> client.ok("STATUS", "{}").at("/servers/0/irc_port").asInt(0),
                   port -> port != 0);
       assertEquals(irc, reported);
+    }
+  }
+
+  @Test
+  void partThatWouldDeleteMessagesMustBeRepeated() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    String room = "#" + alice.name();
+    try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "echo-message");
+        RawClient other = servers.as(alice, 1)) {
+      client.send("JOIN " + room, "PRIVMSG " + room + " :minutes", "PART " + room + "," + room);
+      Facts.assertMentions(
+          client.until("/part " + room).getLast(), "NOTICE " + alice.name(), "deletes");
+      // Joining reopens the window, and withdraws the question.
+      client.send("JOIN " + room, "PART " + room);
+      client.until(" JOIN " + room);
+      client.until("/part " + room);
+      other.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
+      client.send("PART " + room);
+      client.until(" PART " + room);
+      other.error("NO_SUCH_ROOM", "HISTORY", "{'conversation':'%s'}".formatted(room));
+    }
+  }
+
+  @Test
+  void partFromAnEmptySharedOrArchivedRoomNeedsNoConfirmation() throws Exception {
+    String alice = servers.newUser("alice").name();
+    String room = "#" + alice;
+    try (IrcSocket client = IrcSocket.signIn(irc, alice, "echo-message");
+        RawClient bob = servers.as(servers.newUser("bob"), 1)) {
+      client.send("JOIN " + room, "PART " + room);
+      client.until(" PART " + room);
+      bob.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
+      client.send("JOIN " + room, "PRIVMSG " + room + " :minutes", "PART " + room);
+      client.until(" PART " + room);
+      bob.ok("SET_ROOM", "{'room':'%s','posting':'nobody'}".formatted(room));
+      bob.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(room));
+      client.send("JOIN " + room, "PART " + room);
+      client.until(" PART " + room);
     }
   }
 

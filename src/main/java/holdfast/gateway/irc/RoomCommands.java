@@ -6,6 +6,7 @@ import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.gateway.irc.Reply.RejectedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,9 @@ import java.util.regex.Pattern;
 final class RoomCommands {
   /// Maximum number of rooms per JOIN or PART.
   private static final int ROOMS_MAX = 100;
+
+  /// How long after a warning a second PART confirms it. A later one may be another closed window.
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofMinutes(5);
 
   /// A LIST condition on the number of members (ELIST=U).
   private static final Pattern USERS = Pattern.compile("([<>])(\\d{1,5})");
@@ -92,10 +96,14 @@ final class RoomCommands {
   // ---- JOIN and PART
 
   /// Handles JOIN. Rooms that the client is already in are ignored: clients rejoin their rooms
-  /// after every reconnect, although the server has already announced those rooms at sign-in.
+  /// after every reconnect, although the server has already announced those rooms at sign-in. A
+  /// room with an unconfirmed PART is announced again, because its window may be closed.
   void join(ClientLine line) {
     for (String name : line.list(0, ROOMS_MAX)) {
-      room(name).filter(room -> !client.rooms().contains(room)).ifPresent(this::join);
+      room(name)
+          .filter(
+              room -> client.partWarnings().remove(room) != null || !client.rooms().contains(room))
+          .ifPresent(this::join);
     }
   }
 
@@ -159,16 +167,47 @@ final class RoomCommands {
     }
   }
 
+  /// Handles PART. Clients send it when a window is closed, so a PART that would delete messages
+  /// takes effect only if it is repeated.
   void part(ClientLine line) {
     Optional<String> reason = line.param(1).flatMap(ClientLine::reason);
-    for (String name : line.list(0, ROOMS_MAX)) {
-      room(name)
-          .ifPresent(room ->
-              write(
-                  new ClientRequest.LeaveRoom(client.newWrite(), room, reason),
-                  room,
-                  client.nick()));
+    client.partWarnings().keySet().retainAll(client.rooms());
+    var rooms = line.list(0, ROOMS_MAX).stream().flatMap(name -> room(name).stream());
+    for (String room : rooms.distinct().toList()) {
+      try {
+        if (client.isGuest() || takeConfirmation(room) || !deletesMessages(room)) {
+          write(new ClientRequest.LeaveRoom(client.newWrite(), room, reason), room, client.nick());
+        } else {
+          client.partWarnings().put(room, System.nanoTime());
+          reply.notice(
+              ("You are still in %s: you are its last member, so leaving deletes its messages permanently."
+                      + " Repeat /part %<s within %2$d minutes to confirm. To keep them, stay until someone"
+                      + " else has joined; /join %1$s reopens the window.")
+                  .formatted(room, CONFIRM_TIMEOUT.toMinutes()));
+        }
+      } catch (RejectedException e) {
+        reportRejection(room, client.nick(), e);
+        if (e.code().retry()) {
+          return; // Each further room would wait for its own timeout.
+        }
+      }
     }
+  }
+
+  private boolean takeConfirmation(String room) {
+    Long warnedAt = client.partWarnings().remove(room);
+    return warnedAt != null && System.nanoTime() - warnedAt < CONFIRM_TIMEOUT.toNanos();
+  }
+
+  /// Returns true if leaving closes a room that has messages. The first read is linearizable,
+  /// because a lagging server would still count members who have left.
+  private boolean deletesMessages(String room) throws RejectedException {
+    var info = new ClientRequest.Rooms(RequestHeader.LINEARIZABLE, room, Optional.empty(), 1);
+    var newest =
+        new ClientRequest.History(RequestHeader.PLAIN, room, Optional.empty(), Optional.empty(), 1);
+    return reply.request(info, OkPayload.Rooms.class).rooms().stream()
+            .anyMatch(OkPayload.RoomInfo::closesOnLeave)
+        && !reply.request(newest, OkPayload.History.class).messages().isEmpty();
   }
 
   // ---- room information
