@@ -4,6 +4,8 @@ package holdfast.client;
 public enum Availability {
   AVAILABLE,
   NO_SERVER,
+  /// A server responds, but it belongs to no cluster yet.
+  NO_CLUSTER,
   /// A server responds, but it knows no primary.
   NO_PRIMARY,
   /// There is a primary, but it could not commit the last write.

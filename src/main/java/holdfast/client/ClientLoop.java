@@ -529,7 +529,7 @@ final class ClientLoop {
     } else if (primaryPollAt.isPresent()) {
       writesFail = false;
       isStalled = requests.has(ClientRequest.Write.class);
-      availability = Availability.NO_PRIMARY;
+      availability = applied.isEmpty() ? Availability.NO_CLUSTER : Availability.NO_PRIMARY;
     } else {
       availability = writesFail || isStalled ? Availability.WRITES_FAIL : Availability.AVAILABLE;
     }
@@ -548,7 +548,9 @@ final class ClientLoop {
 
   private void onPolled(ServerConnection link, byte[] payload, long now) {
     try {
-      boolean isKnown = ClientCodec.payload(OkPayload.Hello.class, payload).primary().isPresent();
+      OkPayload.Hello hello = ClientCodec.payload(OkPayload.Hello.class, payload);
+      applied = applied.or(hello::index);
+      boolean isKnown = hello.primary().isPresent();
       onPrimary(isKnown, now);
       if (!isKnown
           && !finder.searching()

@@ -10,8 +10,8 @@ public sealed interface Notice {
   /// @param searching duration of the search so far
   record Connecting(Duration searching) implements Notice {}
 
-  /// The client will not use a server, because the server presented an unexpected key or no key at
-  /// all.
+  /// The client will not use a server, because the server presented an unexpected key, a temporary
+  /// key, or no key at all.
   record Untrusted(String why) implements Notice {}
 
   /// This server is now in use.

@@ -183,7 +183,7 @@ final class ServerFinder {
           DirectClient.connect(target.address(), trust, timeouts.connectTimeout());
       return new ClientLoop.Event.Connected(
           new ServerConnection(target, socket, dispatcher.eventPermits()));
-    } catch (ServerTrust.UntrustedException e) {
+    } catch (ServerTrust.UntrustedException | ServerTrust.NoClusterException e) {
       return new ClientLoop.Event.ConnectFailed(target, Optional.of(e.getMessage()));
     } catch (IOException e) {
       log.debug("cannot connect to {}: {}", target.address(), e.toString());

@@ -60,10 +60,11 @@ final class Arguments {
 
   /// Returns the open conversation.
   static String openConversation(Chat chat) {
-    if (chat.current().isEmpty()) {
+    String name = chat.current();
+    if (name.isEmpty()) {
       throw new BadLineException("No conversation is open. /room #ROOM or /query NAME opens one.");
     }
-    return chat.current();
+    return name;
   }
 
   /// Returns the room with this name or title, or the open room if `word` is empty.
@@ -106,10 +107,9 @@ final class Arguments {
     return numbers(words.rest(), seqs);
   }
 
-  /// Returns the name pattern in `rest` without its optional `sign` prefix, or `*` if there is
+  /// Returns the name pattern in `word` without its optional `sign` prefix, or `*` if there is
   /// none.
-  static String pattern(String rest, char sign) {
-    String word = Words.of(rest).first();
+  static String pattern(String word, char sign) {
     String bare = !word.isEmpty() && word.charAt(0) == sign ? word.substring(1) : word;
     return bare.isEmpty() ? "*" : bare;
   }

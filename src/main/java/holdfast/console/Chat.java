@@ -120,6 +120,7 @@ final class Chat {
   final ChatClient client;
   final String me;
   final OrderedOutput out;
+  final OpenConversation selection = new OpenConversation();
   final Outbox outbox = new Outbox(this);
   final Preferences preferences = new Preferences(this);
   private final Screen screen;
@@ -145,12 +146,6 @@ final class Chat {
 
   private final Thread inputThread = Thread.currentThread();
 
-  /// The open conversation, or an empty string if no conversation is open.
-  private volatile String current = "";
-
-  /// The conversation that was open before `current`, or an empty string.
-  private String previous = "";
-
   /// The conversation whose earlier messages `/more` prints. An empty string stands for the open
   /// conversation.
   private String paged = "";
@@ -163,24 +158,21 @@ final class Chat {
   /// Number of requests whose responses have not been handled yet.
   private int open;
 
-  /// The command that the user has just been asked to confirm by typing it again. The value moves
-  /// to `confirmed` when the next line is read, so only that line can confirm the command.
-  private String awaitingConfirmation = "";
+  /// The warning that the user has just been asked to confirm by repeating a command. The value
+  /// moves to `confirmed` when the next line is read, so only that line can confirm it.
+  private volatile String awaitingConfirmation = "";
 
   private String confirmed = "";
 
   /// A large text that is not sent until the user confirms it with a second Enter. An empty string
   /// if there is no such text.
-  private String pasted = "";
+  private volatile String pasted = "";
 
   private volatile Optional<End> end = Optional.empty();
   private volatile boolean isFinished;
 
   /// The user's newest message in the open conversation, which the Up key offers for editing.
   private volatile Optional<HistoryMessage> newestOwn = Optional.empty();
-
-  /// Completes with the next room that the user joins.
-  private CompletableFuture<String> entered = new CompletableFuture<>();
 
   /// The most recent search or list of pinned messages. `/show` refers to its results.
   volatile Search search = new Search(this, Optional.empty(), "");
@@ -222,7 +214,7 @@ final class Chat {
   End read(boolean follows) {
     terminal.ifPresent(full ->
         full.configure(
-            new Completion(people, realNames, rooms, titles), this::editCommand, this::onInput));
+            new Completion(people, realNames, rooms, titles), this::editCommand, this::onKey));
     Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::runPeriodicTasks);
     while (end.isEmpty()) {
       Optional<String> line =
@@ -258,18 +250,31 @@ final class Chat {
     lastInputAt = clock.millis();
   }
 
+  private void onKey() {
+    onInput();
+    if (!mayBeTyping()) {
+      selection.onLineStarted();
+    }
+  }
+
+  /// Returns true if a line may be half typed. With `--plain`, that cannot be ruled out. A script's
+  /// next line is read only after the responses to its previous one.
+  boolean mayBeTyping() {
+    return terminal.map(full -> !(full.typed() + pasted).isBlank()).orElse(!isScript());
+  }
+
   private long idleMs() {
     return Math.abs(clock.millis() - lastInputAt);
   }
 
   private String prompt() {
-    return (terminal.isPresent() ? current : (me + " " + current).strip()) + "> ";
+    return (terminal.isPresent() ? current() : (me + " " + current()).strip()) + "> ";
   }
 
   /// Reads a line from the terminal. If a shortcut key interrupts the typing, the partial line is
   /// kept as the conversation's draft.
   private Optional<String> typed(TerminalScreen full) {
-    String at = current;
+    String at = current();
     String begun = draft(at);
     draft(at, "");
     Optional<TerminalScreen.Entered> entered = full.readLine(prompt(), begun);
@@ -324,15 +329,14 @@ final class Chat {
     }
   }
 
-  /// Returns true if the previous input line made the console ask the user to confirm `command` by
-  /// typing it again (see `confirm`).
-  boolean isConfirmed(String command) {
-    return confirmed.equals(command);
+  /// Returns the warning that `confirm` printed just before this input line, or an empty string.
+  String confirmed() {
+    return confirmed;
   }
 
-  void confirm(String command, String why) {
-    awaitingConfirmation = command;
-    out.info(why);
+  void confirm(String warning) {
+    awaitingConfirmation = warning;
+    out.info(warning);
   }
 
   /// Returns true if the input comes from a program. A program sees no prompt that shows which
@@ -470,7 +474,7 @@ final class Chat {
               Optional.empty(),
               false);
       if (add(message.conversation(), text) && !screen.echoes()) {
-        print(message.conversation(), text, current, false);
+        print(message.conversation(), text, current(), false);
       }
     }
     if (isScript()) {
@@ -485,7 +489,7 @@ final class Chat {
   }
 
   String current() {
-    return current;
+    return selection.name();
   }
 
   synchronized Conversation conversation(String name) {
@@ -604,7 +608,9 @@ final class Chat {
     CompletableFuture<Void> handled = new CompletableFuture<>();
     CompletableFuture<T> inOrder = lastLookup.thenCompose(_ -> lookup);
     lastLookup = handled;
-    var _ = handle(inOrder, done, failed).whenComplete((_, _) -> handled.complete(null));
+    Consumer<T> unlessFinished =
+        found -> Optional.of(found).filter(_ -> !isFinished).ifPresent(done);
+    var _ = handle(inOrder, unlessFinished, failed).whenComplete((_, _) -> handled.complete(null));
     if (!isScript() && !awaitLookup(handled)) {
       out.info("Waiting for a server to check the name: " + quoted(what));
     }
@@ -637,20 +643,26 @@ final class Chat {
     }
   }
 
-  /// Opens a conversation, so that the following messages are sent to it.
-  void open(String name) {
+  /// Opens a conversation for an input line (see `OpenConversation.choose`). Responses call
+  /// `resolve` or `show` instead.
+  synchronized long open(String name) {
     var _ = markRead();
-    synchronized (this) {
-      conversation(name);
-      if (!name.equals(current)) {
-        previous = current;
-        current = name;
-        paged = "";
-        if (forgetIfEmpty(previous)) {
-          previous = "";
-        }
+    conversation(name);
+    String before = current();
+    long choice = selection.choose(name);
+    if (!name.equals(before)) {
+      paged = "";
+      if (!before.isEmpty() && forgetIfEmpty(before)) {
+        selection.onLeft(before);
       }
     }
+    refresh();
+    return choice;
+  }
+
+  /// Opens the conversation that a lookup has found, unless the user has chosen another one.
+  synchronized void resolve(long choice, String name) {
+    selection.resolve(choice, name);
     refresh();
   }
 
@@ -672,11 +684,22 @@ final class Chat {
 
   /// Opens a conversation and prints its newest messages, or the first page of a long backlog.
   synchronized void enter(String name) {
-    boolean continues = name.equals(current);
+    boolean continues = name.equals(current());
     open(name);
-    paged = "";
-    conversation(name).loading = !isScript();
-    ask(list(name), _ -> loadOpened(name, continues), why -> onOpenFailed(name, why));
+    show(name, continues);
+  }
+
+  /// Prints the messages of a conversation like `enter`, if it is still open.
+  synchronized void show(String name, boolean continues) {
+    if (name.equals(current())) {
+      long choice = selection.choice();
+      paged = "";
+      conversation(name).loading = !isScript();
+      ask(
+          list(name),
+          _ -> loadOpened(name, continues),
+          why -> onOpenFailed(choice, name, ConsoleTexts.failure(why)));
+    }
   }
 
   private synchronized void loadOpened(String name, boolean continues) {
@@ -694,7 +717,7 @@ final class Chat {
   /// Prints a page of the backlog of a conversation that is not open, before the user writes to it.
   synchronized void showUnread(String name) {
     Unread there = unread(name);
-    if (there.backlog() > 0 && !name.equals(current)) {
+    if (there.backlog() > 0 && !name.equals(current())) {
       long after = there.printedSeq();
       long end = there.lastSeq;
       ClientRequest request =
@@ -720,45 +743,28 @@ final class Chat {
     change(unread(name).markRead(unread(name).lastSeq), name + " is marked as read.");
   }
 
-  /// Opens a conversation, unless the user has opened another one during a lookup.
-  void enterIfNoneIsOpen(String name) {
-    if (current.isEmpty()) {
-      enter(name);
-    }
-  }
-
-  /// Opens a conversation, unless the user is in the middle of typing.
-  void enterIfIdle(String name) {
-    if (terminal.map(TerminalScreen::typed).orElse("").isBlank()) {
-      enter(name);
-    }
-  }
-
   /// Returns the newest message in the open conversation that was sent by the user or, if `others`
   /// is true, by anyone else.
   synchronized Optional<HistoryMessage> newest(boolean others) {
-    return conversation(current)
+    return conversation(current())
         .newest(me, others, isTerminal() ? RECENT_MESSAGES : Integer.MAX_VALUE);
-  }
-
-  void onOpenFailed(String name, ChatException why) {
-    onOpenFailed(name, ConsoleTexts.failure(why));
   }
 
   /// Handles the failure to open a conversation. No conversation is open afterwards, so that the
   /// next line does not go to the previous one by mistake.
-  synchronized void onOpenFailed(String name, String why) {
+  ///
+  /// @param choice the latest choice at the time of the failed request
+  synchronized void onOpenFailed(long choice, String name, String why) {
     Conversation gone = conversation(name);
     gone.loading = false;
     boolean unsent = !outbox.failedIn(name).isEmpty();
     if (gone.loaded || !unsent) {
       out.error(why);
     } // Otherwise the error is shown with the message that failed to send.
-    if (!gone.loaded && gone.messages.isEmpty() && !unsent && outbox.forget(name)) {
-      boolean shown = current.equals(name);
+    boolean isEmpty = !gone.loaded && gone.messages.isEmpty() && !unsent;
+    if (isEmpty && !selection.isChosenSince(choice, name) && outbox.forget(name)) {
+      selection.onFailed(choice, name);
       remove(name);
-      current = shown ? "" : current;
-      refresh();
     }
   }
 
@@ -777,18 +783,11 @@ final class Chat {
         .toList();
   }
 
-  /// Removes a conversation. If it was the open one, a console without a terminal returns to the
-  /// previous conversation. On a terminal, no conversation is opened, because the user may be
-  /// typing a line that is meant for the removed conversation.
+  /// Removes a conversation, and closes it if it is open.
   synchronized void remove(String name) {
     conversations.remove(name);
     unread.computeIfPresent(name, (_, one) -> one.backlog() > 0 ? one : null);
-    if (current.equals(name)) {
-      current = isTerminal() || !conversations.containsKey(previous) ? "" : previous;
-      previous = "";
-    } else if (previous.equals(name)) {
-      previous = "";
-    }
+    selection.onLeft(name);
     refresh();
   }
 
@@ -800,18 +799,13 @@ final class Chat {
     remove(room);
   }
 
-  /// Returns the conversation that was open before the current one.
-  synchronized Optional<String> previousConversation() {
-    return Optional.of(previous).filter(name -> !name.isEmpty());
-  }
-
   /// Returns the most urgent other conversation with unread messages, or else the open one if it
   /// has a backlog.
   synchronized Optional<String> nextUnread() {
     return unread.keySet().stream()
-        .filter(name -> !name.equals(current) && unread(name).count() > 0)
+        .filter(name -> !name.equals(current()) && unread(name).count() > 0)
         .max(Comparator.comparingInt(name -> unread(name).urgency()))
-        .or(() -> Optional.of(current).filter(name -> unread(name).backlog() > 0));
+        .or(() -> Optional.of(current()).filter(name -> unread(name).backlog() > 0));
   }
 
   /// Loads and prints the newest messages of a conversation.
@@ -825,7 +819,7 @@ final class Chat {
   synchronized void more(int limit) {
     String name = paged.isEmpty() ? Arguments.openConversation(this) : paged;
     if (paged.isEmpty() && unread(name).backlog() > 0) {
-      enter(name);
+      show(name, true);
     } else {
       Optional<Long> oldest = conversation(name).messages.keySet().stream().findFirst();
       loadPage(name, oldest, Optional.empty(), limit);
@@ -836,7 +830,11 @@ final class Chat {
     var request = new ClientRequest.History(PLAIN, name, before, after, limit);
     long end = before.map(seq -> seq - 1).orElse(unread(name).lastSeq);
     var reply = askAsync(request, OkPayload.History.class);
-    ask(reply, page -> print(request, page, end), why -> onOpenFailed(name, why));
+    long choice = selection.choice();
+    ask(
+        reply,
+        page -> print(request, page, end),
+        why -> onOpenFailed(choice, name, ConsoleTexts.failure(why)));
   }
 
   /// @param end the newest seq that the request was known to cover. The page may lack it, or any
@@ -860,24 +858,26 @@ final class Chat {
         .removeIf(one -> hasNewer && one.seq() > last && !one.sender().equals(me));
     boolean opened = from.loading;
     from.loading = false;
-    if (opened) {
+    // A late page must not look as if its conversation were open.
+    boolean isLate = opened && !name.equals(current());
+    if (opened && !isLate) {
       out.info("-- " + label(name) + " --");
     }
     // Messages that arrived while the page was loading are printed after it.
     Collection<HistoryMessage> shown = opened && !hasNewer ? from.messages.values() : messages;
     if (shown.isEmpty()) {
       out.info("No %smessages in %s.".formatted(older ? "earlier " : "", name));
-    } else if (hasOlder) {
+    } else if (hasOlder && !isLate) {
       out.info("/more shows earlier messages.");
     }
     for (HistoryMessage message : shown) {
       if (opened && message.seq() == here.position() + 1 && message.seq() > 1) {
         out.info("-- new since you left --");
       }
-      print(name, message, name, true);
+      print(name, message, isLate ? current() : name, true);
     }
     here.onPrinted(first, last);
-    if (opened && here.backlog() > 0) {
+    if (opened && !isLate && here.backlog() > 0) {
       out.info(here.backlog() + " more unread: /more continues, /read marks all as read.");
     }
     refresh();
@@ -886,7 +886,7 @@ final class Chat {
   /// Prints messages that a command has fetched from the conversation `name`, which need not be the
   /// open one.
   synchronized void print(String name, List<HistoryMessage> found) {
-    found.forEach(message -> print(name, message, current, true));
+    found.forEach(message -> print(name, message, current(), true));
   }
 
   void print(String name, HistoryMessage message, String here, boolean asked) {
@@ -901,7 +901,7 @@ final class Chat {
     if (preferences.ignores(message.sender())) {
       return;
     }
-    if (message.sender().equals(me) && name.equals(current)) {
+    if (message.sender().equals(me) && name.equals(current())) {
       newestOwn = newest(false);
     }
     Function<String, PrintedMessage> printed =
@@ -928,7 +928,7 @@ final class Chat {
   void printExcerpt(String name, HistoryMessage message) {
     String text = Graphemes.cut(TerminalSanitizer.line(message.text()), EXCERPT_COLUMNS);
     out.message(
-        new PrintedMessage(name, message.sender(), text, message.time()), me, current, false);
+        new PrintedMessage(name, message.sender(), text, message.time()), me, current(), false);
   }
 
   // ---- events
@@ -951,16 +951,8 @@ final class Chat {
     screen.alert(text);
   }
 
-  /// Returns a future that completes with the name of the next room that the user joins. This is
-  /// how the console learns which room an invite code was for, because only the join event names
-  /// the room.
-  synchronized CompletableFuture<String> nextRoom() {
-    entered = new CompletableFuture<>();
-    return entered;
-  }
-
   synchronized void onJoined(String room) {
-    entered.complete(room);
+    selection.onJoined(room);
     unread(room).isListed = isScript();
     var _ = list(room);
   }
@@ -984,10 +976,10 @@ final class Chat {
     conversations.values().forEach(Conversation::discardHistory);
     newestOwn = Optional.empty();
     unread.clear();
-    if (!isScript() && !current.isEmpty()) {
-      enter(current);
+    if (!isScript() && !current().isEmpty()) {
+      show(current(), true);
     } else {
-      var _ = list(current);
+      var _ = list(current());
     }
   }
 
@@ -1009,7 +1001,7 @@ final class Chat {
           this::learn);
     }
     outbox.restore(saved.unsent());
-    if (isTerminal() && !opened.isEmpty()) {
+    if (!isScript() && !opened.isEmpty()) {
       enter(opened);
     }
     if (!isScript()) {
@@ -1040,10 +1032,7 @@ final class Chat {
 
   /// Waits briefly for pending messages and read marks to be acknowledged, and saves the session.
   private void finish() {
-    if (!succeeds(lastLookup, MARKS_TIMEOUT_MS)) {
-      out.error(
-          "Some input lines were not executed: no server answered in time to look up the names in them.");
-    }
+    var _ = succeeds(lastLookup, MARKS_TIMEOUT_MS);
     outbox.await(saver.keeps() ? QUIT_TIMEOUT_SAVED_MS : QUIT_TIMEOUT_MS);
     save();
     // If this fails, the messages stay unread until a client shows them again.
@@ -1053,6 +1042,11 @@ final class Chat {
     }
     out.flush();
     isFinished = true;
+    outbox.cancel();
+    if (!lastLookup.isDone()) {
+      out.error(
+          "Some input lines were not executed: no server answered in time to look up the names in them.");
+    }
     terminal.ifPresent(full -> full.status(""));
   }
 
@@ -1076,10 +1070,10 @@ final class Chat {
       terminal
           .map(TerminalScreen::typed)
           .filter(typed -> !typed.isEmpty())
-          .ifPresent(typed -> drafts.put(current, typed));
+          .ifPresent(typed -> drafts.put(current(), typed));
     }
     drafts.entrySet().removeIf(entry -> entry.getKey().isEmpty() || entry.getValue().isBlank());
-    saver.save(current, drafts, outbox.all());
+    saver.save(current(), drafts, outbox.all());
   }
 
   // ---- periodic tasks
@@ -1115,9 +1109,9 @@ final class Chat {
   /// would mark every message as read, and the account's owner would get no notifications on their
   /// phone.
   private synchronized CompletableFuture<?> markRead() {
-    Unread here = unread(current);
+    Unread here = unread(current());
     if (!isWatched()) {
-      return here.markRead(isScript() ? conversation(current).loadedSeq : 0);
+      return here.markRead(isScript() ? conversation(current()).loadedSeq : 0);
     }
     List<CompletableFuture<?>> requests = new ArrayList<>();
     requests.add(here.markRead(here.printedSeq()));
@@ -1132,12 +1126,12 @@ final class Chat {
             && !typed.isBlank()
             && !typed.startsWith("/")
             && !typed.equals(lastTyped)
-            && !current.isEmpty();
+            && !current().isEmpty();
     lastTyped = typed;
     if (writes && clock.millis() - typingSentAt >= TYPING_INTERVAL_MS) {
       typingSentAt = clock.millis();
       var _ =
-          client.ask(header -> new ClientRequest.Typing(header, current), OkPayload.Empty.class);
+          client.ask(header -> new ClientRequest.Typing(header, current()), OkPayload.Empty.class);
     }
   }
 
@@ -1155,7 +1149,7 @@ final class Chat {
   /// and unread counts.
   private String status() {
     StringBuilder line = new StringBuilder(" ");
-    line.append(current.isEmpty() ? me : label(current));
+    line.append(current().isEmpty() ? me : label(current()));
     Availability availability = client.availability();
     if (ConsoleTexts.outage(availability).isPresent()) {
       line.append(availability == Availability.NO_PRIMARY ? ": no primary" : ": no majority");
@@ -1168,7 +1162,7 @@ final class Chat {
     if (outbox.sending() > 0) {
       line.append(" · ").append(outbox.sending()).append(" unsent");
     }
-    Conversation here = conversation(current);
+    Conversation here = conversation(current());
     if (here.typingUntil > clock.millis()) {
       line.append(" · ").append(here.typist).append(" is typing");
     }

@@ -36,6 +36,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.regex.Pattern;
 import org.jline.keymap.KeyMap;
 
 /// The slash commands, each declared once with its usage, help text and action. An action sends
@@ -63,6 +64,11 @@ final class Commands {
           "\u001b[5~",
           "/more");
 
+  /// Matches a usage whose arguments can have any number of words, such as a text, a room's title
+  /// or a real name.
+  private static final Pattern SEVERAL_WORDS =
+      Pattern.compile("TEXT|WORDS|REASON|FILE|#ROOM|CODE|…|/query");
+
   /// What a command does with the text after its name.
   interface Action {
     void run(Chat chat, String rest);
@@ -85,6 +91,13 @@ final class Commands {
     /// Returns true if the first argument is an account name.
     boolean takesAccount() {
       return usage.startsWith("/" + name + " NAME") || name.equals("users");
+    }
+
+    /// Returns true if the usage has a place for each word of `arguments`.
+    boolean takes(String arguments) {
+      return arguments.isEmpty()
+          || SEVERAL_WORDS.matcher(usage).find()
+          || arguments.split("\\p{javaWhitespace}+", -1).length < usage.split(" ", -1).length;
     }
 
     boolean isCalled(String word) {
@@ -113,7 +126,7 @@ final class Commands {
               opening((chat, rest) -> query(chat, prefixed(required(rest), '@'))),
               "opens the conversation with a person",
               "NAME is the account's name or the full real name. Tab completes either.",
-              "If no conversation is open, @bob hello opens it and sends hello."),
+              "Until you choose a conversation, @bob hello opens it and sends hello."),
           entry(
                   "/room #ROOM",
                   opening((chat, rest) -> openRoom(chat, required(rest))),
@@ -131,8 +144,7 @@ final class Commands {
               "marks the open conversation as read, including what was not shown"),
           entry(
               "/last",
-              (chat, _) ->
-                  open(chat, chat.previousConversation(), "No other conversation was open."),
+              (chat, _) -> open(chat, chat.selection.previous(), "No other conversation was open."),
               "opens the previous conversation, like Alt-/"),
           entry(
               "/reply [NUMBER] TEXT",
@@ -276,7 +288,7 @@ final class Commands {
           entry(
                   "/join #ROOM",
                   opening((chat, rest) ->
-                      NameLookups.withRoom(
+                      NameLookups.openRoom(
                           chat, required(rest), room -> RoomCommands.join(chat, room))),
                   "joins a room by its name or title")
               .withAliases("j"),
@@ -284,8 +296,7 @@ final class Commands {
                   "/leave [#ROOM]",
                   RoomCommands::leave,
                   "leaves a room",
-                  "Asks first if you are the last member, since that closes the room, or its only"
-                      + " owner.")
+                  "Asks first if you are its only owner, or if leaving deletes its messages.")
               .withAliases("part"),
           entry(
               "/topic [#ROOM] [TEXT]",
@@ -324,7 +335,7 @@ final class Commands {
               memberAction(ClientRequest.Invite::new, "%s was invited to %s."),
               "invites a user to a room"),
           entry(
-              "/code [USES]",
+              "/code [USES|end ID]",
               RoomCommands::code,
               "creates an invite code for the open room; /code end ID revokes one",
               "Users who sign up with it join the room; existing users enter it with /accept.",
@@ -573,7 +584,7 @@ final class Commands {
               "shows the connected server"),
           entry(
                   "/help [COMMAND]",
-                  (chat, rest) -> chat.rows(CommandHelp.help(Words.of(rest).first())),
+                  (chat, rest) -> chat.rows(CommandHelp.help(rest)),
                   "lists the commands, or explains one",
                   "Example: /help create. /help keys lists the keys.")
               .withAliases("h", "?"),
@@ -636,7 +647,7 @@ final class Commands {
         indented
             ? line.stripTrailing()
             : text.startsWith("//") && !comment ? text.substring(1) : text;
-    boolean addressed = chat.isScript() || chat.current().isEmpty();
+    boolean addressed = chat.isScript() || chat.selection.acceptsRecipient();
     if (text.isEmpty()) {
       return;
     }
@@ -658,6 +669,7 @@ final class Commands {
         find(isQuery ? "query" : name)
             .orElseThrow(() -> new BadLineException(CommandHelp.notACommand(name)));
     try {
+      check(entry.takes(words.rest()));
       entry.action().run(chat, words.rest());
     } catch (UsageException e) {
       throw new BadLineException("Usage: " + entry.usage());
@@ -665,12 +677,13 @@ final class Commands {
   }
 
   private static void sendText(Chat chat, String text) {
-    if (chat.current().isEmpty()) {
+    String to = chat.current();
+    if (to.isEmpty()) {
       throw new BadLineException(
           "No conversation is open, so the text was not sent. Write /msg NAME TEXT or /msg #ROOM TEXT."
               + (chat.isTerminal() ? " Press Up to restore the text." : ""));
     }
-    chat.outbox.send(chat.current(), text, 0);
+    chat.outbox.send(to, text, 0);
   }
 
   // ---- messages
@@ -725,7 +738,8 @@ final class Commands {
     if (text.startsWith("@")) {
       enter(chat, text);
     } else {
-      NameLookups.withRoom(chat, text, chat::enter);
+      String before = chat.current();
+      NameLookups.openRoom(chat, text, room -> chat.show(room, room.equals(before)));
     }
   }
 
@@ -745,8 +759,18 @@ final class Commands {
     String name = conversation(words.first());
     if (words.rest().isEmpty()) {
       chat.enter(name);
+    } else if (chat.isScript()) {
+      sendTo(chat, name, text, chat::open);
     } else {
-      sendTo(chat, name, text, chat.isScript() ? chat::open : chat::enterIfNoneIsOpen);
+      long choice = chat.open("");
+      sendTo(
+          chat,
+          name,
+          text,
+          _ -> {
+            chat.resolve(choice, name);
+            chat.show(name, false);
+          });
     }
   }
 

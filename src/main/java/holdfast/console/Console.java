@@ -100,7 +100,7 @@ public final class Console {
       ChatClient client, Events events, String name, Optional<String> password) {
     Optional<ServerAddress> server = events.firstServer(connectTimeout);
     if (server.isEmpty()) {
-      output.error(noServer(settings));
+      output.error(noServer(settings, events));
       return Optional.of(NOT_CONNECTED);
     }
     if (!hasLoggedIn) {
@@ -142,10 +142,14 @@ public final class Console {
     return Optional.empty();
   }
 
-  static String noServer(ClientSettings settings) {
-    return "No server answers at "
-        + settings.servers().stream().map(HostPort::toString).collect(Collectors.joining(", "))
-        + ". Are they running? `up` starts the servers on this machine.";
+  static String noServer(ClientSettings settings, Events events) {
+    String servers =
+        settings.servers().stream().map(HostPort::toString).collect(Collectors.joining(", "));
+    return events.hasRejectedServer()
+        ? "Cannot use any server at " + servers + ": see the reasons above."
+        : "No server answers at "
+            + servers
+            + ". Are they running? `up` starts the servers on this machine.";
   }
 
   private Optional<Integer> runSession(
@@ -230,8 +234,9 @@ public final class Console {
             + login.username()
             + ". "
             + all.map(page -> TextTable.unread(login, page, chat::unreadCount)).orElse(failure);
+    String opened = chat.isTerminal() ? saved.conversation() : "";
     boolean isEmpty = chat.isTerminal() && saved.conversation().isEmpty();
-    chat.start(isEmpty ? welcome + "\n" + firstStep(names) : welcome, saved, saved.conversation());
+    chat.start(isEmpty ? welcome + "\n" + firstStep(names) : welcome, saved, opened);
   }
 
   /// Returns hints for a user who has not opened a conversation in this console yet.

@@ -35,6 +35,8 @@ public final class ConsoleTexts {
   static Optional<String> outage(Availability availability) {
     return switch (availability) {
       case AVAILABLE, NO_SERVER -> Optional.empty();
+      case NO_CLUSTER ->
+          Optional.of("No cluster yet: a new cluster needs all of its servers running");
       case NO_PRIMARY -> Optional.of("No primary: a majority of the servers must be reachable");
       case WRITES_FAIL -> Optional.of("No majority of the servers can store messages");
     };

@@ -27,6 +27,7 @@ final class Events implements ChatClient.Listener, AutoCloseable {
   private final OutageReporter outages = new OutageReporter(this::info);
   private final Thread watcher = Thread.ofVirtual().unstarted(() -> outages.run(client.join()));
   private volatile Optional<String> logoutReason = Optional.empty();
+  private volatile boolean hasRejectedServer;
 
   Events(Output output) {
     this.output = output;
@@ -55,6 +56,11 @@ final class Events implements ChatClient.Listener, AutoCloseable {
     return connected.completeOnTimeout(Optional.empty(), millis, TimeUnit.MILLISECONDS).join();
   }
 
+  /// Returns true if a server has responded during the current search, but its key was rejected.
+  boolean hasRejectedServer() {
+    return hasRejectedServer;
+  }
+
   /// Returns the server's reason if a server ended the session.
   Optional<String> logoutReason() {
     return logoutReason;
@@ -68,6 +74,9 @@ final class Events implements ChatClient.Listener, AutoCloseable {
   public void onNotice(Notice notice) {
     if (notice instanceof Notice.Connected(var server)) {
       connected.complete(Optional.of(server));
+      hasRejectedServer = false;
+    } else if (notice instanceof Notice.Untrusted) {
+      hasRejectedServer = true;
     } else if (notice instanceof Notice.LoggedOut(var why)) {
       logoutReason = Optional.of(why);
     }
@@ -85,7 +94,8 @@ final class Events implements ChatClient.Listener, AutoCloseable {
       case Notice.FailedOver _ when isOutage || chat.filter(Chat::isScript).isEmpty() ->
           outages.onFailedOver(text);
       // Either a server does answer, or the status line says that none does.
-      case Notice.Connecting _ when isOutage || chat.filter(Chat::isTerminal).isPresent() -> {}
+      case Notice.Connecting _
+          when isOutage || hasRejectedServer || chat.filter(Chat::isTerminal).isPresent() -> {}
       case Notice _ -> info(text);
     }
   }
@@ -290,7 +300,7 @@ final class Events implements ChatClient.Listener, AutoCloseable {
     boolean isGone = aboutMe && (event.change().equals("left") || event.change().equals("kicked"));
     if (isGone) {
       chat.onLeft(room);
-    } else if (aboutMe && event.change().equals("joined")) {
+    } else if (aboutMe && List.of("joined", "created").contains(event.change())) {
       chat.onJoined(room);
     }
     event.title().ifPresent(title -> chat.learnTitle(room, title));

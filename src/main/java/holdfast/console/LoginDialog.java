@@ -87,7 +87,12 @@ final class LoginDialog {
   /// Runs a slash command. Returns empty if the dialog continues.
   private Optional<Result> command(String line) {
     Arguments.Words words = Arguments.Words.of(line.substring(1));
-    switch (words.first().toLowerCase(Locale.ROOT)) {
+    String command = words.first().toLowerCase(Locale.ROOT);
+    if (command.matches("quit|exit|help") && !words.rest().isEmpty()) {
+      output.error("Usage: /" + command);
+      return Optional.empty();
+    }
+    switch (command) {
       case "quit", "exit" -> {
         return Optional.of(new Result.Quit());
       }
@@ -298,8 +303,11 @@ final class LoginDialog {
       return Optional.empty();
     }
     name = account.get();
-    output.info("This permanently deletes " + name + ". Its messages remain; its name cannot");
-    output.info("be registered again. Type the name to confirm; anything else cancels.");
+    output.info("This permanently deletes " + name + "; its name cannot be registered again.");
+    output.info(
+        "Rooms in which it is the last member are deleted with their messages, unless they are archived."
+            + " So are its notes to itself, and its direct messages with deleted accounts. Other messages stay.");
+    output.info("Type the name to confirm; anything else cancels.");
     Optional<String> sure = screen.readLine("name: ");
     if (sure.isEmpty()) {
       return Optional.of(new Result.NoInput());

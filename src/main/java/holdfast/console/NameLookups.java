@@ -151,15 +151,16 @@ final class NameLookups {
     return WORD.matcher(NameSyntax.foldForSearch(text)).results().map(MatchResult::group).toList();
   }
 
-  /// Resolves a room name or title, and passes the room to `action`. No conversation is open while
-  /// a title is being resolved.
-  static void withRoom(Chat chat, String text, Consumer<String> action) {
+  /// Opens the room with this name or title, and passes it to `action`. No conversation is open
+  /// while a title is being resolved.
+  static void openRoom(Chat chat, String text, Consumer<String> action) {
     Optional<String> explicit = NameSyntax.room(text);
     if (explicit.isPresent()) {
+      chat.open(explicit.get());
       action.accept(explicit.get());
       return;
     }
-    chat.open("");
+    long choice = chat.open("");
     Optional<String> name = NameSyntax.room("#" + text);
     chat.afterLookup(
         rooms(chat, "*"),
@@ -172,12 +173,9 @@ final class NameLookups {
                     .formatted(text, suggestions(chat, RoomTitles.containing(text, titles))));
           }
           String room = matches.isEmpty() ? name.get() : only(chat, matches);
-          // If the lookup was slow, the user may have opened another conversation in the meantime.
-          // Skip the action in that case.
-          if (chat.current().isEmpty()) {
-            chat.learnTitle(room, titles.getOrDefault(room, ""));
-            action.accept(room);
-          }
+          chat.learnTitle(room, titles.getOrDefault(room, ""));
+          chat.resolve(choice, room);
+          action.accept(room);
         },
         why -> chat.error(ConsoleTexts.failure(why)));
   }

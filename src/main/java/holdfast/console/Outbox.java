@@ -160,13 +160,16 @@ final class Outbox {
   /// Passes a message to the client library, unless it was withdrawn.
   private void transmit(String requestId, ClientRequest.Send request) {
     synchronized (chat) {
-      if (sending.containsKey(requestId)) {
+      if (sending.containsKey(requestId) && !chat.isFinished()) {
         chat.unread(request.to()).keepBacklog();
         var reply = chat.client.ask(request, OkPayload.Sent.class, chat.isScript());
         replies.put(requestId, reply);
         var _ =
             reply.whenComplete((done, failure) -> {
               synchronized (chat) {
+                if (failure != null && chat.isFinished()) {
+                  return; // `describeUnconfirmed` reports the message.
+                }
                 Unsent message = sending.remove(requestId);
                 replies.remove(requestId);
                 if (failure == null) {
@@ -293,6 +296,14 @@ final class Outbox {
     }
   }
 
+  /// Stops the retries when the console has ended. Signing out waits for a server, which would
+  /// otherwise get the messages that were reported as not sent.
+  void cancel() {
+    synchronized (chat) {
+      List.copyOf(replies.values()).forEach(reply -> reply.cancel(false));
+    }
+  }
+
   /// Returns lines that list the unconfirmed messages, so that the user does not assume they were
   /// sent.
   ///
@@ -300,8 +311,9 @@ final class Outbox {
   List<String> describeUnconfirmed(boolean kept) {
     List<String> lines = new ArrayList<>();
     for (Unsent message : all()) {
+      boolean isUnsent = chat.isLostSince(message.time()) && chat.client.server().isEmpty();
       lines.add(
-          (chat.isLostSince(message.time()) ? "Not sent to " : "Maybe not sent to ")
+          (isUnsent ? "Not sent to " : "Maybe not sent to ")
               + message.conversation()
               + ": "
               + message.text());
@@ -362,7 +374,7 @@ final class Outbox {
         Thread.currentThread().interrupt();
       }
       if (sending() > 0) {
-        chat.out.error("Not every message was sent.");
+        chat.out.error("Not every message was acknowledged.");
       }
     }
   }

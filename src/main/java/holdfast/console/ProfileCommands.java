@@ -52,7 +52,7 @@ final class ProfileCommands {
   /// Opens the conversation with the only account that has this real name, or else lists the
   /// possible matches. No conversation is open until the response arrives.
   static void queryRealName(Chat chat, String name) {
-    chat.open("");
+    long choice = chat.open("");
     chat.ask(
         header ->
             new ClientRequest.Users(
@@ -65,8 +65,10 @@ final class ProfileCommands {
               found.users().stream()
                   .filter(user -> user.name().map(NameSyntax::foldForSearch).equals(sought))
                   .toList();
-          if (exact.size() == 1 && !found.more() && chat.current().isEmpty()) {
-            chat.enter("@" + exact.getFirst().username());
+          if (exact.size() == 1 && !found.more()) {
+            String person = "@" + exact.getFirst().username();
+            chat.resolve(choice, person);
+            chat.show(person, false);
           } else if (found.users().isEmpty()) {
             chat.error(
                 "No user has the real name %s. To send a message, use /msg NAME TEXT."

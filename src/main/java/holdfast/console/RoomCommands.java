@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import static holdfast.api.RequestHeader.LINEARIZABLE;
 import static holdfast.console.Arguments.required;
 import static holdfast.console.Arguments.room;
 import static holdfast.console.Arguments.roomOr;
@@ -15,13 +16,10 @@ import holdfast.console.Arguments.Words;
 import holdfast.util.SpokenSecret;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 
 /// The commands that create, join and leave rooms.
 final class RoomCommands {
-  /// How long to wait for the join event after an invite code was accepted.
-  private static final long JOIN_TIMEOUT_MS = 2_000;
-
   private static final RequestHeader PLAIN = RequestHeader.PLAIN;
 
   private RoomCommands() {}
@@ -32,29 +30,32 @@ final class RoomCommands {
     Words named = isPrivate ? Words.of(words.rest()) : words;
     String room = room(required(named.first()));
     // Open the room before it exists, so that the next line cannot go to the previous conversation.
-    chat.open(room);
+    long choice = chat.open(room);
     chat.ask(
         chat.client.ask(
             header -> new ClientRequest.CreateRoom(header, room, named.rest(), isPrivate),
             OkPayload.Written.class),
         _ -> chat.out.info(room + " was created; you are its owner."),
-        why -> chat.onOpenFailed(room, why));
+        why -> {
+          // The next line is not meant for an existing room of that name either.
+          chat.selection.onFailed(choice, room);
+          chat.onOpenFailed(choice, room, ConsoleTexts.failure(why));
+          chat.refresh();
+        });
   }
 
   static void join(Chat chat, String room) {
-    chat.open(room);
+    long choice = chat.selection.choice();
     chat.ask(
         chat.client.ask(
             header -> new ClientRequest.JoinRoom(header, room), OkPayload.Written.class),
-        _ -> {
-          chat.out.info("You are in " + room + ".");
-          chat.enter(room);
-        },
+        _ -> onJoined(chat, room),
         why -> {
           boolean missing =
               why instanceof ChatException.Rejected rejected
                   && rejected.code() == ErrorCode.NO_SUCH_ROOM;
           chat.onOpenFailed(
+              choice,
               room,
               missing
                   ? "There is no room %s, or it is private. /create %s creates a new one."
@@ -63,21 +64,27 @@ final class RoomCommands {
         });
   }
 
+  private static void onJoined(Chat chat, String room) {
+    String hint = room.equals(chat.current()) ? "" : ", but it is not open: use /room " + room;
+    chat.out.info("You are in " + room + hint + ".");
+    chat.show(room, true);
+  }
+
+  /// Joins the room of an invite code. The user has not named that room, so it opens only if no
+  /// line can be half typed.
   static void accept(Chat chat, String rest) {
-    var entered = chat.nextRoom();
+    long choice = chat.open("");
+    var lookup = new ClientRequest.Invitation(PLAIN, required(rest));
+    var use = new ClientRequest.UseInviteCode(PLAIN, rest);
     chat.ask(
-        chat.client.ask(
-            new ClientRequest.UseInviteCode(PLAIN, required(rest)), OkPayload.Written.class),
-        _ -> {
+        chat.client
+            .ask(lookup, OkPayload.Invitation.class)
+            .thenCompose(
+                code -> chat.client.ask(use, OkPayload.Written.class).thenApply(_ -> code.room())),
+        room -> {
           chat.out.info("The invite code was accepted.");
-          chat.ask(
-              entered.completeOnTimeout("", JOIN_TIMEOUT_MS, TimeUnit.MILLISECONDS),
-              room -> {
-                if (!room.isEmpty()) {
-                  chat.out.info("You are in " + room + ".");
-                  chat.enterIfIdle(room);
-                }
-              });
+          room.filter(_ -> !chat.mayBeTyping()).ifPresent(name -> chat.resolve(choice, name));
+          room.ifPresent(name -> onJoined(chat, name));
         });
   }
 
@@ -102,8 +109,7 @@ final class RoomCommands {
             .formatted(in, code, uses == 1 ? "once" : uses + " times", InviteCode.DAYS_DEFAULT));
   }
 
-  /// Leaves a room. On a terminal, asks for confirmation if leaving has side effects: the room
-  /// closes when its last member leaves, and gets a new owner when its only owner leaves.
+  /// Leaves a room. Except in a script, the user must first confirm any side effect.
   static void leave(Chat chat, String rest) {
     if (rest.isEmpty() && chat.current().startsWith("@")) {
       int unsent = chat.outbox.failedIn(chat.current()).size();
@@ -117,48 +123,73 @@ final class RoomCommands {
       return;
     }
     String room = roomOr(chat, rest);
-    String question = "/leave " + room;
+    long choice = chat.selection.choice();
     Runnable leaves =
         () ->
             chat.ask(
                 header -> new ClientRequest.LeaveRoom(header, room),
                 OkPayload.Written.class,
                 _ -> {
-                  chat.remove(room);
+                  if (!chat.selection.isChosenSince(choice, room)) {
+                    chat.remove(room);
+                  }
                   chat.out.info("You left " + room + ".");
                 });
-    if (chat.isScript() || chat.isConfirmed(question)) {
+    if (chat.isScript()) {
       leaves.run();
       return;
     }
+    // The room is checked again at the confirmation, because others may have left in the meantime.
+    String confirmed = chat.confirmed();
+    chat.reportWaiting("/leave " + room + ", for up to a minute");
     chat.ask(
-        header -> new ClientRequest.Members(header, room, Optional.empty(), Commands.ROWS),
-        OkPayload.Members.class,
-        response -> {
-          List<OkPayload.MemberInfo> others =
-              response.members().stream().filter(one -> !one.username().equals(chat.me)).toList();
-          boolean isOwner =
-              response.members().stream()
-                  .anyMatch(one -> one.username().equals(chat.me) && one.role().equals("owner"));
-          if (!isOwner
-              || response.more()
-              || others.stream().anyMatch(m -> m.role().equals("owner"))) {
+        leaveWarning(chat, room),
+        warning -> {
+          if (chat.selection.isChosenSince(choice, room)) {
+            chat.out.info("You stay in " + room + ", because you have opened it again.");
+          } else if (warning.isEmpty() || warning.equals(confirmed)) {
             leaves.run();
-          } else if (others.isEmpty()) {
-            chat.confirm(
-                question,
-                "You are the last member of "
-                    + room
-                    + ": if you leave, the room is closed, and nobody can read its messages any more."
-                    + "\nRepeat /leave to close it, or first /invite NAME so that someone else can keep it.");
           } else {
-            chat.confirm(
-                question,
-                "You are the only owner of "
-                    + room
-                    + ": if you leave, someone else becomes its owner."
-                    + "\nRepeat /leave to confirm, or first choose an owner with /role NAME owner.");
+            chat.confirm(warning);
           }
         });
+  }
+
+  /// Returns the warning for a user who leaves `room` now, or an empty string if none is needed.
+  private static CompletableFuture<String> leaveWarning(Chat chat, String room) {
+    var rooms = new ClientRequest.Rooms(LINEARIZABLE, room, Optional.empty(), 1);
+    var members = new ClientRequest.Members(PLAIN, room, Optional.empty(), Commands.ROWS);
+    return chat.client
+        .ask(rooms, OkPayload.Rooms.class)
+        .thenCompose(page -> {
+          var joined = page.rooms().stream().filter(OkPayload.RoomInfo::member).findFirst();
+          return joined.filter(info -> info.members() > 1).isPresent()
+              ? chat.client
+                  .ask(members, OkPayload.Members.class)
+                  .thenApply(all -> ownerWarning(chat.me, room, all))
+              : CompletableFuture.completedFuture(
+                  joined.map(RoomCommands::lastMemberWarning).orElse(""));
+        });
+  }
+
+  private static String lastMemberWarning(OkPayload.RoomInfo room) {
+    if (!room.closesOnLeave() && !room.isPrivate()) {
+      return "";
+    }
+    String effect =
+        room.closesOnLeave()
+            ? "the room is closed and its messages are deleted permanently. To keep them, stay until someone else has joined: an invitation is not enough"
+            : "only an operator can restore access to this archived room";
+    return "You are the last member of %s: if you leave, %s.\nRepeat /leave %1$s to confirm."
+        .formatted(room.room(), effect);
+  }
+
+  private static String ownerWarning(String me, String room, OkPayload.Members page) {
+    var owners = page.members().stream().filter(one -> one.role().equals("owner"));
+    return page.more() || !owners.map(OkPayload.MemberInfo::username).toList().equals(List.of(me))
+        ? ""
+        : ("You are the only owner of %s: if you leave, someone else becomes its owner."
+                + "\nRepeat /leave %<s to confirm, or first choose an owner with /role NAME owner.")
+            .formatted(room);
   }
 }

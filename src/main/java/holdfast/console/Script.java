@@ -43,7 +43,7 @@ record Script(
     try (Events events = new Events(new Output.Lines(errors, LineRenderer.unwrapped()))) {
       ChatClient client = events.open(settings);
       if (events.firstServer(connectTimeout).isEmpty()) {
-        err.println(Console.noServer(settings));
+        err.println(Console.noServer(settings, events));
         return Console.NOT_CONNECTED;
       }
       OkPayload.LoggedIn login = ChatClient.await(client.login(user, password));

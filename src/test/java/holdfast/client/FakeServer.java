@@ -77,7 +77,7 @@ public final class FakeServer implements AutoCloseable {
     script = (_, _) -> true;
   }
 
-  void knowsNoPrimary() {
+  public void knowsNoPrimary() {
     knowsPrimary = false;
   }
 
@@ -256,7 +256,8 @@ public final class FakeServer implements AutoCloseable {
     public void respond(ClientRequest request) {
       switch (request) {
         case ClientRequest.Hello hello -> ok(hello, world.hello(id, knowsPrimary));
-        case ClientRequest.Ping ping -> ok(ping, new OkPayload.Pong(Optional.empty()));
+        case ClientRequest.Ping ping ->
+            ok(ping, new OkPayload.Pong(world.hello(id, knowsPrimary).index()));
         case ClientRequest.Login login -> world.login(this, login);
         case ClientRequest.Logout logout -> {
           account = "";

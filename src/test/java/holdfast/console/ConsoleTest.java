@@ -13,6 +13,7 @@ import holdfast.client.ClientFixture;
 import holdfast.client.ClientSettings;
 import holdfast.client.FakeCluster;
 import holdfast.client.FakeServer;
+import holdfast.transport.tls.ServerTrust;
 import java.io.BufferedReader;
 import java.io.PrintWriter;
 import java.io.StringReader;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -520,6 +522,44 @@ class ConsoleTest {
     run("alice", "correct horse", "/save abc", "/unsave abc", "/unpin abc");
     List<String> usages = printed().stream().filter(line -> line.startsWith("Usage:")).toList();
     assertEquals(3, usages.size(), printed()::toString);
+  }
+
+  @Test
+  void surplusArgumentsAreRejected() {
+    List<String> lines =
+        new ArrayList<>(List.of("correct horse", "/users a b", "/help a b", "/code end a b"));
+    Commands.ALL.stream()
+        .filter(entry -> !entry.usage().contains(" "))
+        .forEach(entry -> lines.add(entry.usage() + " 5"));
+    run("alice", lines.toArray(String[]::new));
+    assertEquals(lines.size(), printed().size(), out::toString);
+    printed().stream().skip(1).forEach(line -> assertMentions(line, "Usage:"));
+  }
+
+  @Test
+  void newUserCanWriteInTheFirstRoomButAPipeOpensNothing() {
+    run("", "/register erin", "long enough", "from a pipe");
+    asked(List.of("long enough", "long enough"), "/register dora", "hello all");
+    assertEquals(List.of("hello all"), world.texts());
+  }
+
+  @Test
+  void rejectedServerIsNotSuspectedOfBeingDown() {
+    ClientSettings settings =
+        new ClientSettings(List.of(server.address()), "test", ClientFixture.LONG_TIMEOUTS)
+            .trusting(ServerTrust.unencrypted());
+    server.script((peer, request) -> {
+      peer.fail(request, ErrorCode.TLS_REQUIRED);
+      return true;
+    });
+    Screen screen =
+        new Screen.Plain(
+            new BufferedReader(new StringReader("")), new PrintWriter(out), Optional.empty());
+    try (Events events = new Events(new Output.Lines(screen, LineRenderer.unwrapped()))) {
+      events.open(settings);
+      Awaitility.await().until(() -> out.toString().contains("the test says"));
+      assertFalse(Console.noServer(settings, events).contains("running"));
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.TestPayloads;
 import holdfast.client.Availability;
 import holdfast.client.FakeCluster;
 import holdfast.client.FakeServer;
@@ -13,6 +14,7 @@ import holdfast.protocol.TestServers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,8 +27,9 @@ final class OutageTest {
     try (FakeCluster world = new FakeCluster()) {
       FakeServer server = world.server("1");
       world.account("alice", TestServers.PASSWORD);
-      try (PlainConsole console =
-          new PlainConsole(server.address().port(), "alice", Duration.ofSeconds(5))) {
+      try (RunningConsole console =
+          new RunningConsole(
+              server.address().port(), "alice", RunningConsole.Mode.PLAIN, Duration.ofSeconds(5))) {
         console.type("/room #plans");
         console.await("No messages");
         server.hasPrimary(false);
@@ -49,7 +52,7 @@ final class OutageTest {
   void registerSaysThatThereIsNoPrimary() throws Exception {
     try (FakeCluster world = new FakeCluster()) {
       FakeServer server = world.server("1");
-      try (PlainConsole console = new PlainConsole(server.address().port(), "")) {
+      try (RunningConsole console = new RunningConsole(server.address().port(), "")) {
         server.hasPrimary(false);
         console.type("/register dora");
         console.await("No primary");
@@ -65,7 +68,7 @@ final class OutageTest {
     try (FakeCluster world = new FakeCluster()) {
       FakeServer server = world.server("1");
       world.account("alice", TestServers.PASSWORD);
-      try (PlainConsole console = new PlainConsole(server.address().port(), "alice")) {
+      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
         console.type("/query carol");
         console.await("No messages");
         server.script((peer, request) -> {
@@ -88,7 +91,7 @@ final class OutageTest {
     try (FakeCluster world = new FakeCluster()) {
       FakeServer server = world.server("1");
       world.account("alice", TestServers.PASSWORD);
-      try (PlainConsole console = new PlainConsole(server.address().port(), "alice")) {
+      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
         console.type("/room #plans");
         console.await("No messages");
         server.hasPrimary(false);
@@ -97,6 +100,50 @@ final class OutageTest {
         server.hasPrimaryThatCannotCommit();
         String shown = console.await("can store");
         assertFalse(shown.contains("again"), shown);
+      }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void signingOutSendsNothingThatItReportedAsNotSent() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
+        console.type("/room #plans");
+        console.await("No messages");
+        server.script((peer, request) -> {
+          peer.fail(request, ErrorCode.BUSY);
+          return true;
+        });
+        server.dropAll();
+        console.type("one", "/msg bob two", "three", "/logout");
+        assertMentions(
+            console.await("Not sent to #plans: three"), "not executed", "sent to #plans: one");
+        server.hasPrimary(true);
+        console.await("Signed out");
+      }
+      assertEquals(List.of(), server.all(ClientRequest.Send.class));
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void newClusterIsSaidToNeedAllServers() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      var hello =
+          TestPayloads.hello(
+              1, "test", "1", "BACKUP", 0, Optional.empty(), List.of(), false, Optional.empty());
+      server.script((peer, request) -> {
+        if (request instanceof ClientRequest.Hello) {
+          peer.ok(request, hello);
+        }
+        return request instanceof ClientRequest.Hello;
+      });
+      try (RunningConsole console = new RunningConsole(server.address().port(), "")) {
+        assertFalse(console.await("needs all").contains("majority"));
       }
     }
   }
@@ -112,7 +159,7 @@ final class OutageTest {
         }
         return request instanceof ClientRequest.Send;
       });
-      try (PlainConsole console = new PlainConsole(server.address().port(), "alice")) {
+      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
         console.type("/room #plans", "old news");
         assertMentions(console.await("/retry"), "Maybe not sent", "old news");
       }

@@ -35,15 +35,15 @@ final class UnreadTest {
         writer.ok("SEND", "{'to':'@%s','text':'note %d.'}".formatted(bob, i));
       }
     }
-    try (PlainConsole console = new PlainConsole(servers.port(1), bob)) {
+    try (RunningConsole console = new RunningConsole(servers.port(1), bob)) {
       console.type("/query " + ann.name(), "later");
       assertMentions(console.await("110 more unread"), "note 1.", "note 100.");
     }
-    try (PlainConsole console = new PlainConsole(servers.port(1), bob)) {
+    try (RunningConsole console = new RunningConsole(servers.port(1), bob)) {
       console.type("/next", "/read");
       assertMentions(console.await("marked as read"), "111 unread", "note 101.", "11 more unread");
     }
-    try (PlainConsole console = new PlainConsole(servers.port(1), bob)) {
+    try (RunningConsole console = new RunningConsole(servers.port(1), bob)) {
       console.await("No unread");
     }
   }
@@ -53,7 +53,7 @@ final class UnreadTest {
     String dan = servers.newUser("dan").name();
     String eve = servers.newUser("eve").name();
     try (RawClient writer = servers.client(1);
-        PlainConsole console = new PlainConsole(servers.port(1), dan)) {
+        RunningConsole console = new RunningConsole(servers.port(1), dan)) {
       writer.ok("LOGIN", "{'token':'%s'}".formatted(servers.newUser("cat").token()));
       writer.send(
           "CREATE_GROUP",

@@ -235,7 +235,9 @@ public final class ServerTrust {
   /// @param keys the fingerprints of the authorities that signed the server's chain, issuer first
   private void verify(String address, KeySalt salt, List<String> keys) throws IOException {
     if (!salt.isOfCluster() && !(source instanceof Source.Derived)) {
-      throw new NoClusterException(address + " does not belong to a cluster yet");
+      throw new NoClusterException(
+          address
+              + " does not belong to a cluster yet; a new cluster needs all of its servers running");
     }
     List<String> known = expected(salt);
     newest.put(address, keys.getFirst());
