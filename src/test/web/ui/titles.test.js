@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { alphabetical, hasInTitle, nameForTitle, roomLabel, roomsCalled, roomsMatching } from '../../../main/resources/holdfast/web/ui/titles.js';
+import { alphabetical, bestRoom, hasInTitle, nameForTitle, roomLabel, roomsCalled, roomsMatching } from '../../../main/resources/holdfast/web/ui/titles.js';
 
 const ROOMS = Object.entries({
   '#2': 'Проект 2',
@@ -59,4 +59,10 @@ test('the best match for a part of a name or title comes first', () => {
   const found = text => roomsMatching(text, rooms).map(one => one.room);
   for (const text of ['des', '#des', ' Des']) assert.deepEqual(found(text), ['#design', '#design-old', '#desk', '#help-desk', '#codes']);
   assert.deepEqual(['desk', 'schach cl', 'прое', 'Отдел 2'].map(text => found(text)[0]), ['#desk', '#schach-club', '#2', undefined]);
+});
+
+test('Enter matches only the beginnings of words', () => {
+  const rooms = [...ROOMS, { room: '#security' }, { room: '#dev_ops' }];
+  const best = text => bestRoom(text, rooms)?.room;
+  assert.deepEqual(['#it', 'оект', 'sec', 'club', 'ops', 'ス'].map(best), [undefined, undefined, '#security', '#schach-club', '#dev_ops', '#room-a']);
 });

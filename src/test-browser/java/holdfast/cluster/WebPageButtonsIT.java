@@ -385,6 +385,11 @@ final class WebPageButtonsIT {
     bob.page().getByText("alice removed you from this room").waitFor();
     alice.textbox("Name to invite").fill("bob");
     click("Invite");
+    click("Withdraw the invitation of bob");
+    assertThat(alice.button("Withdraw the invitation of bob")).hasCount(0);
+    alice.textbox("Name to invite").fill("bob");
+    click("Invite");
+    alice.button("Withdraw the invitation of bob").waitFor();
     alice.page().getByText("bob is invited.").waitFor();
     bob.button("Join #town").click();
     bob.textbox("Message").waitFor();
@@ -476,6 +481,7 @@ final class WebPageButtonsIT {
     click("Leave #town");
     click("Cancel");
     click("Leave #town");
+    alice.button("Cancel").waitFor();
     click("Leave #town");
     Locator members = bob.page().locator(".about-button");
     assertThat(members).hasText("1");

@@ -164,10 +164,10 @@ class Client {
   }
 
   // Sends any request in PROTOCOL.md. A write is retried across failovers and takes effect only once.
-  async request(type, payload = {}, { write = false } = {}) {
+  async request(type, payload = {}, { write = false, read = undefined } = {}) {
     const options = write
       ? { requestId: this.#env.randomId(), since: this.#requests.index, timeoutMs: WRITE_TIMEOUT_MS }
-      : { timeoutMs: READ_TIMEOUT_MS };
+      : { timeoutMs: READ_TIMEOUT_MS, read };
     return this.#requests.add({ type, payload, ...options });
   }
 
@@ -702,7 +702,10 @@ class Client {
 
   // Leaves a room, or declines an invitation to it. Declining produces no event, so the state is updated here.
   async leaveRoom(room) {
-    await this.request('LEAVE_ROOM', { room }, { write: true });
+    await this.request('LEAVE_ROOM', { room }, { write: true }).catch(error => {
+      // The room may have closed, or the invitation may have been withdrawn.
+      if (!['NO_SUCH_ROOM', 'NOT_A_MEMBER'].includes(error.code)) throw error;
+    });
     this.#store.change({ invitedTo: this.state.invitedTo.filter(name => name !== room) });
   }
 

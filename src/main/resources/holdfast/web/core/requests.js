@@ -59,6 +59,7 @@ export class Requests {
   // - time, which orders writes taken over from another page ahead of newer ones.
   // - isReady(): while it returns false, this write and all later ones wait. Call `sendDue` when that may have changed.
   // - isQuery: the request only reads the account's state, so `readAhead` may send it.
+  // - read: 'linearizable' for a read that must see every acknowledged write.
   // - timeoutMs, after which the request fails.
   // - backoffMaxMs: the request fails instead of waiting longer than this for a retry.
   add(request) {
@@ -153,6 +154,7 @@ export class Requests {
     request.unresolved++; // Attempts that a server may have applied.
     request.state = 'sent';
     let header;
+    if (request.read) header = { read: request.read };
     if (request.requestId) {
       request.since ??= connection.index;
       if (attempt === 1) request.onFirstAttempt?.(request.since);

@@ -5,7 +5,7 @@ import { conversationOf } from '../core/state.js';
 import { isFavourite } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
-import { conversationAddress, go, WIDE, searchAddress } from './address.js';
+import { beginNavigation, conversationAddress, go, WIDE, searchAddress } from './address.js';
 import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel, useRequest } from './panel.js';
@@ -27,14 +27,6 @@ export const About = ({
 /** @param {{ open: Open }} props */
 function AboutRoom({ open }) {
   const { name, room } = open;
-  const leave = () => {
-    const next = client.state.conversations.find(one => one.name !== name);
-    attempt(
-      client
-        .leaveRoom(name)
-        .then(() => go(WIDE.matches && next ? conversationAddress(next.name) : '#/', { replace: true })),
-    );
-  };
   return html`
     <${Topic} name=${name} room=${room} />
     <${Mute} name=${name} />
@@ -44,8 +36,43 @@ function AboutRoom({ open }) {
       <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} invited=${open.invited} />
       <${Bans} name=${name} memberCount=${room.memberCount} />`}
     ${room?.role === 'owner' && html`<${Webhooks} room=${name} />`}
-    <section><${ConfirmButton} label="Leave ${title(name)}" question=${room?.private ? 'You need a new invitation to rejoin.' :
-      'You can join again at any time.'} run=${leave} /></section>`;
+    <section><${Leave} name=${name} /></section>`;
+}
+
+/** Says what leaving a room would do now. A lagging server would still count members who have left. */
+async function leaveQuestion(name) {
+  const { rooms } = await client.request('ROOMS', { pattern: name, limit: 1 }, { read: 'linearizable' });
+  const { members, private: isPrivate, posting } = rooms[0] ?? {};
+  if (members === 1 && posting !== 'nobody') {
+    const archive = isPrivate || client.state.isGuest ? '' : ' Or archive the room first.';
+    return `You are the last member. If you leave, the room is closed and its messages are deleted permanently. To keep them, stay until someone else has joined: an invitation is not enough.${archive}`;
+  }
+  if (!isPrivate) return 'You can join again for as long as the room exists.';
+  return members === 1
+    ? 'You are the last member of this archived room. If you leave, only an operator can restore access.'
+    : 'You need a new invitation to rejoin.';
+}
+
+/** Leaves a room once the user has confirmed the consequences. If they have changed in the meantime, asks again. */
+function Leave({ name }) {
+  const [question, setQuestion] = useState(null);
+  const clicks = useRef(0); // A later click, such as on Cancel, discards the check that is in flight.
+  const cancel = () => {
+    clicks.current++;
+    setQuestion(null);
+  };
+  const leave = async () => {
+    const click = ++clicks.current;
+    const isWanted = beginNavigation();
+    const current = await leaveQuestion(name);
+    if (click !== clicks.current) return;
+    if (current !== question) return setQuestion(current);
+    await client.leaveRoom(name);
+    const next = WIDE.matches && client.state.conversations.find(one => one.name !== name);
+    if (isWanted()) go(next ? conversationAddress(next.name) : '#/', { replace: true });
+  };
+  const run = () => attempt(leave());
+  return html`<${Confirmation} label="Leave ${title(name)}" question=${question} ask=${run} run=${run} cancel=${cancel} />`;
 }
 
 function Topic({ name, room }) {
@@ -174,10 +201,18 @@ function AboutPerson({ name }) {
 /** A button that asks for confirmation before it acts. */
 export function ConfirmButton({ label, question, run }) {
   const [asks, setAsks] = useState(false);
-  if (!asks)
-    return html`<button type="button" class="button danger wraps" onClick=${() => setAsks(true)}>${label}</button>`;
+  return html`<${Confirmation} label=${label} question=${asks && question} ask=${() => setAsks(true)} run=${run} cancel=${() => setAsks(false)} />`;
+}
+
+/** A button that calls `ask`. Once there is a `question`, shows it with buttons for `run` and `cancel`. */
+function Confirmation({ label, question, ask, run, cancel }) {
+  const buttons = useRef();
+  useEffect(() => void buttons.current?.scrollIntoView({ block: 'nearest' }), [question]);
+  if (!question) return html`<button type="button" class="button danger wraps" onClick=${ask}>${label}</button>`;
+  // The second click of a double click must not confirm a question that the user has not read.
   return html`
-    <p class="hint">${question}</p>
-    <div class="buttons"><button type="button" class="button danger wraps" autofocus onClick=${run}>${label}</button><button type="button"
-      class="button quiet" onClick=${() => setAsks(false)}>Cancel</button></div>`;
+    <p class="hint" role="status">${question}</p>
+    <div class="buttons" ref=${buttons}><button type="button" class="button danger wraps" autofocus
+      onClick=${event => event.detail < 2 && run()}>${label}</button><button type="button"
+      class="button quiet" onClick=${cancel}>Cancel</button></div>`;
 }

@@ -66,6 +66,18 @@ export const adminAddress = (section, item = '') => `#/-/admin/${section}${item 
 
 export const searchAddress = query => `#/search/${encodeURIComponent(query)}`;
 
+let choices = 0; // Counts the actions with which the user has chosen where to read or write.
+
+/**
+ * Call this before a request whose response navigates. The returned function says whether it still may: not if the user
+ * has since navigated, begun to write, or closed the dialog. The rest of their text would go to another conversation.
+ */
+export function beginNavigation() {
+  const choice = ++choices;
+  const dialog = document.querySelector('dialog[open]');
+  return () => choice === choices && dialog === document.querySelector('dialog[open]');
+}
+
 export function go(address, { replace = false } = {}) {
   if (location.hash === address && hasMouse()) focusMessageBox(parseAddress(address).root ? REPLY_BOX : undefined);
   else if (!replace) location.hash = address;
@@ -97,12 +109,17 @@ export function useAddress() {
   const [address, setAddress] = useState(() => current(recordOrigin(null)));
   useEffect(() => {
     const read = event => {
+      if (event.isTrusted) choices++;
       const hasMoved = event.newURL === location.href;
       const entry = recordOrigin(hasMoved ? new URL(event.oldURL).hash : null);
       setAddress(current(entry, hasMoved ? places.get(entry) : null));
     };
-    addEventListener('hashchange', read);
-    return () => removeEventListener('hashchange', read);
+    const count = ({ target }) => target.closest?.('textarea, a') && choices++;
+    const unmounted = new AbortController();
+    const { signal } = unmounted;
+    addEventListener('hashchange', read, { signal });
+    for (const type of ['click', 'input']) addEventListener(type, count, { capture: true, signal });
+    return () => unmounted.abort();
   }, []);
   return address;
 }

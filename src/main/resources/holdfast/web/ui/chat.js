@@ -4,7 +4,7 @@ import { deviceStorage } from '../core/storage.js';
 import { alertCount } from '../core/unread.js';
 import { html, useEffect, useLayoutEffect } from '/lib/preact.js';
 import { client, title, useChat } from './client.js';
-import { conversationAddress, go, threadAddress, WIDE } from './address.js';
+import { beginNavigation, conversationAddress, go, threadAddress, WIDE } from './address.js';
 import { linkOrigin } from './links.js';
 import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
@@ -39,10 +39,11 @@ function followLink(event) {
 async function openConversation({ name, seq, place }) {
   if (place) return client.open(name, place.seq);
   const { hash } = location;
+  const isWanted = seq && beginNavigation();
   const root = seq && (await client.threadOf(name, seq).catch(() => null));
   if (location.hash !== hash) return;
-  if (root) go(threadAddress(name, root, seq), { replace: true });
-  else client.open(name, seq);
+  if (root && isWanted()) go(threadAddress(name, root, seq), { replace: true });
+  else client.open(name, root || seq);
 }
 
 export function Chat({ address }) {

@@ -2,7 +2,7 @@
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, errorMessage, useChat } from './client.js';
-import { go } from './address.js';
+import { beginNavigation, go } from './address.js';
 import { Logo } from './logo.js';
 import { RevealButton } from './sign-in.js';
 import { beginSso, CLAIM_NOT_VALID } from './sso.js';
@@ -31,10 +31,11 @@ export function Claim({ name, secret }) {
     }
     setError(null);
     setBusy(true);
+    const isWanted = beginNavigation();
     try {
       await client.request('SET_PASSWORD', { username: name, old: secret, new: password }, { write: true });
       await client.signIn(name, password);
-      go('#/', { replace: true });
+      if (isWanted()) go('#/', { replace: true });
     } catch (failure) {
       setError(failure.code === 'BAD_CREDENTIALS' ? CLAIM_NOT_VALID : errorMessage(failure));
       setBusy(false);

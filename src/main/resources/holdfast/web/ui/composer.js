@@ -19,14 +19,19 @@ const LENGTH_MAX = 8192; // Characters per message.
 const COMMAND = /^\/(?!me\s)[a-z]+(?=\s|$)/i; // A slash command, as in the console, IRC or Slack.
 const LENGTH_SHOWN = 7500; // From this length on, the number of remaining characters is shown.
 
+/** @type {Map<string, { seq: number, text: string }>} Unfinished edits, by account and conversation or thread. */
+const edits = new Map();
+
 /**
- * Tracks which message in a list is being replied to or edited. `box` is the id of the list's message box.
+ * Tracks which message in a list is being replied to or edited. `box` is the id of the list's message box, and
+ * `place` names its conversation or thread.
  *
  * @param {Message[]} messages
  */
-export function useWriting(messages, box) {
+export function useWriting(messages, box, place) {
+  const key = `${client.state.me} ${place}`;
   const [replyTo, setReplyTo] = useState(null);
-  const [editing, setEditing] = useState(null);
+  const [editing, setEditing] = useState(edits.get(key)?.seq ?? null);
   // Memoized, so that a new object does not make every message render again.
   const actions = useMemo(
     () => ({
@@ -35,7 +40,10 @@ export function useWriting(messages, box) {
         focusMessageBox(box);
       },
       edit: message => setEditing(message.seq),
+      keepEdit: (seq, text) => edits.set(key, { seq, text }),
+      keptEdit: seq => (edits.get(key)?.seq === seq ? edits.get(key).text : null),
       endEdit: () => {
+        edits.delete(key);
         setEditing(null);
         focusMessageBox(box);
       },

@@ -1,9 +1,10 @@
 // A conversation: its header, messages, message box and side panel.
 
+import { conversationOf } from '../core/state.js';
 import { unreadOf } from '../core/unread.js';
 import { html, useEffect } from '/lib/preact.js';
 import { client, isRoom, errorMessage, title, useChat } from './client.js';
-import { conversationAddress, go, messageAddress, WIDE } from './address.js';
+import { beginNavigation, conversationAddress, go, messageAddress, WIDE } from './address.js';
 import { Composer, useWriting } from './composer.js';
 import { About, ThreadPanel } from './deferred.js';
 import { Head } from './header.js';
@@ -20,7 +21,7 @@ export function Conversation({ name, address }) {
   const open = useChat(state => (state.open?.name === name ? state.open : null));
   const peerReadSeq = useChat(state => state.conversations.find(one => one.name === name)?.peerReadSeq ?? 0);
   const ignored = useChat(state => state.preferences.ignore ?? '');
-  const { replyTo, endReply, editing, editLast, actions } = useWriting(open?.messages ?? [], 'message-box');
+  const { replyTo, endReply, editing, editLast, actions } = useWriting(open?.messages ?? [], 'message-box', name);
   const isReady = open?.status === 'ready';
   // An open thread keeps its place while the main view is loaded again.
   const hasThread = panel === 'thread' && (isReady || (open?.status === 'loading' && open.thread !== null));
@@ -28,6 +29,12 @@ export function Conversation({ name, address }) {
   useEffect(() => {
     if (isReady && !hasThread && hasMouse()) focusMessageBox();
   }, [isReady, hasThread]);
+
+  // An invitation, or joining in another way, makes a rejection obsolete.
+  const access = useChat(state => (conversationOf(state, name) ? 'member' : unreadOf(state, name).isInvited));
+  useEffect(() => {
+    if (access) reopen(name);
+  }, [access]);
 
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">
@@ -58,6 +65,12 @@ function Missed({ name, openRoot }) {
   return html`<a class="missed" href=${address} onClick=${refollow}>${count(missed.length, 'unread message')} for you<b>Show</b></a>`;
 }
 
+/** Loads a rejected conversation again, unless the user has opened another one. */
+function reopen(name) {
+  const { open } = client.state;
+  if (open?.name === name && open.status === 'rejected') client.open(name);
+}
+
 /** Explains why a conversation cannot be shown, and what the user can do. */
 function Rejected({ name, error }) {
   const isInvited = useChat(state => unreadOf(state, name).isInvited);
@@ -65,7 +78,7 @@ function Rejected({ name, error }) {
   const act = run => async () => {
     try {
       await run();
-      client.open(name);
+      reopen(name);
     } catch (failure) {
       toast(
         ['FORBIDDEN', 'ROOM_EXISTS'].includes(failure.code)
@@ -74,12 +87,13 @@ function Rejected({ name, error }) {
       );
     }
   };
+  const decline = () => {
+    // In a wide window, the list's address would open this room again.
+    const next = WIDE.matches && client.state.conversations[0];
+    const isWanted = beginNavigation();
+    attempt(client.leaveRoom(name).then(() => isWanted() && go(next ? conversationAddress(next.name) : '#/')));
+  };
   if (error?.code === 'NOT_A_MEMBER' && isRoom(name)) {
-    const decline = () => {
-      // In a wide window, the list's address would open this room again.
-      const next = WIDE.matches && client.state.conversations[0];
-      attempt(client.leaveRoom(name).then(() => go(next ? conversationAddress(next.name) : '#/')));
-    };
     return html`<div class="empty"><h2>${isInvited ? `You are invited to ${shown}` : errorMessage(error).slice(0, -1).replace(name, () => shown)}</h2>
       <p>Join it to read and send messages.</p>
       <button type="button" class="button primary wraps" onClick=${act(() => client.joinRoom(name))}>Join ${shown}</button>
@@ -87,7 +101,8 @@ function Rejected({ name, error }) {
   }
   if (error?.code === 'NO_SUCH_ROOM') {
     return html`<div class="empty"><h2>There is no room ${name}</h2><p>It was closed, never existed, or is private. If the name is free, you can create it.</p>
-      <button type="button" class="button primary wraps" onClick=${act(() => client.createRoom(name, {}))}>Create ${name}</button></div>`;
+      <button type="button" class="button primary wraps" onClick=${act(() => client.createRoom(name, {}))}>Create ${name}</button>
+      ${isInvited && html`<button type="button" class="button" onClick=${decline}>No, thanks</button>`}</div>`;
   }
   return html`<div class="empty"><h2>${error?.code === 'NO_SUCH_USER' ? `Nobody is named ${title(name)}` :
     'This conversation cannot be shown'}</h2><p>${error?.code === 'NO_SUCH_USER' ?

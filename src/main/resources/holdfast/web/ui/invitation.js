@@ -2,7 +2,7 @@
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, errorMessage } from './client.js';
-import { conversationAddress, go, parseAddress } from './address.js';
+import { beginNavigation, conversationAddress, go, parseAddress } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
 const NOT_VALID = 'This invitation is not valid or has expired.';
@@ -40,10 +40,11 @@ export async function registerInvited(name, password, code, realName) {
 
 async function signUp(name, password, code, realName) {
   const { room } = await client.request('INVITATION', { invite_code: code });
+  const isWanted = beginNavigation();
   isSigningUp = true;
   try {
     await client.register(name, password, code, realName);
-    go(room ? conversationAddress(room) : '#/', { replace: true });
+    if (isWanted()) go(room ? conversationAddress(room) : '#/', { replace: true });
   } finally {
     isSigningUp = false;
   }
@@ -64,12 +65,13 @@ export async function followInvitation() {
   const { code } = parseAddress(location.hash);
   if (!code || isSigningUp) return;
   go('#/', { replace: true });
+  const isWanted = beginNavigation();
   try {
     const found = await client.request('INVITATION', { invite_code: code });
     const { room } = found;
     if (!room) return;
     const { rooms } = await client.request('ROOMS', { pattern: room, limit: 1 });
-    if (rooms[0]?.member) return go(conversationAddress(room));
+    if (rooms[0]?.member) return isWanted() && go(conversationAddress(room));
     openDialog('Invitation to a room', html`<${Invitation} code=${code} room=${room} text=${invitationText(found)} />`);
   } catch (failure) {
     showFailure(failure);
@@ -79,9 +81,10 @@ export async function followInvitation() {
 function Invitation({ code, room, text }) {
   const join = async () => {
     closeDialog();
+    const isWanted = beginNavigation();
     try {
       await client.request('USE_INVITE_CODE', { invite_code: code }, { write: true });
-      go(conversationAddress(room));
+      if (isWanted()) go(conversationAddress(room));
     } catch (failure) {
       showFailure(failure);
     }

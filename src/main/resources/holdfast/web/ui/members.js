@@ -85,6 +85,8 @@ export function Invite({ name, isOwner, memberCount, invited }) {
         return client.loadMembers();
       }),
     );
+  const withdraw = username =>
+    attempt(client.request('KICK', { room: name, username }, { write: true }).finally(() => client.loadMembers()));
   return html`
     <section>
       <h3>Invite</h3>
@@ -92,7 +94,9 @@ export function Invite({ name, isOwner, memberCount, invited }) {
       ${invited.length > 0 && html`
         <ul class="people" aria-label="Invited">
           ${invited.map(username => html`
-            <li key=${username}><${Avatar} name=${username} small /><span class="person"><${NameButton} of=${username} /></span><small>invited</small></li>`)}
+            <li key=${username}><${Avatar} name=${username} small /><span class="person"><${NameButton} of=${username} /></span><small>invited</small><button
+              type="button" class="link-button" aria-label="Withdraw the invitation of ${username}"
+              onClick=${() => withdraw(username)}>Withdraw</button></li>`)}
         </ul>`}
       ${isOwner && html`<${InviteLinks} name=${name} memberCount=${memberCount} />`}
     </section>`;

@@ -104,7 +104,7 @@ function MessageRow({
           <p class="message-head"><span class="sender"><${NameButton} of=${sender} /></span>
             ${senderNote(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
         ${message.replyTo && message.replyTo !== root && html`<${Quote} conversation=${conversation} reply=${message} original=${original} />`}
-        ${isEditing ? html`<${EditBox} message=${message} end=${actions.endEdit} />`
+        ${isEditing ? html`<${EditBox} message=${message} actions=${actions} />`
           : text === null ? html`<p class="text deleted">${isFromIgnored ? 'This message is hidden because you ignore its sender' : 'This message was deleted'}</p>`
           : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${text}`} message=${message} me=${me} />`}
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
@@ -345,11 +345,13 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
     </a>`;
 }
 
-/** @param {{ message: MessageData, end: () => void }} props */
-function EditBox({ message, end }) {
+/** @param {{ message: MessageData, actions: any }} props */
+function EditBox({ message, actions: { endEdit: end, keepEdit, keptEdit } }) {
+  const [kept] = useState(keptEdit(message.seq));
   const box = useRef();
   useEffect(() => {
     autoResize(box.current);
+    if (kept !== null) return; // The user may be writing a new message by now.
     box.current.focus();
     box.current.setSelectionRange(message.text.length, message.text.length);
   }, []);
@@ -368,6 +370,7 @@ function EditBox({ message, end }) {
   };
   const onInput = ({ target }) => {
     autoResize(target);
+    keepEdit(message.seq, target.value);
     if (hasEmojiName(target.value)) loadEmoji();
   };
   const onKeyDown = event => {
@@ -379,7 +382,7 @@ function EditBox({ message, end }) {
   return html`
     <form class="edit-box" onSubmit=${save}>
       <textarea ref=${box} class="input" aria-label="Edited text" dir="auto" rows="1" onInput=${onInput}
-        onKeyDown=${onKeyDown} defaultValue=${message.text} />
+        onKeyDown=${onKeyDown} defaultValue=${kept ?? message.text} />
       <div class="buttons"><button class="button primary">Save</button><button type="button" class="button quiet"
         onClick=${end}>Cancel</button></div>
     </form>`;

@@ -2,7 +2,7 @@
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, realName, errorMessage, useChat } from './client.js';
-import { conversationAddress, go } from './address.js';
+import { beginNavigation, conversationAddress, go } from './address.js';
 import { closeDialog, toast } from './layers.js';
 import { Avatar, Icon, Name } from './parts.js';
 import { TITLE_MAX } from './rooms.js';
@@ -148,8 +148,10 @@ export function People() {
   const submit = async event => {
     event.preventDefault();
     const word = searchTerm(text);
+    const isWanted = beginNavigation();
     try {
       const matches = word ? (await find(word)).users.filter(user => !group || user.username !== me) : [];
+      if (!group && !isWanted()) return;
       const chosen = matches.find(one => one.username === word) ?? (matches.length === 1 && matches[0]);
       if (chosen) choose(chosen.username);
       else if (matches.length > 1) toast('Choose the person from the list.');
@@ -159,12 +161,14 @@ export function People() {
   };
   const write = async () => {
     setBusy(true);
+    const isWanted = beginNavigation();
     try {
-      open(group.length === 1 ? '@' + group[0] : await groupWith(group));
+      const conversation = group.length === 1 ? '@' + group[0] : await groupWith(group);
+      if (isWanted()) open(conversation);
     } catch (failure) {
       toast(errorMessage(failure));
-      setBusy(false);
     }
+    setBusy(false);
   };
   return html`
     <form class="with-button" onSubmit=${submit}>

@@ -2,11 +2,11 @@
 
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, errorMessage } from './client.js';
-import { conversationAddress, go } from './address.js';
+import { beginNavigation, conversationAddress, go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 import { count, Icon } from './parts.js';
 import { folded } from './folding.js';
-import { literalName, nameForTitle, roomsCalled, roomsMatching } from './titles.js';
+import { bestRoom, literalName, nameForTitle, roomsCalled, roomsMatching } from './titles.js';
 
 const ROOMS_PAGE = 200;
 const ROOMS_MAX = 20_000; // Maximum number of rooms to load for matching titles.
@@ -65,7 +65,11 @@ export function RoomSummary({ room }) {
     <span class="choice-text"><b><bdi>${room.title ?? room.room}</bdi></b>${details && html`<small dir="auto">${details}</small>`}</span>`;
 }
 
-function enter(room) {
+/** Opens the room that `action` resolves to, if any, unless the user has moved on. */
+async function enter(action) {
+  const isWanted = beginNavigation();
+  const room = await action();
+  if (!room || !isWanted()) return;
   closeDialog();
   go(conversationAddress(room));
 }
@@ -75,17 +79,16 @@ export function Rooms() {
   const [rooms, setRooms] = useState(null);
   const [error, setError] = useState(null);
   const [shownMax, setShownMax] = useState(SHOWN_STEP);
-  const isBusy = useRef(false);
+  const pending = useRef(new Map()).current;
   const typed = folded(text).trim().replace(/^#\s*/, '');
 
   useEffect(() => void loadRooms(setRooms).catch(failure => setError(errorMessage(failure))), []);
 
-  // Runs one action at a time, so that pressing Enter twice does not create two rooms.
-  const run = async (name, action) => {
-    if (isBusy.current) return;
-    isBusy.current = true;
+  // Runs one action per name at a time, so that pressing Enter twice does not create two rooms.
+  const run = async (name, action, key = name) => {
+    if (!pending.has(key)) pending.set(key, action());
     try {
-      await action();
+      await enter(() => pending.get(key));
     } catch (failure) {
       setError(
         failure.code === 'ROOM_EXISTS' || (failure.code === 'FORBIDDEN' && name !== '#general')
@@ -93,26 +96,26 @@ export function Rooms() {
           : errorMessage(failure),
       );
     } finally {
-      isBusy.current = false;
+      pending.delete(key);
     }
   };
   const join = async ({ room, member }) => {
     if (!member) await client.joinRoom(room);
-    enter(room);
+    return room;
   };
   // Joins the best match. If nothing matches, creates the room, as on IRC.
   const joinOrCreate = async () => {
     const all = await loadRooms(setRooms);
     if (roomsCalled(text, all).length > 1)
       return setError(`Several rooms are called “${text.trim()}”. Choose one from the list.`);
-    const [best] = roomsMatching(text, all);
+    const best = bestRoom(text, all);
     if (best) return join(best);
     try {
-      enter(await create(text, {}));
+      return await create(text, {});
     } catch (failure) {
       if (failure.code !== 'ROOM_EXISTS' || !literalName(text)) throw failure;
       // Another user may have created it just now.
-      await join({ room: literalName(text), member: false }).catch(() => Promise.reject(failure));
+      return join({ room: literalName(text), member: false }).catch(() => Promise.reject(failure));
     }
   };
   const submit = event => {
@@ -124,7 +127,7 @@ export function Rooms() {
   const matches = typed
     ? roomsMatching(text, rooms ?? [])
     : (rooms ?? []).toSorted((a, b) => a.member - b.member || (b.invited ?? false) - (a.invited ?? false));
-  const best = typed && exact.length < 2 && matches[0];
+  const best = typed && exact.length < 2 && bestRoom(text, matches);
   const outcome = best ? `opens ${best.title ?? best.room}` : 'creates it';
   const shown = matches.slice(0, shownMax);
   return html`
@@ -138,7 +141,7 @@ export function Rooms() {
       ${shown.map(one => html`
         <li key=${one.room}>
           <button type="button" class="choice ${one === best ? 'best' : ''}"
-            onClick=${() => run(one.title ?? one.room, () => join(one))}>
+            onClick=${() => run(one.title ?? one.room, () => join(one), one.room)}>
             <${RoomSummary} room=${one} />
             <small>${one.member ? 'Joined' : one.invited ? 'You are invited' :
               count(one.members, 'member')}</small>
@@ -169,8 +172,10 @@ function NewRoom({ name }) {
     const exists = `There is a room ${literalName(fields.name) ?? `“${fields.name.trim()}”`} already. Join it, or choose another name.`;
     setBusy(true);
     try {
-      if (roomsCalled(fields.name, await loadRooms()).length > 0) setError(exists);
-      else enter(await create(fields.name, { topic: fields.topic.trim() || undefined, private: fields.isPrivate }));
+      await enter(async () => {
+        if (roomsCalled(fields.name, await loadRooms()).length > 0) return setError(exists);
+        return create(fields.name, { topic: fields.topic.trim() || undefined, private: fields.isPrivate });
+      });
     } catch (failure) {
       setError(failure.code === 'ROOM_EXISTS' ? exists : errorMessage(failure));
     }

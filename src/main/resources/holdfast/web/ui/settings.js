@@ -246,7 +246,7 @@ function DeleteAccount({ me, isSso }) {
   return html`
     <form class="form" onSubmit=${submit}>
       <h3>Delete the account</h3>
-      <p class="hint">This cannot be undone. You leave all rooms, and your username can never be used again. Your messages are kept.</p>
+      <p class="hint">This cannot be undone. You leave all rooms, and your username can never be used again. Rooms in which you are the last member are deleted with their messages, unless they are archived. So are your notes to yourself, and your direct messages with deleted accounts. Other messages stay.</p>
       ${!isSso && html`
         <${Username} name=${me} />
         <div class="field"><label for="delete-password">Your password</label><input id="delete-password" name="password" class="input"

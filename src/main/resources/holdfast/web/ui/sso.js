@@ -5,7 +5,7 @@ import { html, useState } from '/lib/preact.js';
 import { randomId } from '../core/environment.js';
 import { Storage } from '../core/storage.js';
 import { client, errorMessage, useChat } from './client.js';
-import { go } from './address.js';
+import { beginNavigation, go } from './address.js';
 import { closeDialog, openDialog, toast } from './layers.js';
 
 const REDIRECT_URI = `${location.origin}/`;
@@ -82,13 +82,14 @@ export async function finishSso() {
 // Links an imported account. If its claim link is no longer valid, an earlier attempt whose response was lost may have
 // used it, so this tries an ordinary sign-in. The server has not redeemed the code in that case.
 async function claim(grant, credentials) {
+  const isWanted = beginNavigation();
   try {
     await client.signInBySso({ ...grant, link: true, ...credentials });
   } catch (error) {
     if (error.code !== 'BAD_CREDENTIALS') throw error;
     await client.signInBySso({ ...grant, existing: true });
   }
-  go('#/', { replace: true });
+  if (isWanted()) go('#/', { replace: true });
 }
 
 // Asks before an account is created, because the identity could then no longer be linked to the user's real account.

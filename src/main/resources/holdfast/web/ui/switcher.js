@@ -3,7 +3,7 @@
 import { unreadOf } from '../core/unread.js';
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, isRoom, realName, title, useChat } from './client.js';
-import { conversationAddress, go, searchAddress } from './address.js';
+import { beginNavigation, conversationAddress, go, searchAddress } from './address.js';
 import { exists } from './exact.js';
 import { closeDialog } from './layers.js';
 import { badge, Icon, Name, ConversationIcon } from './parts.js';
@@ -126,8 +126,12 @@ export function Switcher() {
       setAt((at + step + items.length) % items.length);
     } else if (event.key === 'Enter') {
       event.preventDefault();
+      const isWanted = beginNavigation();
       if (at > 0) open(items[at]);
-      else exactName(word, found).then(name => open(name ? { address: conversationAddress(name) } : items[0]));
+      else
+        exactName(word, found).then(
+          name => isWanted() && open(name ? { address: conversationAddress(name) } : items[0]),
+        );
     }
   };
   return html`

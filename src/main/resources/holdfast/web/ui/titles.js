@@ -33,17 +33,28 @@ export function roomsCalled(text, rooms) {
   );
 }
 
+const words = label =>
+  folded(label)
+    .trim()
+    .replace(/^#\s*/, '')
+    .replace(/[\s_.-]+/g, ' ');
+
+// Matches scripts that do not separate words with spaces.
+const UNSPACED = /^[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}]/u;
+
+/** Returns the room that Enter opens: the best match in which the text begins a word. */
+export function bestRoom(text, rooms) {
+  const start = (UNSPACED.test(words(text)) ? '' : ' ') + words(text);
+  const fits = ({ room, title }) => [room, title ?? room].some(label => ` ${words(label)}`.includes(start));
+  return roomsCalled(text, rooms)[0] ?? roomsMatching(text, rooms).find(fits);
+}
+
 /**
  * Returns the entries of `rooms` whose name or title contains the typed text, best match first: those of `roomsCalled`,
  * then those that start with the text, then those with a word that does. Among equals, archived rooms come last, and
  * shorter names first.
  */
 export function roomsMatching(text, rooms) {
-  const words = label =>
-    folded(label)
-      .trim()
-      .replace(/^#\s*/, '')
-      .replace(/[\s-]+/g, ' ');
   const typed = words(text);
   const tests = [
     label => label.startsWith(typed),

@@ -2,7 +2,7 @@
 
 import { html } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
-import { adminAddress, conversationAddress, go } from '../address.js';
+import { adminAddress, beginNavigation, conversationAddress, go } from '../address.js';
 import { client } from '../client.js';
 import { toast } from '../layers.js';
 import { PersonForm } from '../people.js';
@@ -32,7 +32,10 @@ function Room({ name }) {
   const room = found?.rooms[0];
   if (!room) return found && html`<p class="hint">There is no room ${name}.</p>`;
   const give = username => change('GIVE_ROOM', { room: name, username });
-  const takeOver = async () => (await give(client.state.me)) && go(conversationAddress(name, 'about'));
+  const takeOver = async () => {
+    const isWanted = beginNavigation();
+    if ((await give(client.state.me)) && isWanted()) go(conversationAddress(name, 'about'));
+  };
   const addOwner = async username => {
     const isDone = await give(username);
     if (isDone) toast(`${username} is an owner of ${room.title ?? name}.`);
