@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Usage: test-scripts/kill-two-of-five.sh [ROUNDS] [--writers N] [--set KEY=VALUE]
 #
-# Kills two of five servers under load, restarts them, and compares all five databases.
+# Kills two of five servers under load, restarts them, and compares all five databases. Then freezes three
+# backups, and fails if the primary acknowledges a write without them.
 #
 #   ROUNDS            default: as many as fit into about a minute, after the build
 #   --writers N       users who write concurrently (default: 10)

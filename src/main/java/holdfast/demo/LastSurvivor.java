@@ -36,8 +36,7 @@ public final class LastSurvivor extends Scenario {
 
   @Override
   void prepare() throws DrillException, IOException, InterruptedException {
-    drill.startAll();
-    drill.startLoad(writers, WRITE_INTERVAL);
+    startUnderLoad(writers);
   }
 
   @Override
@@ -45,7 +44,7 @@ public final class LastSurvivor extends Scenario {
     awaitMessages();
     // Wait right before each kill, because a backup may fall behind on a busy machine.
     awaitTolerated(1);
-    Failover one = drill.awaitFailover(drill.killPrimary());
+    Failover one = killPrimary();
     awaitMessages();
     ClusterStatus.Response pair = awaitTolerated(1);
     // Alternates between the primary and the backup of the remaining two.
@@ -56,8 +55,9 @@ public final class LastSurvivor extends Scenario {
             .findFirst()
             .orElseThrow();
     Failover two =
-        drill.awaitFailover(
-            new ClusterDrill.Crash(victim, pair.status().term(), drill.cluster().kill(victim)));
+        awaitFailover(
+            new ClusterDrill.Crash(victim, pair.status().term(), drill.cluster().kill(victim)),
+            victim.equals(pair.member().id()) ? "the primary" : "the last backup");
     awaitSolo(drill.cluster().running().getFirst());
     awaitMessages();
     restartBoth(round, one.killed(), two.killed());
@@ -74,7 +74,7 @@ public final class LastSurvivor extends Scenario {
                 two.killed(),
                 two.successor(),
                 two.median().toMillis());
-    report(round, events, drill.compare());
+    report(round, events, compare());
     drill.resumeLoad();
   }
 
@@ -83,11 +83,11 @@ public final class LastSurvivor extends Scenario {
   private void restartBoth(int round, ServerId killedFirst, ServerId killedLast)
       throws IOException, InterruptedException, DrillException {
     boolean isReversed = round % 3 == 0;
-    drill.restart(List.of(isReversed ? killedLast : killedFirst));
+    restart(isReversed ? killedLast : killedFirst);
     if (round % 3 != 1) {
       awaitMessages();
     }
-    drill.restart(List.of(isReversed ? killedFirst : killedLast));
+    restart(isReversed ? killedFirst : killedLast);
   }
 
   @Override

@@ -3,6 +3,7 @@ package holdfast.demo;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.JavaCommand;
+import holdfast.operate.Poll;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.util.ProcessEnd;
@@ -11,11 +12,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -149,6 +152,15 @@ public final class LocalCluster implements AutoCloseable {
   public synchronized long pause(ServerId id) throws IOException, InterruptedException {
     long instant = System.nanoTime();
     signal("STOP", processes.get(id));
+    // Signals are delivered asynchronously. Linux shows when the process has stopped.
+    Path stat = Path.of("/proc", Long.toString(processes.get(id).pid()), "stat");
+    Poll.until(
+            Duration.ofSeconds(KILL_SECONDS_MAX),
+            () ->
+                !Files.exists(stat) || Files.readString(stat).contains(") T ")
+                    ? Optional.of(id)
+                    : Optional.empty())
+        .orElseThrow(() -> new IOException("server " + id + " did not stop at SIGSTOP"));
     return instant;
   }
 
@@ -159,7 +171,8 @@ public final class LocalCluster implements AutoCloseable {
 
   private static void signal(String name, Process process)
       throws IOException, InterruptedException {
-    List<String> command = List.of("kill", "-" + name, Long.toString(process.pid()));
+    // Uses the shell's built-in command, because a minimal system has no `kill` program.
+    List<String> command = List.of("sh", "-c", "kill -" + name + " " + process.pid());
     int status = new ProcessBuilder(command).inheritIO().start().waitFor();
     if (status != 0) {
       throw new IOException(String.join(" ", command) + " failed");

@@ -1,7 +1,9 @@
 package holdfast.demo;
 
+import holdfast.demo.ClusterDrill.Failover;
 import holdfast.operate.ClusterStatus;
 import holdfast.replication.log.Member;
+import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +49,9 @@ public abstract class Scenario {
   abstract void round(int round)
       throws DrillException, IOException, InterruptedException, SQLException;
 
+  /// Runs any checks that follow the last round.
+  void finish() throws DrillException, IOException, InterruptedException, SQLException {}
+
   /// Sums up the rounds after all have succeeded.
   abstract String summary();
 
@@ -64,6 +69,7 @@ public abstract class Scenario {
     Thread reporter =
         narrator.reportSilences(() -> drill.progress().current().orElse("still running"));
     try (var _ = drill.cluster().closeOnSignal(narrator)) {
+      narrator.aside("starting " + drill.cluster().members().size() + " servers");
       prepare();
       int done = 0;
       for (boolean more = true; more; ) {
@@ -72,6 +78,7 @@ public abstract class Scenario {
         long now = System.nanoTime();
         more = rounds.isPresent() ? done < rounds.get() : now - begun < deadline - now;
       }
+      finish();
       narrator.good(
           "%d %s: no acknowledged message lost, duplicated or reordered"
               .formatted(done, done == 1 ? "round" : "rounds"));
@@ -101,6 +108,37 @@ public abstract class Scenario {
       throw new DrillException(line + "\n  " + String.join("\n  ", faults));
     }
     narrator.say(line + ", equal on all servers");
+  }
+
+  /// Starts the servers, and then the writers.
+  void startUnderLoad(int writers) throws DrillException, IOException, InterruptedException {
+    ServerId primary = drill.startAll().member().id();
+    narrator.aside("server %s is the primary; signing up %d writers".formatted(primary, writers));
+    drill.startLoad(writers, WRITE_INTERVAL);
+  }
+
+  /// Kills the primary, and waits until writes resume.
+  Failover killPrimary() throws InterruptedException, DrillException {
+    return awaitFailover(drill.killPrimary(), "the primary");
+  }
+
+  /// Announces a crash, and waits until writes resume.
+  Failover awaitFailover(ClusterDrill.Crash crash, String role)
+      throws InterruptedException, DrillException {
+    narrator.aside("killing server %s, %s".formatted(crash.id(), role));
+    Failover failover = drill.awaitFailover(crash);
+    narrator.aside("writes continue, with server " + failover.successor() + " as the primary");
+    return failover;
+  }
+
+  void restart(ServerId id) throws IOException {
+    narrator.aside("restarting server " + id);
+    drill.restart(List.of(id));
+  }
+
+  LossCheck.Report compare() throws InterruptedException, DrillException, SQLException {
+    narrator.aside("comparing the databases");
+    return drill.compare();
   }
 
   /// Waits until `MESSAGES_BETWEEN_STEPS` more messages are acknowledged.

@@ -56,6 +56,7 @@ public final class SplitBrain extends Scenario {
     ServerId third = cluster.members().get(round % cluster.members().size()).id();
     awaitTolerated(1);
     try (SplitUsers users = SplitUsers.signUp(round, cluster.members(), drill.acknowledged())) {
+      narrator.aside("killing server " + third);
       cluster.kill(third);
       // Only one of two voters may continue alone.
       drill.awaitPrimary("server " + third + " to lose its vote", p -> isPairWithout(p, third));
@@ -63,10 +64,13 @@ public final class SplitBrain extends Scenario {
           cluster.members().stream().filter(member -> !member.id().equals(third)).toList();
       Member left = pair.getFirst();
       Member right = pair.getLast();
+      narrator.aside("disconnecting server %s from server %s".formatted(left.id(), right.id()));
       network.disconnect(left.id(), right.id());
       awaitSolo(left);
       awaitSolo(right);
+      narrator.aside("both continue alone; users write on both sides");
       users.write(left, right, messages);
+      narrator.aside("reconnecting them, and restarting server " + third);
       // Alternates between restarting the third server before and after the reconnection.
       boolean thirdFirst = round % 2 == 0;
       if (thirdFirst) {
@@ -95,6 +99,7 @@ public final class SplitBrain extends Scenario {
 
   private void conclude(int round, Member left, Member right)
       throws InterruptedException, DrillException, SQLException {
+    narrator.aside("comparing the databases");
     // Messages of the losing timeline get new seqs, in the same order.
     LossCheck.Report report = drill.compare(List.of());
     List<String> faults = new ArrayList<>(report.faults());
