@@ -36,10 +36,11 @@ x-server: &server
   logging:
     driver: local
 
+# Each check starts a JVM, and five at once can take 10 s on two cores.
 x-healthcheck: &healthcheck
-  interval: 30s
-  timeout: 10s
-  start_period: 20s
+  interval: 2m
+  timeout: 60s
+  start_period: 60s
 
 services:
   # Builds the image, and creates the cluster's secret at the first start.

@@ -200,12 +200,17 @@ public record ServerConfig(
   }
 
   /// Returns advice for the operator on how to run a server behind NAT, where the server's
-  /// configured address is not an address of this machine.
+  /// configured address is not an address of this machine. If another server has this machine's
+  /// address, the advice names it first.
   ///
   /// @param number the server's number, or a placeholder
   public String natAdvice(String number) {
-    return "If this machine is server %s behind NAT, write local.server=%1$s and local.address=ITS_OWN_ADDRESS into %s"
-        .formatted(number, ConfigReader.localFile(file));
+    List<String> here =
+        servers().stream().filter(this::isLocal).map(one -> one.id().toString()).toList();
+    String own = "This machine has the address of server %s: use that number here. ";
+    return (here.size() == 1 && !here.contains(number) ? own.formatted(here.getFirst()) : "")
+        + "If this machine is server %s behind NAT, write local.server=%1$s and local.address=ITS_OWN_ADDRESS into %s"
+            .formatted(number, ConfigReader.localFile(file));
   }
 
   /// Returns the files that the settings name, except for the secret, by their keys. Every machine

@@ -81,6 +81,13 @@ final class BehindNatTest {
   }
 
   @Test
+  void wrongNumberNamesTheServerOfThisMachine() throws IOException {
+    Files.writeString(file(), Files.readString(file()) + "server.3=127.0.0.1:8093:8083\n");
+    assertEquals(2, run("up", "2"));
+    assertTrue(printed.toString().contains("address of server 3"), printed::toString);
+  }
+
+  @Test
   void serverOfAnotherMachineDoesNotStart() throws Exception {
     Files.writeString(
         directory.resolve("local.properties"), "local.server=1\nlocal.address=127.0.0.1\n");
