@@ -214,7 +214,7 @@ final class Chat {
   End read(boolean follows) {
     terminal.ifPresent(full ->
         full.configure(
-            new Completion(people, realNames, rooms, titles), this::editCommand, this::onKey));
+            new Completion(people, realNames, rooms, titles), this::editCommand, this::onInput));
     Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::runPeriodicTasks);
     while (end.isEmpty()) {
       Optional<String> line =
@@ -248,13 +248,6 @@ final class Chat {
 
   private void onInput() {
     lastInputAt = clock.millis();
-  }
-
-  private void onKey() {
-    onInput();
-    if (!mayBeTyping()) {
-      selection.onLineStarted();
-    }
   }
 
   /// Returns true if a line may be half typed. With `--plain`, that cannot be ruled out. A script's
@@ -335,7 +328,8 @@ final class Chat {
   }
 
   void confirm(String warning) {
-    awaitingConfirmation = warning;
+    // A line that was entered before the warning cannot confirm it.
+    awaitingConfirmation = screen.hasUnreadInput() ? "" : warning;
     out.info(warning);
   }
 

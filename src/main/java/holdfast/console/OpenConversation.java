@@ -19,7 +19,6 @@ final class OpenConversation {
 
   private long choice;
   private String previous = "";
-  private boolean acceptsRecipient = true;
 
   /// Returns the open conversation, or an empty string if none is open.
   synchronized String name() {
@@ -44,7 +43,7 @@ final class OpenConversation {
   /// Returns true if a leading `@NAME` or `#ROOM` selects the line's recipient. In a line that may
   /// be meant for a chosen conversation, it is only a mention, even if that conversation is closed.
   synchronized boolean acceptsRecipient() {
-    return acceptsRecipient;
+    return choice == 0;
   }
 
   /// Opens a conversation for an input line, and returns the number of this choice.
@@ -56,7 +55,6 @@ final class OpenConversation {
     }
     chosen = name;
     isLeft = false;
-    acceptsRecipient = false;
     return ++choice;
   }
 
@@ -83,10 +81,5 @@ final class OpenConversation {
   /// Reopens the chosen room. The event that closed it may have been older than the choice.
   synchronized void onJoined(String room) {
     isLeft &= !chosen.equals(room);
-  }
-
-  /// Records that the user starts a new line. Only a terminal can report this.
-  synchronized void onLineStarted() {
-    acceptsRecipient = choice == 0 || isLeft;
   }
 }

@@ -29,6 +29,11 @@ final class RoomCommands {
     boolean isPrivate = words.first().equals("--private");
     Words named = isPrivate ? Words.of(words.rest()) : words;
     String room = room(required(named.first()));
+    // Lines that are entered before the rejection arrives would go to the existing room.
+    if (chat.unread(room).isOwn) {
+      throw new BadLineException(
+          "%s already exists, and you are in it: /room %<s opens it.".formatted(room));
+    }
     // Open the room before it exists, so that the next line cannot go to the previous conversation.
     long choice = chat.open(room);
     chat.ask(

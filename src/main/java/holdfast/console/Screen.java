@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jline.utils.AttributedString;
 
@@ -15,6 +17,11 @@ interface Screen extends AutoCloseable {
 
   /// Reads a line without echo and without keeping it in the history.
   Optional<String> readSecret(String prompt);
+
+  /// Returns true if input is known to wait for the next `readLine`. Does not block.
+  default boolean hasUnreadInput() {
+    return false;
+  }
 
   /// Prints a line that has been sanitized (`TerminalSanitizer`).
   void print(AttributedString line);
@@ -35,6 +42,7 @@ interface Screen extends AutoCloseable {
   /// user at a terminal.
   final class Plain implements Screen {
     private final BufferedReader in;
+    private final Lock reading = new ReentrantLock();
     private final PrintWriter out;
     private final Optional<Function<String, Optional<String>>> secrets;
 
@@ -53,10 +61,27 @@ interface Screen extends AutoCloseable {
         out.print(prompt);
         out.flush();
       }
+      reading.lock();
       try {
         return Optional.ofNullable(in.readLine());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
+      } finally {
+        reading.unlock();
+      }
+    }
+
+    @Override
+    public boolean hasUnreadInput() {
+      if (!reading.tryLock()) {
+        return false;
+      }
+      try {
+        return in.ready();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } finally {
+        reading.unlock();
       }
     }
 

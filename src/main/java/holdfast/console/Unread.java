@@ -41,6 +41,9 @@ final class Unread {
   /// Whether the servers' read position is known.
   volatile boolean isListed;
 
+  /// Whether the servers have listed this conversation as one of the user's.
+  volatile boolean isOwn;
+
   private boolean isGroup;
 
   /// The seq of the newest message.
@@ -62,6 +65,7 @@ final class Unread {
 
   void onListed(OkPayload.Conversation listed) {
     isListed = true;
+    isOwn = true;
     isGroup = listed.options().group();
     lastSeq = Math.max(lastSeq, listed.lastSeq());
     mentions = Math.max(mentions, listed.mentions());

@@ -121,8 +121,11 @@ final class WebPageRoomsIT {
     ann.page().getByPlaceholder("Write to #town").waitFor();
     go("@bob");
     assertThat(ann.textbox("Edited text")).hasValue("second thoughts");
-    ann.button("Save").click();
+    hold("EDIT", ann.button("Save"));
+    link("town").focus();
+    ann.page().evaluate("() => release()");
     ann.log().locator(".edited").waitFor();
+    assertThat(link("town")).isFocused();
   }
 
   private void hold(String type, Locator button) {

@@ -196,6 +196,24 @@ final class OpenConversationTest {
     assertLineGoesTo("#team");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void mentionAfterARemovalIsNoRecipient(Mode kind) throws Exception {
+    start(kind);
+    push("#team", "kicked");
+    typeAhead();
+    assertLineGoesTo();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void lineDoesNotOvertakeTheRejectionOfAnExistingRoom(Mode kind) throws Exception {
+    start(kind);
+    delay(true);
+    typeAhead("/create --private #team");
+    assertLineGoesTo();
+  }
+
   /// Enters `commands`, and half a line. A user's line starts with a mention, which must not become
   /// its recipient.
   private void typeAhead(String... commands) {

@@ -51,6 +51,7 @@ class IrcTest {
     try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "echo-message");
         RawClient other = servers.as(alice, 1)) {
       client.send("JOIN " + room, "PRIVMSG " + room + " :minutes", "PART " + room + "," + room);
+      client.until(" 404 " + alice.name() + " " + room);
       Facts.assertMentions(
           client.until("/part " + room).getLast(), "NOTICE " + alice.name(), "deletes");
       // Joining reopens the window, and withdraws the question.

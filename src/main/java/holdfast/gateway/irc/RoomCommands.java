@@ -23,6 +23,10 @@ final class RoomCommands {
   /// How long after a warning a second PART confirms it. A later one may be another closed window.
   private static final Duration CONFIRM_TIMEOUT = Duration.ofMinutes(5);
 
+  /// If a warning is delayed by more than this, PART is ignored for this long afterwards. The user
+  /// may have repeated it only because nothing happened.
+  private static final long SLOW_WARNING_NANOS = Duration.ofSeconds(2).toNanos();
+
   /// A LIST condition on the number of members (ELIST=U).
   private static final Pattern USERS = Pattern.compile("([<>])(\\d{1,5})");
 
@@ -175,16 +179,7 @@ final class RoomCommands {
     var rooms = line.list(0, ROOMS_MAX).stream().flatMap(name -> room(name).stream());
     for (String room : rooms.distinct().toList()) {
       try {
-        if (client.isGuest() || takeConfirmation(room) || !deletesMessages(room)) {
-          write(new ClientRequest.LeaveRoom(client.newWrite(), room, reason), room, client.nick());
-        } else {
-          client.partWarnings().put(room, System.nanoTime());
-          reply.notice(
-              ("You are still in %s: you are its last member, so leaving deletes its messages permanently."
-                      + " Repeat /part %<s within %2$d minutes to confirm. To keep them, stay until someone"
-                      + " else has joined; /join %1$s reopens the window.")
-                  .formatted(room, CONFIRM_TIMEOUT.toMinutes()));
-        }
+        part(room, reason);
       } catch (RejectedException e) {
         reportRejection(room, client.nick(), e);
         if (e.code().retry()) {
@@ -194,9 +189,33 @@ final class RoomCommands {
     }
   }
 
-  private boolean takeConfirmation(String room) {
-    Long warnedAt = client.partWarnings().remove(room);
-    return warnedAt != null && System.nanoTime() - warnedAt < CONFIRM_TIMEOUT.toNanos();
+  private void part(String room, Optional<String> reason) throws RejectedException {
+    long begun = System.nanoTime();
+    Optional<Long> age =
+        Optional.ofNullable(client.partWarnings().get(room)).map(from -> begun - from);
+    if (age.orElse(0L) < 0) {
+      return;
+    }
+    boolean isConfirmed = age.orElse(Long.MAX_VALUE) < CONFIRM_TIMEOUT.toNanos();
+    if (client.isGuest() || isConfirmed || !deletesMessages(room)) {
+      client.partWarnings().remove(room);
+      write(new ClientRequest.LeaveRoom(client.newWrite(), room, reason), room, client.nick());
+      return;
+    }
+    long now = System.nanoTime();
+    client
+        .partWarnings()
+        .put(room, now - begun > SLOW_WARNING_NANOS ? now + SLOW_WARNING_NANOS : now);
+    // Clients show the notice only in the server's window, but the room's may still be open.
+    reply.numeric(
+        Numeric.CANNOT_SEND,
+        room,
+        "You are the last member: parting again, or closing this window, deletes all messages");
+    reply.notice(
+        ("You are still in %s: you are its last member, so leaving deletes its messages permanently."
+                + " Repeat /part %<s within %2$d minutes to confirm. To keep them, stay until someone"
+                + " else has joined; /join %1$s reopens the window.")
+            .formatted(room, CONFIRM_TIMEOUT.toMinutes()));
   }
 
   /// Returns true if leaving closes a room that has messages. The first read is linearizable,

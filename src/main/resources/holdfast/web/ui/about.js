@@ -14,6 +14,7 @@ import { relativeTime } from './time.js';
 import { Webhooks } from './webhooks.js';
 
 const TOPIC_MAX = 512; // Characters.
+const SLOW_CHECK_MS = 1500; // A question that took longer to appear cannot be confirmed for this long.
 const SMALL_ROOM_MEMBERS_MAX = 32; // Up to this size, "All messages" includes replies (PROTOCOL.md).
 
 export const About = ({
@@ -56,23 +57,35 @@ async function leaveQuestion(name) {
 /** Leaves a room once the user has confirmed the consequences. If they have changed in the meantime, asks again. */
 function Leave({ name }) {
   const [question, setQuestion] = useState(null);
-  const clicks = useRef(0); // A later click, such as on Cancel, discards the check that is in flight.
+  const [isBusy, setBusy] = useState(false);
+  const cancels = useRef(0); // Cancel discards the check that is in flight.
   const cancel = () => {
-    clicks.current++;
+    cancels.current++;
     setQuestion(null);
   };
   const leave = async () => {
-    const click = ++clicks.current;
+    const cancelsBefore = cancels.current;
+    const begun = performance.now();
     const isWanted = beginNavigation();
     const current = await leaveQuestion(name);
-    if (click !== clicks.current) return;
-    if (current !== question) return setQuestion(current);
+    if (cancelsBefore !== cancels.current) return;
+    if (current !== question) {
+      setQuestion(current);
+      // The user may still be tapping because nothing happened.
+      if (performance.now() - begun > SLOW_CHECK_MS) await new Promise(done => setTimeout(done, SLOW_CHECK_MS));
+      return;
+    }
     await client.leaveRoom(name);
     const next = WIDE.matches && client.state.conversations.find(one => one.name !== name);
     if (isWanted()) go(next ? conversationAddress(next.name) : '#/', { replace: true });
   };
-  const run = () => attempt(leave());
-  return html`<${Confirmation} label="Leave ${title(name)}" question=${question} ask=${run} run=${run} cancel=${cancel} />`;
+  const run = () => {
+    if (isBusy) return;
+    setBusy(true);
+    attempt(leave().finally(() => setBusy(false)));
+  };
+  return html`<${Confirmation} label="Leave ${title(name)}" question=${question} ask=${run} run=${run} cancel=${cancel} isBusy=${isBusy} />
+    ${isBusy && html`<p class="hint">Waiting for the servers…</p>`}`;
 }
 
 function Topic({ name, room }) {
@@ -205,14 +218,15 @@ export function ConfirmButton({ label, question, run }) {
 }
 
 /** A button that calls `ask`. Once there is a `question`, shows it with buttons for `run` and `cancel`. */
-function Confirmation({ label, question, ask, run, cancel }) {
+function Confirmation({ label, question, ask, run, cancel, isBusy = false }) {
   const buttons = useRef();
   useEffect(() => void buttons.current?.scrollIntoView({ block: 'nearest' }), [question]);
-  if (!question) return html`<button type="button" class="button danger wraps" onClick=${ask}>${label}</button>`;
+  if (!question)
+    return html`<button type="button" class="button danger wraps" disabled=${isBusy} onClick=${ask}>${label}</button>`;
   // The second click of a double click must not confirm a question that the user has not read.
   return html`
-    <p class="hint" role="status">${question}</p>
-    <div class="buttons" ref=${buttons}><button type="button" class="button danger wraps" autofocus
+    <p class="notice warn" role="status">${question}</p>
+    <div class="buttons" ref=${buttons}><button type="button" class="button danger wraps" autofocus disabled=${isBusy}
       onClick=${event => event.detail < 2 && run()}>${label}</button><button type="button"
       class="button quiet" onClick=${cancel}>Cancel</button></div>`;
 }

@@ -42,10 +42,11 @@ export function useWriting(messages, box, place) {
       edit: message => setEditing(message.seq),
       keepEdit: (seq, text) => edits.set(key, { seq, text }),
       keptEdit: seq => (edits.get(key)?.seq === seq ? edits.get(key).text : null),
-      endEdit: () => {
-        edits.delete(key);
-        setEditing(null);
-        focusMessageBox(box);
+      // A late response must neither end a newer edit nor take the focus from another box.
+      endEdit: (seq, hasFocus) => {
+        if (edits.get(key)?.seq === seq) edits.delete(key);
+        setEditing(now => (now === seq ? null : now));
+        if (hasFocus) focusMessageBox(box);
       },
     }),
     [],

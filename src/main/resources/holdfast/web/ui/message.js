@@ -346,9 +346,13 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
 }
 
 /** @param {{ message: MessageData, actions: any }} props */
-function EditBox({ message, actions: { endEdit: end, keepEdit, keptEdit } }) {
+function EditBox({ message, actions: { endEdit, keepEdit, keptEdit } }) {
   const [kept] = useState(keptEdit(message.seq));
   const box = useRef();
+  const end = () => {
+    const focused = document.activeElement;
+    endEdit(message.seq, box.current && (focused === document.body || box.current.form.contains(focused)));
+  };
   useEffect(() => {
     autoResize(box.current);
     if (kept !== null) return; // The user may be writing a new message by now.
