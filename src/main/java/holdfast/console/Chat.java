@@ -216,6 +216,7 @@ final class Chat {
         full.configure(
             new Completion(people, realNames, rooms, titles), this::editCommand, this::onInput));
     Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::runPeriodicTasks);
+    awaitResponses();
     while (end.isEmpty()) {
       Optional<String> line =
           terminal.isPresent() ? typed(terminal.get()) : screen.readLine(prompt());
@@ -227,13 +228,18 @@ final class Chat {
         onInput();
         execute(line.get());
       }
-      if (terminal.isEmpty()) {
-        await(() -> isScript() ? open == 0 && outbox.sending() == 0 : open == 0 || isOutage());
-      }
+      awaitResponses();
     }
     finish();
     ticks.interrupt();
     return end.orElseThrow();
+  }
+
+  /// Without a terminal, lets pending output precede the next line.
+  private void awaitResponses() {
+    if (terminal.isEmpty()) {
+      await(() -> isScript() ? open == 0 && outbox.sending() == 0 : open == 0 || isOutage());
+    }
   }
 
   private synchronized void await(BooleanSupplier done) {

@@ -125,7 +125,13 @@ public final class ConsoleStart {
     if (options.plain() || isDumb(environment)) {
       java.io.Console typed = console.get();
       return new Screen.Plain(
-          new BufferedReader(typed.reader()),
+          new BufferedReader(typed.reader()) {
+            /// The console's own reader never reports waiting input.
+            @Override
+            public boolean ready() throws IOException {
+              return super.ready() || System.in.available() > 0;
+            }
+          },
           typed.writer(),
           Optional.of(
               prompt -> Optional.ofNullable(typed.readPassword("%s", prompt)).map(String::new)));

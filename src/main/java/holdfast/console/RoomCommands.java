@@ -40,7 +40,12 @@ final class RoomCommands {
         chat.client.ask(
             header -> new ClientRequest.CreateRoom(header, room, named.rest(), isPrivate),
             OkPayload.Written.class),
-        _ -> chat.out.info(room + " was created; you are its owner."),
+        _ -> {
+          synchronized (chat) {
+            chat.conversation(room).loaded = true; // Otherwise `/last` would forget the empty room.
+          }
+          chat.out.info(room + " was created; you are its owner.");
+        },
         why -> {
           // The next line is not meant for an existing room of that name either.
           chat.selection.onFailed(choice, room);

@@ -346,8 +346,10 @@ final class ConsoleIT {
     String[] options = term.equals("dumb") ? new String[0] : new String[] {"--plain"};
     try (TerminalSession plain = chat(columns, rows, Map.of("TERM", term), options)) {
       signUp(plain, name);
-      plain.line("@" + name + " note to self");
+      plain.await("#general>");
+      plain.line("/query " + name);
       plain.await("@" + name + ">");
+      plain.line("note to self");
       plain.line("/conversations");
       plain.await(name + ": note to self");
       plain.line("/quit");
@@ -408,5 +410,26 @@ final class ConsoleIT {
       script.await("ended with 4");
     }
     servers.passed();
+  }
+
+  @Test
+  void leaveThatIsRepeatedBeforeItsWarningConfirmsNothing() throws Exception {
+    try (ServerProcesses one = ServerProcesses.create(1)) {
+      one.startAll();
+      one.awaitPrimary();
+      try (TerminalSession plain = TerminalSession.chat(one, 200, 50, Map.of(), "--plain")) {
+        signUp(plain, "hasty");
+        plain.await("No messages");
+        one.signal(1, "STOP");
+        plain.type("/help part\r/leave\r");
+        plain.await("Also: /part");
+        plain.line("/leave");
+        one.signal(1, "CONT");
+        plain.await(
+            "two warnings",
+            lines -> lines.stream().filter(line -> line.contains("Repeat /leave")).count() == 2);
+      }
+      one.passed();
+    }
   }
 }

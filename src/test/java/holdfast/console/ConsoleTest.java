@@ -525,6 +525,12 @@ class ConsoleTest {
   }
 
   @Test
+  void lastReturnsToARoomThatWasJustCreated() {
+    run("alice", "correct horse", "/create #new", "/room #team", "/last", "hello");
+    assertEquals("#new", server.next(ClientRequest.Send.class).to());
+  }
+
+  @Test
   void surplusArgumentsAreRejected() {
     List<String> lines =
         new ArrayList<>(List.of("correct horse", "/users a b", "/help a b", "/code end a b"));

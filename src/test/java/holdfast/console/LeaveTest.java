@@ -37,11 +37,6 @@ final class LeaveTest {
         ann.ok("HISTORY", "{'conversation':'#plans'}");
         console.type("/leave #plans");
         console.await("You left #plans");
-
-        // A repetition that was entered before the warning confirms nothing.
-        console.press("/leave #private\n/leave #private\n");
-        console.type("/help leave");
-        assertFalse(console.await("/part").contains("You left #private"));
       }
     }
   }
