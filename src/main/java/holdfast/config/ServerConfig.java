@@ -207,8 +207,13 @@ public record ServerConfig(
   public String natAdvice(String number) {
     List<String> here =
         servers().stream().filter(this::isLocal).map(one -> one.id().toString()).toList();
-    String own = "This machine has the address of server %s: use that number here. ";
-    return (here.size() == 1 && !here.contains(number) ? own.formatted(here.getFirst()) : "")
+    String own =
+        here.size() == 1 && !here.contains(number)
+            ? "This machine has the address of server "
+                + here.getFirst()
+                + ": use that number here. "
+            : "";
+    return own
         + "If this machine is server %s behind NAT, write local.server=%1$s and local.address=ITS_OWN_ADDRESS into %s"
             .formatted(number, ConfigReader.localFile(file));
   }

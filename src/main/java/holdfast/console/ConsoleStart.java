@@ -126,7 +126,7 @@ public final class ConsoleStart {
       java.io.Console typed = console.get();
       return new Screen.Plain(
           new BufferedReader(typed.reader()) {
-            /// The console's own reader never reports waiting input.
+            // The console's own reader never reports waiting input.
             @Override
             public boolean ready() throws IOException {
               return super.ready() || System.in.available() > 0;

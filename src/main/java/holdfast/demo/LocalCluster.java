@@ -154,13 +154,14 @@ public final class LocalCluster implements AutoCloseable {
     signal("STOP", processes.get(id));
     // Signals are delivered asynchronously. Linux shows when the process has stopped.
     Path stat = Path.of("/proc", Long.toString(processes.get(id).pid()), "stat");
-    Poll.until(
-            Duration.ofSeconds(KILL_SECONDS_MAX),
-            () ->
-                !Files.exists(stat) || Files.readString(stat).contains(") T ")
-                    ? Optional.of(id)
-                    : Optional.empty())
-        .orElseThrow(() -> new IOException("server " + id + " did not stop at SIGSTOP"));
+    var _ =
+        Poll.until(
+                Duration.ofSeconds(KILL_SECONDS_MAX),
+                () ->
+                    !Files.exists(stat) || Files.readString(stat).contains(") T ")
+                        ? Optional.of(id)
+                        : Optional.empty())
+            .orElseThrow(() -> new IOException("server " + id + " did not stop at SIGSTOP"));
     return instant;
   }
 
