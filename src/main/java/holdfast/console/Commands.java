@@ -283,7 +283,7 @@ final class Commands {
               "/create #ROOM [TOPIC]",
               opening(RoomCommands::create),
               "creates a room; you become its owner",
-              "With --private before the name, only invited users can join.",
+              "With --private, only invited users can join.",
               "Example: /create #plans Where to go in May"),
           entry(
                   "/join #ROOM",

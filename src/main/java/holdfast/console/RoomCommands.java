@@ -25,9 +25,10 @@ final class RoomCommands {
   private RoomCommands() {}
 
   static void create(Chat chat, String rest) {
-    Words words = Words.of(rest);
-    boolean isPrivate = words.first().equals("--private");
-    Words named = isPrivate ? Words.of(words.rest()) : words;
+    // The option counts anywhere. As part of the topic, it would leave the room public.
+    String withoutOption = rest.replaceAll("(^|\\s)--private(?=\\s|$)", "");
+    boolean isPrivate = !withoutOption.equals(rest);
+    Words named = Words.of(withoutOption);
     String room = room(required(named.first()));
     // Lines that are entered before the rejection arrives would go to the existing room.
     if (chat.unread(room).isOwn) {
@@ -44,7 +45,8 @@ final class RoomCommands {
           synchronized (chat) {
             chat.conversation(room).loaded = true; // Otherwise `/last` would forget the empty room.
           }
-          chat.out.info(room + " was created; you are its owner.");
+          String access = isPrivate ? "It is private." : "It is public: anyone can join.";
+          chat.out.info(room + " was created; you are its owner. " + access);
         },
         why -> {
           // The next line is not meant for an existing room of that name either.

@@ -531,6 +531,20 @@ class ConsoleTest {
   }
 
   @Test
+  void privateOptionCountsAnywhereAndAPublicRoomIsAnnounced() {
+    List<String> lines =
+        List.of("/create --private a pay", "/create b --private pay", "/create c pay --private");
+    for (String line : lines) {
+      run("alice", "correct horse", line);
+      var request = server.next(ClientRequest.CreateRoom.class);
+      assertEquals(
+          new ClientRequest.CreateRoom(request.header(), request.room(), "pay", true), request);
+    }
+    run("alice", "correct horse", "/create d private");
+    assertMentions(printed().getLast(), "#d", "public");
+  }
+
+  @Test
   void surplusArgumentsAreRejected() {
     List<String> lines =
         new ArrayList<>(List.of("correct horse", "/users a b", "/help a b", "/code end a b"));
