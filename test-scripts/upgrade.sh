@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.3.1. Change it with the first commit after a release.
-LAST_RELEASE=260ef1be44547a5d8a02c54f9c3b6e1cc270693e
+# Version 1.3.2. Change it with the first commit after a release.
+LAST_RELEASE=f86cab0634f0cd91e5d4eaee9a0cf2d99981eb68
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
