@@ -158,11 +158,12 @@ final class Chat {
   /// Number of requests whose responses have not been handled yet.
   private int open;
 
-  /// The warning that the user has just been asked to confirm by repeating a command. The value
-  /// moves to `confirmed` when the next line is read, so only that line can confirm it.
-  private volatile String awaitingConfirmation = "";
+  /// The latest input line.
+  volatile InputLine lastLine = new InputLine("");
 
-  private String confirmed = "";
+  /// Whether `/reply` may be meant for another conversation (see `onShown`). Choosing a
+  /// conversation or confirming a reply clears it.
+  volatile boolean hasShownOther;
 
   /// A large text that is not sent until the user confirms it with a second Enter. An empty string
   /// if there is no such text.
@@ -309,13 +310,14 @@ final class Chat {
   }
 
   /// Executes a line. Requests are sent in the order of the lines.
-  private void execute(String line) {
-    if (line.isEmpty()) {
+  private void execute(String entered) {
+    if (entered.isEmpty()) {
       return;
     }
-    confirmed = awaitingConfirmation;
-    awaitingConfirmation = "";
-    attempt(() -> Commands.run(this, screen.echoes() ? TerminalSanitizer.typed(line) : line));
+    String text = screen.echoes() ? TerminalSanitizer.typed(entered) : entered;
+    Optional<Runnable> confirmed = lastLine.confirmedBy(text);
+    lastLine = new InputLine(text);
+    attempt(confirmed.orElse(() -> Commands.run(this, text)));
   }
 
   private void attempt(Runnable action) {
@@ -328,15 +330,24 @@ final class Chat {
     }
   }
 
-  /// Returns the warning that `confirm` printed just before this input line, or an empty string.
-  String confirmed() {
-    return confirmed;
+  /// Prints `question`, and runs `action` if the line after `asked` repeats it. The repetition is
+  /// not interpreted again, so it acts on the target that the question named.
+  void confirm(InputLine asked, String question, Runnable action) {
+    out.print(() -> {
+      // A line that was entered before the question appeared cannot confirm it.
+      if (!screen.hasUnreadInput()) {
+        asked.awaitConfirmation(action);
+      }
+    });
+    String keys = isTerminal() ? " (Up, Enter)" : "";
+    out.info("%s\nRepeat %s to confirm%s.".formatted(question, asked.label(), keys));
   }
 
-  void confirm(String warning) {
-    // A line that was entered before the warning cannot confirm it.
-    awaitingConfirmation = screen.hasUnreadInput() ? "" : warning;
-    out.info(warning);
+  /// Records that the user was shown a message of the conversation `name` that they may answer.
+  void onShown(String name) {
+    if (!name.equals(current())) {
+      hasShownOther = true;
+    }
   }
 
   /// Returns true if the input comes from a program. A program sees no prompt that shows which
@@ -428,6 +439,13 @@ final class Chat {
     return DONE.thenComposeAsync(_ -> client.ask(request, type), Thread::startVirtualThread);
   }
 
+  /// Fetches a message. The result is empty if it does not exist, or if the user has hidden it.
+  CompletableFuture<Optional<HistoryMessage>> fetch(String name, long seq) {
+    var request = new ClientRequest.History(PLAIN, name, Optional.of(seq + 1), Optional.empty(), 1);
+    return askAsync(request, OkPayload.History.class)
+        .thenApply(page -> page.messages().stream().filter(one -> one.seq() == seq).findFirst());
+  }
+
   /// Sends a background request, whose failure is not reported to the user.
   private <T extends OkPayload> void askQuietly(
       ClientRequest request, Class<T> type, Consumer<T> done) {
@@ -501,10 +519,25 @@ final class Chat {
     return unread.computeIfAbsent(name, _ -> new Unread(this, name));
   }
 
+  /// Returns a message, if this console has stored it.
+  synchronized Optional<TargetMessage> known(String name, long seq) {
+    return Optional.ofNullable(conversation(name).messages.get(seq))
+        .map(message -> TargetMessage.of(name, message));
+  }
+
+  /// Forgets all that refers to a conversation's seqs, which may now belong to other messages.
+  private void discardHistory(String name) {
+    Optional.ofNullable(conversations.get(name)).ifPresent(Conversation::discardHistory);
+    outbox.forgetLastSent(last -> last.seq() > 0 && last.conversation().equals(name));
+    if (name.equals(current())) {
+      lastLine.abandon();
+    }
+  }
+
   /// Adds a new message to a conversation. Returns false if it was already present.
   synchronized boolean add(String name, HistoryMessage message) {
     if (conversation(name).isReplacedBy(message)) {
-      conversation(name).discardHistory();
+      discardHistory(name);
       unread.remove(name);
       var _ = list(name);
     }
@@ -650,6 +683,7 @@ final class Chat {
     conversation(name);
     String before = current();
     long choice = selection.choose(name);
+    hasShownOther = false;
     if (!name.equals(before)) {
       paged = "";
       if (!before.isEmpty() && forgetIfEmpty(before)) {
@@ -785,6 +819,7 @@ final class Chat {
 
   /// Removes a conversation, and closes it if it is open.
   synchronized void remove(String name) {
+    discardHistory(name);
     conversations.remove(name);
     unread.computeIfPresent(name, (_, one) -> one.backlog() > 0 ? one : null);
     selection.onLeft(name);
@@ -845,7 +880,7 @@ final class Chat {
     out.response("HISTORY", page);
     Conversation from = conversation(name);
     List<HistoryMessage> messages = page.messages();
-    messages.stream().flatMap(message -> message.requestId().stream()).forEach(outbox::confirm);
+    messages.forEach(one -> one.requestId().ifPresent(id -> outbox.confirm(id, one.seq())));
     Unread here = unread(name);
     boolean hasOlder = page.more() && !messages.isEmpty() && request.after().isEmpty();
     boolean hasNewer = page.more() && !messages.isEmpty() && request.after().isPresent();
@@ -901,6 +936,9 @@ final class Chat {
     if (preferences.ignores(message.sender())) {
       return;
     }
+    if (asked || isForUser(name, message)) {
+      onShown(name);
+    }
     if (message.sender().equals(me) && name.equals(current())) {
       newestOwn = newest(false);
     }
@@ -922,6 +960,18 @@ final class Chat {
       out.message(printed.apply(Conversation.text(message)), me, here, asked);
     }
     FileCommands.printLinks(this, message);
+  }
+
+  /// Returns true for another user's direct message, group message, mention or highlight.
+  private boolean isForUser(String name, HistoryMessage message) {
+    return !message.sender().equals(me) && (unread(name).isPersonal() || namesUser(message));
+  }
+
+  /// Returns true if `message` mentions the user or has one of their highlight words.
+  boolean namesUser(HistoryMessage message) {
+    List<String> words = Preferences.words(preferences.value(Preferences.HIGHLIGHT));
+    return (!message.deleted() && (message.all() || message.notifies().contains(me)))
+        || HighlightWords.matches(message.text(), words);
   }
 
   /// Prints the start of a message from a conversation that is not open. The message stays unread.
@@ -973,7 +1023,7 @@ final class Chat {
   /// Reloads the open conversation and the unread counts after events were missed. The stored
   /// messages are discarded first, because a restore may have removed them.
   synchronized void reload() {
-    conversations.values().forEach(Conversation::discardHistory);
+    conversations.keySet().forEach(this::discardHistory);
     newestOwn = Optional.empty();
     unread.clear();
     if (!isScript() && !current().isEmpty()) {
@@ -1183,6 +1233,7 @@ final class Chat {
   /// @param last the last input line
   private String editCommand(String last) {
     return newestOwn
+        .filter(_ -> !lastLine.awaitsConfirmation())
         .filter(message -> !last.isEmpty() && Emoji.expand(last).endsWith(message.text()))
         .map(message -> "/edit " + message.seq() + " " + message.text())
         .orElse("");

@@ -7,7 +7,6 @@ import static holdfast.console.Arguments.isNumber;
 import static holdfast.console.Arguments.isOn;
 import static holdfast.console.Arguments.notAName;
 import static holdfast.console.Arguments.number;
-import static holdfast.console.Arguments.numbers;
 import static holdfast.console.Arguments.openConversation;
 import static holdfast.console.Arguments.pattern;
 import static holdfast.console.Arguments.prefixed;
@@ -125,8 +124,7 @@ final class Commands {
               "/query NAME",
               opening((chat, rest) -> query(chat, prefixed(required(rest), '@'))),
               "opens the conversation with a person",
-              "NAME is the account's name or the full real name. Tab completes either.",
-              "Until you choose a conversation, @bob hello opens it and sends hello."),
+              "NAME is the account's name or the full real name. Tab completes either."),
           entry(
                   "/room #ROOM",
                   opening((chat, rest) -> openRoom(chat, required(rest))),
@@ -148,14 +146,9 @@ final class Commands {
               "opens the previous conversation, like Alt-/"),
           entry(
               "/reply [NUMBER] TEXT",
-              (chat, rest) -> {
-                Words words = Words.of(required(rest));
-                boolean numbered = isNumber(words.first());
-                String text = required(numbered ? words.rest() : rest);
-                chat.outbox.send(
-                    openConversation(chat), text, numbered ? number(words.first()) : newest(chat));
-              },
-              "replies to the newest message, or the one with that number",
+              MessageCommands::reply,
+              "replies to the open conversation's newest message, or the one with that number",
+              "Asks first if messages of another conversation were shown.",
               "Alt-N lists message numbers. Example: /reply 17 Yes, at noon."),
           entry(
               "/thread [NUMBER] [mute|unmute]",
@@ -166,37 +159,21 @@ final class Commands {
               "/mentions [all]",
               ThreadCommands::mentions,
               "lists the mentions and replies that you have not seen, or all",
-              "/show 1 opens the first."),
+              "/show 1 prints the first in context."),
           entry(
               "/edit [NUMBER] TEXT",
-              (chat, rest) -> {
-                Words words = Words.of(required(rest));
-                boolean numbered = isNumber(words.first());
-                String text = chat.outbox.sendable(required(numbered ? words.rest() : rest));
-                if (!numbered && removeUnsent(chat, openConversation(chat))) {
-                  chat.outbox.send(openConversation(chat), text, 0);
-                } else {
-                  long seq = numbered ? number(words.first()) : newestOwn(chat);
-                  chat.change(new ClientRequest.Edit(PLAIN, openConversation(chat), seq, text), "");
-                }
-              },
+              MessageCommands::edit,
               "changes your newest message, or the one with that number",
-              "Pressing Up on an empty line does the same."),
+              "Asks first, unless it is the last message that you sent anywhere.",
+              "Pressing Up on an empty line edits that message."),
           entry(
               "/delete [NUMBER …] [REASON]",
-              Commands::delete,
+              MessageCommands::delete,
               "deletes your newest message, or the numbered ones, for everyone",
+              "Asks first, unless it is the last message that you sent anywhere.",
               "Moderators of a room can delete messages of others.",
               "Example: /delete 17 off topic"),
-          entry(
-              "/hide NUMBER …",
-              (chat, rest) -> {
-                List<Long> seqs = new ArrayList<>();
-                check(numbers(required(rest), seqs).isEmpty());
-                chat.change(
-                    new ClientRequest.Delete(PLAIN, openConversation(chat), seqs, true), "");
-              },
-              "hides messages from you only"),
+          entry("/hide NUMBER …", MessageCommands::hide, "hides messages from you only"),
           entry(
               "/react [NUMBER] EMOJI",
               (chat, rest) -> react(chat, rest, false),
@@ -242,7 +219,7 @@ final class Commands {
               },
               "finds messages with all of these words",
               "beach* also finds beaches; \"at noon\" finds the exact phrase.",
-              "/show 1 opens the first result, /more shows older ones.",
+              "/show 1 prints the first result in context, /more shows older ones.",
               "Example: /search #trip hotel"),
           entry(
               "/show NUMBER",
@@ -316,18 +293,9 @@ final class Commands {
               "Example: /topic Where to go in June"),
           entry(
               "/private on|off",
-              (chat, rest) -> {
-                boolean on = isOn(rest);
-                String in = roomOr(chat, "");
-                chat.change(
-                    new ClientRequest.SetPrivate(PLAIN, in, on),
-                    in
-                        + (on
-                            ? " is private: only invited users can join."
-                            : " is public: anyone can join."));
-              },
+              RoomCommands::setPrivate,
               "sets whether only invited users can join the open room",
-              "For owners of the room."),
+              "For owners of the room. Asks before it makes the room and its history public."),
           entry("/members [#ROOM]", Commands::members, "lists a room's members")
               .withAliases("who", "names"),
           entry(
@@ -693,6 +661,8 @@ final class Commands {
     if (words.rest().isEmpty()) {
       opening(Commands::enter).run(chat, prefixed(text, '@'));
     } else {
+      // Even if this line is rejected, an `/edit` that follows may be meant for it.
+      chat.outbox.forgetLastSent(_ -> true);
       String to = conversation(prefixed(words.first(), '@'));
       sendTo(chat, to, text, chat::showUnread);
     }
@@ -780,46 +750,14 @@ final class Commands {
 
   /// Returns the seq of the newest recent message from another account in the open conversation. If
   /// there is no message from another account, returns the seq of the user's own newest message.
-  private static long newest(Chat chat) {
+  static long newest(Chat chat) {
     var _ = openConversation(chat);
     return chat.newest(true).or(() -> chat.newest(false)).orElseThrow(Commands::noMessage).seq();
   }
 
-  private static long newestOwn(Chat chat) {
-    var _ = openConversation(chat);
-    return chat.newest(false).orElseThrow(Commands::noMessage).seq();
-  }
-
-  private static BadLineException noMessage() {
+  static BadLineException noMessage() {
     return new BadLineException(
         "This conversation has no recent message for this command. Specify a message number; Alt-N lists the numbers.");
-  }
-
-  /// Withdraws the user's newest message in a conversation, provided that no server has
-  /// acknowledged the message. Returns true if a message was withdrawn.
-  private static boolean removeUnsent(Chat chat, String name) {
-    if (chat.isLookingUp()) {
-      throw new BadLineException("An earlier line still waits for a server. Try again later.");
-    }
-    return chat.outbox.removeLast(
-        name, chat.newest(false).map(OkPayload.HistoryMessage::time).orElse(0L));
-  }
-
-  private static void delete(Chat chat, String rest) {
-    List<Long> seqs = new ArrayList<>();
-    String reason = numbers(rest, seqs);
-    check(reason.isEmpty() || !seqs.isEmpty());
-    String name = reason.isEmpty() ? openConversation(chat) : roomOr(chat, "");
-    if (seqs.isEmpty()) {
-      if (removeUnsent(chat, name)) {
-        return;
-      }
-      seqs.add(newestOwn(chat));
-    }
-    chat.change(
-        new ClientRequest.Delete(
-            PLAIN, name, seqs, false, Optional.of(reason).filter(text -> !text.isEmpty())),
-        "");
   }
 
   private static void react(Chat chat, String rest, boolean remove) {

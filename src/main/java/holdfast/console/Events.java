@@ -186,7 +186,7 @@ final class Events implements ChatClient.Listener, AutoCloseable {
     }
     synchronized (chat) {
       Conversation in = chat.conversation(name);
-      event.requestId().ifPresent(chat.outbox::confirm);
+      event.requestId().ifPresent(id -> chat.outbox.confirm(id, event.seq()));
       boolean isNew = chat.add(name, message);
       if (event.sender().equals(in.typist)) {
         in.typingUntil = 0;
@@ -204,6 +204,7 @@ final class Events implements ChatClient.Listener, AutoCloseable {
       }
       if (event.sender().equals(chat.me)) {
         unread.onRead(event.seq());
+        chat.outbox.onOwnMessage(name, message);
       } else if (chat.preferences.ignores(event.sender())) {
         unread.onPrinted(message);
       } else if (!(here && chat.isWatched())) {
@@ -224,8 +225,7 @@ final class Events implements ChatClient.Listener, AutoCloseable {
   private static void alert(
       Chat chat, ServerEvent.Message event, HistoryMessage message, boolean isHidden) {
     Unread unread = chat.unread(event.conversation());
-    List<String> words = Preferences.words(chat.preferences.value(Preferences.HIGHLIGHT));
-    boolean named = event.isFor(chat.me) || HighlightWords.matches(event.text(), words);
+    boolean named = chat.namesUser(message);
     if (named) {
       unread.onMention(event.seq());
     }
@@ -235,6 +235,7 @@ final class Events implements ChatClient.Listener, AutoCloseable {
     if (!(named || wanted) || chat.preferences.isMuted(event.conversation())) {
       return;
     }
+    chat.onShown(event.conversation());
     if (isHidden) {
       chat.printExcerpt(event.conversation(), message);
     }

@@ -143,7 +143,7 @@ final class LoginDialog {
   /// an account was created.
   boolean offerAccount() {
     output.info(
-        "Guests lose their name when they leave. Choose a password to keep it, or press Enter to leave.");
+        "Guests lose their name when they leave, and rooms without another member are deleted. Choose a password to keep them, or press Enter to leave.");
     Optional<String> password = newPassword("new password: ");
     if (password.isEmpty() || password.get().isEmpty()) {
       return false;

@@ -59,7 +59,8 @@ final class OrderedOutput implements Output {
     target.response(request, payload);
   }
 
-  private synchronized void print(Runnable printing) {
+  /// Runs `printing` once all earlier output is printed. It must not block.
+  synchronized void print(Runnable printing) {
     queue.add(CompletableFuture.completedFuture(printing));
     printReady();
   }

@@ -22,8 +22,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +44,9 @@ final class Outbox {
   /// Maximum number of withdrawn messages that are remembered.
   private static final int WITHDRAWN_MAX = 100;
 
+  /// Maximum number of delivered messages whose seq is remembered.
+  private static final int DELIVERED_MAX = 2 * IN_FLIGHT_MAX;
+
   private final Chat chat;
 
   /// The messages in flight, by `request_id`.
@@ -59,6 +64,17 @@ final class Outbox {
   private final List<Upload> uploads = new ArrayList<>();
 
   private record Upload(String conversation, Path file) {}
+
+  /// The seqs of delivered messages, by `request_id`. A queued message may be delivered while the
+  /// user is asked about it.
+  private final SequencedMap<String, Long> delivered = new LinkedHashMap<>();
+
+  /// The last message that the user sent or queued, in any conversation and on any device. Empty if
+  /// it is unknown, was deleted, or is still being prepared.
+  private Optional<TargetMessage> lastSent = Optional.empty();
+
+  /// The servers' time of the last message that they acknowledged to this outbox.
+  private long acknowledgedAt;
 
   private long lastNumber;
 
@@ -90,6 +106,7 @@ final class Outbox {
                 .formatted(UPLOADS_MAX));
       }
       uploads.add(upload);
+      lastSent = Optional.empty();
       chat.unread(to).keepBacklog();
     }
     chat.refresh();
@@ -164,6 +181,8 @@ final class Outbox {
         chat.unread(request.to()).keepBacklog();
         var reply = chat.client.ask(request, OkPayload.Sent.class, chat.isScript());
         replies.put(requestId, reply);
+        TargetMessage queued = TargetMessage.of(chat.me, sending.get(requestId));
+        lastSent = Optional.of(queued);
         var _ =
             reply.whenComplete((done, failure) -> {
               synchronized (chat) {
@@ -174,6 +193,11 @@ final class Outbox {
                 replies.remove(requestId);
                 if (failure == null) {
                   chat.onSent(message, done);
+                  confirm(requestId, done.seq());
+                  acknowledgedAt = Math.max(acknowledgedAt, done.time());
+                  if (lastSent.equals(Optional.of(queued))) {
+                    lastSent = Optional.of(queued.deliveredAs(done.seq()));
+                  }
                 } else if (Chat.cause(failure) instanceof ChatException why) {
                   onNotSent(message, why);
                 }
@@ -228,39 +252,68 @@ final class Outbox {
     }
   }
 
-  /// Withdraws one of the user's unacknowledged messages to `conversation`, and returns false if
-  /// nothing was withdrawn. If any messages are in flight, the newest of them is withdrawn.
-  /// Otherwise the newest failed message is withdrawn, provided that it was written at or after
-  /// `time`.
-  boolean removeLast(String conversation, long time) {
+  /// Records a message of the user's as the last one, if it is a file or comes from another device.
+  /// After a reconnect, it may be older than those that this outbox has sent.
+  void onOwnMessage(String conversation, OkPayload.HistoryMessage message) {
+    boolean wasWithdrawn = message.requestId().filter(withdrawn::contains).isPresent();
+    if (sending.isEmpty() && message.time() > acknowledgedAt && !wasWithdrawn) {
+      lastSent = Optional.of(TargetMessage.of(conversation, message));
+    }
+  }
+
+  /// Returns the last message that the user sent, if it is known and went to `conversation`.
+  Optional<TargetMessage> lastSentIn(String conversation) {
+    return lastSent.filter(last -> last.conversation().equals(conversation) && !chat.isLookingUp());
+  }
+
+  void forgetLastSent(Predicate<TargetMessage> condition) {
+    synchronized (chat) {
+      lastSent = lastSent.filter(condition.negate());
+    }
+  }
+
+  /// Returns the newest message in flight to `conversation`, or else the newest failed one that was
+  /// written at or after `time`.
+  Optional<Unsent> newestUnsent(String conversation, long time) {
+    if (uploads.stream().anyMatch(upload -> upload.conversation().equals(conversation))) {
+      throw new Arguments.BadLineException(
+          "A file is still being sent to this conversation. Try again when the file has arrived.");
+    }
+    Optional<Unsent> newestFailed =
+        failedIn(conversation).stream().max(Comparator.comparingLong(Unsent::time));
+    return sending.values().stream()
+        .filter(one -> one.conversation().equals(conversation))
+        .reduce((_, later) -> later)
+        .or(() -> newestFailed.filter(last -> last.time() >= time));
+  }
+
+  /// Withdraws a message, unless it is known to be delivered. In that case, returns it with its
+  /// seq.
+  Optional<TargetMessage> withdraw(TargetMessage target) {
+    if (target.unsent().isEmpty()) {
+      return Optional.of(target);
+    }
+    String requestId = target.unsent().get().requestId();
     Optional<CompletableFuture<OkPayload.Sent>> reply;
     synchronized (chat) {
-      if (uploads.stream().anyMatch(upload -> upload.conversation().equals(conversation))) {
-        throw new Arguments.BadLineException(
-            "A file is still being sent to this conversation. Try again when the file has arrived.");
+      if (delivered.containsKey(requestId)) {
+        return Optional.of(target.deliveredAs(delivered.get(requestId)));
       }
-      Optional<String> waiting =
-          sending.values().stream()
-              .filter(one -> one.conversation().equals(conversation))
-              .map(Unsent::requestId)
-              .reduce((_, later) -> later);
-      if (waiting.isEmpty()) {
-        return failedIn(conversation).stream()
-            .max(Comparator.comparingLong(Unsent::time))
-            .filter(last -> last.time() >= time && failed.remove(last))
-            .isPresent();
+      if (!sending.containsKey(requestId)) {
+        failed.removeIf(target.unsent().get()::isSame);
+        return Optional.empty();
       }
-      withdrawn.add(waiting.get());
+      withdrawn.add(requestId);
       if (withdrawn.size() > WITHDRAWN_MAX) {
         withdrawn.remove();
       }
-      reply = waiting.map(replies::get);
+      reply = Optional.ofNullable(replies.get(requestId));
       if (reply.isEmpty()) {
-        sending.remove(waiting.get());
+        sending.remove(requestId);
       }
     }
     reply.ifPresent(one -> one.cancel(false));
-    return true;
+    return Optional.empty();
   }
 
   /// Returns true if the message with this request ID was withdrawn while it was in flight.
@@ -270,9 +323,12 @@ final class Outbox {
     }
   }
 
-  /// Removes the message with this request ID from the failed messages, because it turns out to
-  /// have been delivered.
-  void confirm(String requestId) {
+  /// Records that the message with this request ID was delivered, even if it seemed to have failed.
+  void confirm(String requestId, long seq) {
+    delivered.putLast(requestId, seq);
+    if (delivered.size() > DELIVERED_MAX) {
+      delivered.pollFirstEntry();
+    }
     failed.removeIf(one -> one.requestId().equals(requestId));
   }
 

@@ -4,6 +4,7 @@ import static holdfast.api.RequestHeader.LINEARIZABLE;
 import static holdfast.console.Arguments.required;
 import static holdfast.console.Arguments.room;
 import static holdfast.console.Arguments.roomOr;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// The commands that create, join and leave rooms.
+/// The commands that create, join and leave rooms, and control who can join them.
 final class RoomCommands {
   private static final RequestHeader PLAIN = RequestHeader.PLAIN;
 
@@ -121,6 +122,20 @@ final class RoomCommands {
             .formatted(in, code, uses == 1 ? "once" : uses + " times", InviteCode.DAYS_DEFAULT));
   }
 
+  static void setPrivate(Chat chat, String rest) {
+    boolean on = Arguments.isOn(rest);
+    String room = roomOr(chat, "");
+    String done = on ? " is private: only invited users can join." : " is public: anyone can join.";
+    Runnable set = () -> chat.change(new ClientRequest.SetPrivate(PLAIN, room, on), room + done);
+    if (on || chat.isScript()) {
+      set.run();
+    } else {
+      String question =
+          "Make " + chat.label(room) + " public? Anyone can then join and read its whole history.";
+      chat.confirm(chat.lastLine, question, set);
+    }
+  }
+
   /// Leaves a room. Except in a script, the user must first confirm any side effect.
   static void leave(Chat chat, String rest) {
     if (rest.isEmpty() && chat.current().startsWith("@")) {
@@ -134,7 +149,11 @@ final class RoomCommands {
       chat.remove(chat.current());
       return;
     }
-    String room = roomOr(chat, rest);
+    leave(chat, roomOr(chat, rest), "");
+  }
+
+  /// @param confirmed the warning that the user has confirmed, or an empty string
+  private static void leave(Chat chat, String room, String confirmed) {
     long choice = chat.selection.choice();
     Runnable leaves =
         () ->
@@ -151,8 +170,8 @@ final class RoomCommands {
       leaves.run();
       return;
     }
-    // The room is checked again at the confirmation, because others may have left in the meantime.
-    String confirmed = chat.confirmed();
+    InputLine line = chat.lastLine;
+    line.addSpelling("/leave " + room);
     chat.reportWaiting("/leave " + room + ", for up to a minute");
     chat.ask(
         leaveWarning(chat, room),
@@ -162,7 +181,8 @@ final class RoomCommands {
           } else if (warning.isEmpty() || warning.equals(confirmed)) {
             leaves.run();
           } else {
-            chat.confirm(warning);
+            // The room is checked again, because others may leave before the confirmation.
+            chat.confirm(line, warning, () -> leave(chat, room, warning));
           }
         });
   }
@@ -170,17 +190,33 @@ final class RoomCommands {
   /// Returns the warning for a user who leaves `room` now, or an empty string if none is needed.
   private static CompletableFuture<String> leaveWarning(Chat chat, String room) {
     var rooms = new ClientRequest.Rooms(LINEARIZABLE, room, Optional.empty(), 1);
-    var members = new ClientRequest.Members(PLAIN, room, Optional.empty(), Commands.ROWS);
     return chat.client
         .ask(rooms, OkPayload.Rooms.class)
         .thenCompose(page -> {
           var joined = page.rooms().stream().filter(OkPayload.RoomInfo::member).findFirst();
           return joined.filter(info -> info.members() > 1).isPresent()
-              ? chat.client
-                  .ask(members, OkPayload.Members.class)
-                  .thenApply(all -> ownerWarning(chat.me, room, all))
-              : CompletableFuture.completedFuture(
-                  joined.map(RoomCommands::lastMemberWarning).orElse(""));
+              ? membersWarning(chat, joined.get(), Optional.empty())
+              : completedFuture(joined.map(RoomCommands::lastMemberWarning).orElse(""));
+        });
+  }
+
+  /// Returns the warning about the members who would remain. Reads on while it finds only guests.
+  private static CompletableFuture<String> membersWarning(
+      Chat chat, OkPayload.RoomInfo info, Optional<String> after) {
+    String room = info.room();
+    boolean isArchived = info.options().posting().equals(Optional.of("nobody"));
+    return chat.client
+        .ask(new ClientRequest.Members(PLAIN, room, after, Commands.ROWS), OkPayload.Members.class)
+        .thenCompose(page -> {
+          var others = page.members().stream().filter(one -> !one.username().equals(chat.me));
+          if (isArchived || !others.allMatch(OkPayload.MemberInfo::guest)) {
+            return completedFuture(after.isEmpty() ? ownerWarning(chat.me, room, page) : "");
+          }
+          return page.more()
+              ? membersWarning(chat, info, Optional.of(page.members().getLast().username()))
+              : completedFuture(
+                  "Only guests would remain in %s: when the last of them goes, the room is closed and its messages are deleted permanently."
+                      .formatted(room));
         });
   }
 
@@ -192,16 +228,14 @@ final class RoomCommands {
         room.closesOnLeave()
             ? "the room is closed and its messages are deleted permanently. To keep them, stay until someone else has joined: an invitation is not enough"
             : "only an operator can restore access to this archived room";
-    return "You are the last member of %s: if you leave, %s.\nRepeat /leave %1$s to confirm."
-        .formatted(room.room(), effect);
+    return "You are the last member of %s: if you leave, %s.".formatted(room.room(), effect);
   }
 
   private static String ownerWarning(String me, String room, OkPayload.Members page) {
     var owners = page.members().stream().filter(one -> one.role().equals("owner"));
     return page.more() || !owners.map(OkPayload.MemberInfo::username).toList().equals(List.of(me))
         ? ""
-        : ("You are the only owner of %s: if you leave, someone else becomes its owner."
-                + "\nRepeat /leave %<s to confirm, or first choose an owner with /role NAME owner.")
+        : "You are the only owner of %s: if you leave, someone else becomes its owner. To choose who, first use /role NAME owner."
             .formatted(room);
   }
 }

@@ -57,6 +57,11 @@ final class SavedSessions {
     Unsent withRequestId(String newRequestId, String newSince) {
       return new Unsent(conversation, text, replyTo, time, newRequestId, newSince);
     }
+
+    /// Returns true if `other` is this message, perhaps at another attempt to send it.
+    boolean isSame(Unsent other) {
+      return other.withRequestId(requestId, since).equals(this);
+    }
   }
 
   /// The content of a session file.

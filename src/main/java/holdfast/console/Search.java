@@ -65,7 +65,7 @@ final class Search {
           } else {
             chat.out.info(
                 (page.more() ? "/more shows older ones" : "No more results")
-                    + "; /show 1 opens the first.");
+                    + "; /show 1 prints the first in context.");
           }
         });
   }
@@ -82,7 +82,7 @@ final class Search {
           if (page.next().isPresent()) {
             list(request, page.next(), none);
           } else {
-            chat.out.info(locations.isEmpty() ? none : "/show 1 opens the first.");
+            chat.out.info(locations.isEmpty() ? none : "/show 1 prints the first in context.");
           }
         });
   }
@@ -92,6 +92,7 @@ final class Search {
     int before = locations.size();
     for (OkPayload.FoundMessage one : results) {
       locations.add(new Location(one.conversation(), one.message().seq()));
+      chat.onShown(one.conversation());
     }
     Commands.table(
         chat,

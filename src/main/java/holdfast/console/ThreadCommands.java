@@ -68,7 +68,7 @@ final class ThreadCommands {
                   .map(one -> new OkPayload.FoundMessage(one.conversation(), one.message()))
                   .toList());
           if (!page.messages().isEmpty()) {
-            chat.out.info("/show 1 opens the first.");
+            chat.out.info("/show 1 prints the first in context.");
           } else {
             chat.out.info(
                 onlyUnread
@@ -90,14 +90,10 @@ final class ThreadCommands {
     if (in.parents.size() >= PARENTS_MAX) {
       in.parents.pollFirstEntry();
     }
-    ClientRequest request =
-        new ClientRequest.History(PLAIN, name, Optional.of(seq + 1), Optional.empty(), 1);
     return in.parents.computeIfAbsent(
         seq,
         _ ->
-            chat.askAsync(request, OkPayload.History.class)
-                .thenApply(
-                    page -> page.messages().stream().filter(one -> one.seq() == seq).findFirst())
+            chat.fetch(name, seq)
                 .orTimeout(PARENT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(_ -> Optional.empty()));
   }

@@ -153,6 +153,11 @@ final class Unread {
     return name.startsWith("@") || level.map("all"::equals).orElse(isGroup);
   }
 
+  /// Returns true for a direct conversation or a group, whatever its notification level.
+  boolean isPersonal() {
+    return name.startsWith("@") || isGroup;
+  }
+
   /// Ranks mentions highest, then direct messages and groups, rooms, and muted conversations.
   int urgency() {
     return chat.preferences.isMuted(name) ? 0 : mentions > 0 ? 3 : notifiesAll() ? 2 : 1;

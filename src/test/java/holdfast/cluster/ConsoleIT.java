@@ -262,7 +262,7 @@ final class ConsoleIT {
       reader.await("(deleted)");
       reader.line("/search hotel");
       reader.await("1  #lab");
-      reader.await("/show 1 opens the first");
+      reader.await("/show 1");
       writer.line("/topic Experiments");
       reader.await("mia set the topic of #lab: Experiments");
       // Typing notifications are sent every three seconds at most and may be lost, so keep typing

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,64 @@ final class OutageTest {
       try (RunningConsole console = new RunningConsole(server.address().port(), "")) {
         assertFalse(console.await("needs all").contains("majority"));
       }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void onlyTheLastQueuedMessageIsChangedWithoutAQuestion() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
+        console.type("/room #plans");
+        console.await("No messages");
+        server.hasPrimary(false);
+        console.type("one", "tow", "/edit two", "three", "/delete");
+        assertFalse(console.await("\"three\"").contains("confirm"));
+        console.type("four", "/msg #other five", "/delete");
+        assertMentions(console.await("to confirm"), "\"four\"");
+        console.clear();
+        console.type("/delete");
+        console.await("Deleted");
+        console.type("/edit 2nd");
+        assertMentions(console.await("to confirm"), "\"two\"");
+
+        // The target is delivered before the confirmation.
+        server.hasPrimary(true);
+        Awaitility.await().until(world::texts, List.of("one", "two", "five")::equals);
+        world.add("#plans", "bob", "marker", Optional.empty());
+        console.await("marker");
+        console.type("/edit 2nd");
+        assertEquals(2, server.next(ClientRequest.Edit.class).seq());
+      }
+    }
+  }
+
+  @Test
+  void lineThatPrecedesTheQuestionConfirmsNothing() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      world.add("#plans", "bob", "marker", Optional.empty());
+      try (RunningConsole console =
+          new RunningConsole(server.address().port(), "alice", RunningConsole.Mode.TERMINAL)) {
+        console.type("/room #plans");
+        console.await("marker");
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        server.script((peer, request) -> {
+          var _ = released.thenRun(() -> peer.respond(request));
+          return true;
+        });
+        console.type("/delete 1", "/delete 1", "/server");
+        console.await("Connected to server 1.");
+        released.complete(null);
+        Awaitility.await().until(() -> console.await("").split("Repeat", -1).length == 3);
+        console.clear();
+        console.type("/delete 1");
+        console.await("Repeat");
+      }
+      assertEquals(List.of(), server.all(ClientRequest.Delete.class));
     }
   }
 

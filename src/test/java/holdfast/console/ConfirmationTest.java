@@ -1,0 +1,280 @@
+package holdfast.console;
+
+import static holdfast.util.Facts.assertMentions;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import holdfast.console.RunningConsole.Mode;
+import holdfast.protocol.RawClient;
+import holdfast.protocol.TestServers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// The console's questions, with a real server: each is asked, abandoned and confirmed. Every test
+/// starts in a private room of Ann's, with one message from Bob and one from her.
+@Tag("slow")
+final class ConfirmationTest {
+  private static final String QUESTION = "to confirm";
+  private static TestServers servers;
+
+  private RawClient ann;
+  private RawClient bob;
+  private String annName;
+  private String bobName;
+  private String room;
+  private String other;
+  private RunningConsole console;
+
+  @BeforeAll
+  static void startServer(@TempDir Path directory) throws Exception {
+    servers = TestServers.start(directory, 1);
+    try (RawClient operator = servers.operator(1)) {
+      operator.ok("SET_REGISTRATION", "{'registration':'guests'}");
+    }
+  }
+
+  @AfterAll
+  static void stopServer() {
+    servers.close();
+  }
+
+  private void start(Mode mode) throws IOException {
+    annName = servers.newUser("ann").name();
+    bobName = servers.newUser("bob").name();
+    ann = servers.client(1);
+    bob = servers.client(1);
+    ann.ok("LOGIN", TestServers.credentials(annName));
+    bob.ok("LOGIN", TestServers.credentials(bobName));
+    room = "#town-" + annName;
+    other = "#other-" + annName;
+    for (String name : List.of(room, other)) {
+      ann.ok("CREATE_ROOM", "{'room':'%s'}".formatted(name));
+      bob.ok("JOIN_ROOM", "{'room':'%s'}".formatted(name));
+    }
+    ann.ok("SET_PRIVATE", "{'room':'%s','private':true}".formatted(room));
+    send(bob, room, "rules");
+    send(ann, room, "morning");
+    console = new RunningConsole(servers.port(1), annName, mode);
+    enter("/room " + room, "morning");
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    console.close();
+    ann.close();
+    bob.close();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void deletionIsConfirmedOnlyByTheSameCommandAsTheNextLine(Mode mode) throws Exception {
+    start(mode);
+    assertMentions(enter("/delete 1", QUESTION), bobName, room, "rules");
+    enter("/hide 1", QUESTION);
+    enter("/delete 1", QUESTION);
+    enter("/delete 1 spam", QUESTION);
+    assertMentions(askAbandonAndAsk("/delete 1 2"), "rules", "morning");
+    assertEquals(List.of("rules", "morning"), texts(ann));
+    assertMentions(enter("/delete 1 2", "morning"), "Deleted", "rules");
+    awaitTexts("", "");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void hidingAsksAndAMissingTargetChangesNothing(Mode mode) throws Exception {
+    start(mode);
+    enter("/delete 1 9", "no message 9");
+    enter("/delete 1 9", "no message 9");
+    assertMentions(askAbandonAndAsk("/hide 1"), bobName, room, "rules");
+    assertEquals(List.of("rules", "morning"), texts(ann));
+    enter("/hide 1", "rules");
+    assertEquals(List.of("morning"), texts(ann));
+    awaitTexts("rules", "morning");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void editAfterAMessageElsewhereAsksAndKeepsItsTarget(Mode mode) throws Exception {
+    start(mode);
+    say("mine");
+    console.type("/msg " + bobName + " a secert");
+    assertMentions(askAbandonAndAsk("/edit a secret"), room, "mine");
+    assertEquals(List.of("rules", "morning", "mine"), texts(bob));
+    send(ann, room, "by phone");
+    console.await("by phone");
+    console.type("/edit a secret");
+    awaitTexts("rules", "morning", "a secret", "by phone");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void onlyTheLastSentMessageNeedsNoConfirmation(Mode mode) throws Exception {
+    start(mode);
+    say("one");
+    assertMentions(enter("/edit 2 more guests", QUESTION), "morning");
+    enter("/edit two", "two (edited)");
+    enter("/edit 3 three", "three (edited)");
+    assertMentions(enter("/delete 3", "(deleted)"), "Deleted", "three");
+    say("four");
+    assertMentions(enter("/delete", "(deleted)"), "Deleted", "four");
+    assertMentions(enter("/delete", QUESTION), "morning");
+
+    say("five");
+    enter("/msg b!b secert", "not a name");
+    enter("/edit secret", QUESTION);
+    say("six");
+    send(ann, other, "by phone");
+    arrive(room, "marker");
+    enter("/delete", QUESTION);
+  }
+
+  @Test
+  void upRepeatsACommandThatEndsLikeTheLastMessage() throws Exception {
+    start(Mode.TERMINAL);
+    say("1");
+    enter("/delete 1", QUESTION);
+    enter("\u001b[A", "Deleted");
+    awaitTexts("", "morning", "1");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void replyAfterADirectMessageAsksOnceAndKeepsItsTarget(Mode mode) throws Exception {
+    start(mode);
+    arrive("@" + annName, "salary?");
+    assertMentions(enter("/reply 77 yes", QUESTION), "77", room);
+    assertMentions(askAbandonAndAsk("/reply 90k"), room, "rules", "/query");
+    arrive(room, "newer");
+    console.type("/reply 90k", "/reply 1 again");
+    awaitTexts("rules", "morning", "newer", "90k", "again");
+    var page = bob.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
+    assertEquals(1, page.at("/messages/3/reply_to").asLong());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void replyAsksAfterAnotherConversationWasShownUntilOneIsChosen(Mode mode) throws Exception {
+    start(mode);
+    arrive(other, "@" + annName + " budget");
+    assertReplyAsks();
+    enter("/highlight cake", "bell");
+    arrive(other, "cake upstairs");
+    assertReplyAsks();
+    String group = "#group-" + annName;
+    bob.ok(
+        "CREATE_GROUP", "{'room':'%s','title':'Us','usernames':['%s']}".formatted(group, annName));
+    arrive(group, "between us");
+    assertReplyAsks();
+    ann.ok("PIN", "{'room':'%s','seq':1}".formatted(other));
+    ann.ok("SAVE", "{'conversation':'%s','seq':1}".formatted(other));
+    for (String command :
+        List.of(
+            "/mentions all",
+            "/show 1",
+            "/saved",
+            "/pins " + other,
+            "/search budg*",
+            "/history " + other)) {
+      enter(command, "budget");
+      assertReplyAsks();
+    }
+
+    send(bob, other, "ordinary");
+    arrive(room, "@" + annName + " here");
+    enter("/search rules", "/show");
+    enter("/show 1", "morning");
+    console.type("/msg " + bobName + " hello", "/reply sent");
+    awaitTexts("rules", "morning", "@" + annName + " here", "sent");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void makingARoomPublicAsks(Mode mode) throws Exception {
+    start(mode);
+    assertMentions(askAbandonAndAsk("/private off"), room, "join", "whole history");
+    var rooms = ann.ok("ROOMS", "{'pattern':'%s'}".formatted(room));
+    assertEquals("true", rooms.at("/rooms/0/private").toString());
+    enter("/private off", "is public");
+    enter("/private on", "is private");
+  }
+
+  @Test
+  void leavingARoomToGuestsAsks() throws Exception {
+    start(Mode.PLAIN);
+    try (RawClient guest = servers.client(1)) {
+      guest.ok("LOGIN", "{'username':'visitor','guest':true}");
+      guest.ok("JOIN_ROOM", "{'room':'%s'}".formatted(other));
+      enter("/room " + other, "No messages");
+      assertFalse(enter("/leave", QUESTION).contains("guests"));
+      bob.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(other));
+      assertMentions(askAbandonAndAsk("/leave"), "guests", other, "deleted");
+      enter("/leave " + other, "You left");
+    }
+  }
+
+  @Test
+  void pipeIsNeverAsked() throws Exception {
+    start(Mode.PIPE);
+    arrive("@" + annName, "salary?");
+    console.type("/edit evening", "/reply yes", "/delete 1", "/hide 2", "/private off");
+    String shown = console.await("is public");
+    assertFalse(shown.contains(QUESTION) || shown.contains("Deleted"), shown);
+    awaitTexts("", "evening", "yes");
+    assertEquals(List.of("", "yes"), texts(ann));
+  }
+
+  private void assertReplyAsks() {
+    enter("/reply secret", QUESTION);
+    enter("/room " + room, "morning");
+  }
+
+  private String askAbandonAndAsk(String command) {
+    enter(command, QUESTION);
+    enter("/server", "Connected to");
+    return enter(command, QUESTION);
+  }
+
+  /// Enters a line, and returns the output since then, once it contains `awaited`.
+  private String enter(String line, String awaited) {
+    console.clear();
+    console.type(line);
+    return console.await(awaited);
+  }
+
+  /// Sends a message from the console, and waits until the console has its acknowledgement.
+  private void say(String text) {
+    console.type(text);
+    Awaitility.await().until(() -> texts(bob).contains(text));
+    enter("/topic " + text, "changed");
+  }
+
+  /// Sends a message from Bob, and waits until the console shows it.
+  private void arrive(String to, String text) throws IOException {
+    send(bob, to, text);
+    console.await(text.substring(text.lastIndexOf(' ') + 1));
+  }
+
+  private static void send(RawClient from, String to, String text) throws IOException {
+    from.ok("SEND", "{'to':'%s','text':'%s'}".formatted(to, text));
+  }
+
+  private void awaitTexts(String... expected) {
+    Awaitility.await().untilAsserted(() -> assertEquals(List.of(expected), texts(bob)));
+  }
+
+  /// Returns the room's texts. That of a deleted message is empty.
+  private List<String> texts(RawClient reader) throws IOException {
+    var page = reader.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
+    return page.path("messages").valueStream().map(one -> one.path("text").asString("")).toList();
+  }
+}
