@@ -102,6 +102,21 @@ test('signing out revokes the token in all tabs and leaves nothing behind', asyn
   assert.deepEqual([...browsers.alice.stored.keys()], ['holdfast.servers']);
 });
 
+test('a draft that is saved after its author has signed out is discarded', async () => {
+  const { clock, browsers, alice, within } = await twoPeople();
+  const asleep = browsers.alice.open('http://s2', { onStorage: () => {} });
+  await clock.advance(100);
+  await within(alice.signOut());
+  assert.equal(asleep.state.me, 'alice');
+  asleep.setDraft(ROOM, 'secret', 'alice');
+  alice.setDraft(ROOM, 'secret', 'alice');
+  await within(alice.signIn('bob', 'correct horse'));
+  alice.setDraft(ROOM, 'secret', 'alice');
+  browsers.alice.stored.set(`holdfast.draft.null/${ROOM}`, '"left by 1.3.2"');
+  alice.reload();
+  assert.deepEqual([...browsers.alice.stored.keys()].filter(key => key.includes('draft')), []);
+});
+
 test('signing out while offline revokes the token when the network returns', async () => {
   const { clock, cluster, browsers, alice } = await twoPeople();
   browsers.alice.goOffline();
@@ -218,8 +233,8 @@ test('a conversation that was left follows its changes, and opens without a serv
   for (const text of ['one', 'two']) bob.send(text);
   await clock.advance(500);
   await within(alice.open('@bob'));
-  await within(bob.edit(1, 'edited'));
-  await within(bob.remove(2));
+  await within(bob.edit(ROOM, 1, 'edited'));
+  await within(bob.remove(ROOM, 2));
   bob.send('three');
   await clock.advance(500);
   browsers.alice.goOffline();

@@ -35,10 +35,10 @@ async function run(seed) {
     if (shown.length === 0) return;
     const { seq, sender, reactions } = shown[random(shown.length)];
     const changes = [
-      () => page.react(seq, '👍', reactions['👍']?.includes(name)),
+      () => page.react(ROOM, seq, '👍', reactions['👍']?.includes(name)),
       () => page.markRead(seq),
-      () => sender === name && page.edit(seq, `${shown.find(each => each.seq === seq).text}+`),
-      () => sender === name && page.remove(seq),
+      () => sender === name && page.edit(ROOM, seq, `${shown.find(each => each.seq === seq).text}+`),
+      () => sender === name && page.remove(ROOM, seq),
     ];
     Promise.resolve(changes[random(random(4) ? 3 : 4)]()).catch(() => {});
   };

@@ -140,12 +140,12 @@ test('edits, reactions and deletions of messages that are not loaded change the 
   bob.send('one');
   await clock.advance(100);
   alice.open('@bob');
-  bob.edit(1, 'two');
-  bob.react(1, '👍');
+  bob.edit(ROOM, 1, 'two');
+  bob.react(ROOM, 1, '👍');
   await clock.advance(200);
   assert.equal(alice.state.conversations.find(each => each.name === ROOM).last.text, 'two');
   assert.deepEqual(texts(alice), []);
-  bob.remove(1);
+  bob.remove(ROOM, 1);
   await clock.advance(200);
   assert.equal(alice.state.conversations.find(each => each.name === ROOM).last.deleted, true);
 });

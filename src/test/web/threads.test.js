@@ -18,7 +18,7 @@ test('a thread has each reply once and follows edits, also when a server dies', 
   alice.send('thanks', { replyTo: 2, inThread: true });
   cluster.server(1).kill();
   await clock.advance(10_000);
-  bob.edit(2, 'better answer');
+  bob.edit(ROOM, 2, 'better answer');
   await clock.advance(1_000);
   assert.deepEqual(inThread(alice), ['question', 'better answer', 'thanks']);
   assert.deepEqual(texts(alice), ['question', 'unrelated']);
@@ -71,10 +71,10 @@ test('a quoted reply follows edits and deletions', async () => {
   await clock.advance(1_000);
   await within(alice.loadQuoted(2));
   assert.deepEqual(quoted(), ['secret']);
-  bob.edit(2, 'less secret');
+  bob.edit(ROOM, 2, 'less secret');
   await clock.advance(1_000);
   assert.deepEqual(quoted(), ['less secret']);
-  bob.remove(2);
+  bob.remove(ROOM, 2);
   await clock.advance(1_000);
   assert.deepEqual(quoted(), [null]);
 });
@@ -151,7 +151,7 @@ test('a conversation marked as unread keeps its read position, and opens at the 
   for (const text of ['one', 'two', 'three']) bob.send(text);
   await clock.advance(200);
   alice.markRead(3);
-  await within(alice.markUnread(2));
+  await within(alice.markUnread(ROOM, 2));
   alice.close();
   await clock.advance(1_000);
   const unread = () => unreadOf(alice.state, ROOM).count;

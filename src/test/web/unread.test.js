@@ -412,7 +412,7 @@ test('a truncated unread list is read from the first unread message', async () =
   alice.markShown([1, 2]);
   await clock.advance(1_000);
   assert.equal(cluster.chat.conversations.get(ROOM).read.alice, 2);
-  bob.remove(130);
+  bob.remove(ROOM, 130);
   await clock.advance(1_000);
   assert.equal(unreadOf(alice.state, ROOM).count, 100);
 });

@@ -219,6 +219,7 @@ final class WebPageButtonsIT {
     chooseFor("hello bob", "Pin to the room");
     click("Dismiss");
     chooseFor("hello alice", "Delete for me");
+    click("Delete");
     assertThat(message(alice, "hello alice")).hasCount(0);
     assertThat(message(bob, "hello alice")).hasCount(1);
     say("a mistake");
@@ -358,6 +359,7 @@ final class WebPageButtonsIT {
     flip("Private");
     lock.waitFor();
     flip("Private");
+    click("Make public");
     assertThat(lock).hasCount(0);
     click("Create a link");
     click("Copy");

@@ -136,6 +136,8 @@ class Client {
     env.attention.subscribe(() => env.attention.isPresent && this.#refreshBestEffortState());
     env.onStorage(key => this.#onStored(Storage.nameOf(key)));
     this.#store.change({ phase: 'signedOut', servers: this.#servers.list });
+    // Releases before 1.3.3 stored the draft of a user who had signed out under this name.
+    if (this.#session.username !== 'null') this.#drafts.clear('null');
     if (this.#session.token) this.#beginAccount();
     this.#connector.start();
   }
@@ -270,7 +272,7 @@ class Client {
     while (this.#requests.hasWrites && this.#env.monotonic() < end) {
       await new Promise(resolve => this.#env.setTimeout(resolve, 20));
     }
-    this.#drafts.clear();
+    this.#drafts.clear(this.state.me);
     this.#session.end(false);
     this.#endAccount();
     this.#connector.restart();
@@ -326,6 +328,7 @@ class Client {
     this.#session.read();
     if (this.#session.token === token) {
       const text = this.#session.isGuest ? 'Your guest session has ended.' : `You were signed out: ${error.message}`;
+      if (this.#session.isGuest) this.#drafts.clear(this.state.me); // Another user can take a guest's name.
       this.#session.end(true);
       this.#endAccount({ id: ++this.#noticeId, kind: 'info', text });
     }
@@ -479,11 +482,11 @@ class Client {
     return message && !isInMainView(name, message) ? message.root : null;
   }
 
-  // Marks the open conversation as unread from `seq` on. The mark is a private preference. The read position does not
+  // Marks a conversation as unread from `seq` on. The mark is a private preference. The read position does not
   // move, so other users still see these messages as read.
-  markUnread(seq) {
-    this.#mainView.showUnreadFrom(seq);
-    return this.setPreference(`unread.${this.state.open.name}`, String(seq));
+  markUnread(name, seq) {
+    if (name === this.state.open?.name) this.#mainView.showUnreadFrom(seq);
+    return this.setPreference(`unread.${name}`, String(seq));
   }
 
   clearUnreadMark(name) {
@@ -659,18 +662,17 @@ class Client {
     return this.#writes.discard(key);
   }
 
-  edit(seq, text) {
-    return this.#writes.write('EDIT', { conversation: this.state.open.name, seq, text });
+  edit(conversation, seq, text) {
+    return this.#writes.write('EDIT', { conversation, seq, text });
   }
 
-  async remove(seq, whom = 'everyone') {
-    const { name } = this.state.open;
-    await this.#writes.write('DELETE', { conversation: name, seq, for: whom });
-    if (whom === 'me') this.#mainView.hide(name, seq);
+  async remove(conversation, seq, whom = 'everyone') {
+    await this.#writes.write('DELETE', { conversation, seq, for: whom });
+    if (whom === 'me') this.#mainView.hide(conversation, seq);
   }
 
-  react(seq, emoji, remove = false) {
-    return this.#writes.write('REACT', { conversation: this.state.open.name, seq, emoji, remove });
+  react(conversation, seq, emoji, remove = false) {
+    return this.#writes.write('REACT', { conversation, seq, emoji, remove });
   }
 
   typing() {
@@ -684,8 +686,9 @@ class Client {
     return this.#drafts.get(name);
   }
 
-  setDraft(name, text) {
-    this.#drafts.set(name, text);
+  // Stores a draft, unless its `author` has signed out. A tab that was asleep may not know that yet.
+  setDraft(name, text, author = this.state.me) {
+    if (author === this.state.me && author === this.#session.storedUsername) this.#drafts.set(name, text);
   }
 
   loadTitle(room) {

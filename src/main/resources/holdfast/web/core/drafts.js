@@ -2,6 +2,8 @@
 /** @import { Store } from './store.js' */
 import { changeConversation } from './state.js';
 
+const prefixOf = account => `draft.${account}/`;
+
 // Stores the unsent draft of each conversation and thread. Drafts are per account and shared by all tabs.
 export class Drafts {
   #storage;
@@ -25,8 +27,8 @@ export class Drafts {
     this.#show(name, text);
   }
 
-  clear() {
-    this.#storage.names(this.#prefix).forEach(name => this.#storage.remove(name));
+  clear(account) {
+    this.#storage.names(prefixOf(account)).forEach(name => this.#storage.remove(name));
   }
 
   // Handles another tab's change to the value stored under `name`.
@@ -37,7 +39,7 @@ export class Drafts {
   }
 
   get #prefix() {
-    return `draft.${this.#store.state.me}/`;
+    return prefixOf(this.#store.state.me);
   }
 
   #show(name, draft) {

@@ -29,6 +29,11 @@ export class Session {
     return this.username !== before;
   }
 
+  // The account that is signed in now, even if this tab has not yet read another tab's change.
+  get storedUsername() {
+    return this.#storage.get('session')?.username;
+  }
+
   begin({ username, token, cursor, guest = false }) {
     this.username = username;
     this.storeToken(token, guest);

@@ -6,6 +6,7 @@ import { isFavourite } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
 import { beginNavigation, conversationAddress, go, WIDE, searchAddress } from './address.js';
+import { askToConfirm, singleClick } from './confirm.js';
 import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel, useRequest } from './panel.js';
@@ -40,6 +41,13 @@ function AboutRoom({ open }) {
     <section><${Leave} name=${name} /></section>`;
 }
 
+/** Resolves to true if all other members of a room are guests. */
+async function hasOnlyGuests(room, after = undefined) {
+  const { members, more } = await client.request('MEMBERS', { room, after });
+  if (members.some(({ username, guest }) => !guest && username !== client.state.me)) return false;
+  return !more || hasOnlyGuests(room, members.at(-1).username);
+}
+
 /** Says what leaving a room would do now. A lagging server would still count members who have left. */
 async function leaveQuestion(name) {
   const { rooms } = await client.request('ROOMS', { pattern: name, limit: 1 }, { read: 'linearizable' });
@@ -48,6 +56,8 @@ async function leaveQuestion(name) {
     const archive = isPrivate || client.state.isGuest ? '' : ' Or archive the room first.';
     return `You are the last member. If you leave, the room is closed and its messages are deleted permanently. To keep them, stay until someone else has joined: an invitation is not enough.${archive}`;
   }
+  if (members > 1 && posting !== 'nobody' && (await hasOnlyGuests(name)))
+    return 'Only guests would remain. When the last of them goes, the room is closed and its messages are deleted permanently.';
   if (!isPrivate) return 'You can join again for as long as the room exists.';
   return members === 1
     ? 'You are the last member of this archived room. If you leave, only an operator can restore access.'
@@ -115,8 +125,11 @@ function Topic({ name, room }) {
     </section>`;
 }
 
-/** A checkbox with a hint below it. It toggles immediately, and reverts if change(on) resolves to false. */
-export function Switch({ label, hint, checked, change }) {
+/**
+ * A checkbox with a hint below it. It toggles immediately, and reverts if change(on) resolves to false. Disable a switch
+ * that does not apply: hiding it would move another one under the pointer.
+ */
+export function Switch({ label, hint, checked, change, disabled = false }) {
   const [shown, setShown] = useState(checked);
   useEffect(() => setShown(checked), [checked]);
   const onChange = async event => {
@@ -125,7 +138,7 @@ export function Switch({ label, hint, checked, change }) {
     if ((await change(on)) === false) setShown(!on);
   };
   return html`
-    <label class="switch"><input type="checkbox" checked=${shown} onChange=${onChange} /><span>
+    <label class="switch"><input type="checkbox" checked=${shown} disabled=${disabled} onChange=${onChange} /><span>
       ${label}${hint && html`<small>${hint}</small>`}</span></label>`;
 }
 
@@ -144,7 +157,7 @@ function Mute({ name }) {
     checked=${isStarred} change=${on => attempt(client.setPreference(`favourite.${name}`, on ? 'on' : undefined))} /></div>
     <${Switch} label="Mute" hint="No notifications, on all your devices." checked=${muted}
     change=${on => attempt(client.setPreference(`mute.${name}`, on ? 'on' : undefined))} />
-    ${isRoom(name) && !muted && html`<${Switch} label="All messages" hint=${hint}
+    ${isRoom(name) && html`<${Switch} label="All messages" hint=${hint} disabled=${muted}
       checked=${all} change=${on => attempt(client.setPreference(`notify.${name}`, level(on)))} />`}</section>`;
 }
 
@@ -174,15 +187,19 @@ function Posting({ name }) {
   const change = restricted => on => setRoom(name, { posting: on ? restricted : 'members' });
   return html`
     <section>
-      ${posting !== 'nobody' && html`<${Switch} label="Read-only" hint="Only moderators can post. Everyone can react."
-        checked=${posting === 'moderators'} change=${change('moderators')} />`}
+      <${Switch} label="Read-only" hint="Only moderators can post. Everyone can react."
+        checked=${posting === 'moderators'} change=${change('moderators')} disabled=${posting === 'nobody'} />
       <${Switch} label="Archived" hint="Nobody can post. The history is kept." checked=${posting === 'nobody'} change=${change('nobody')} />
     </section>`;
 }
 
 function Privacy({ name, isPrivate }) {
+  const warning = html`<p>Anyone can then join <bdi>${title(name)}</bdi> and read its whole history.</p>`;
+  const change = async on =>
+    (on || (await askToConfirm('Make this room public?', warning, 'Make public'))) &&
+    attempt(client.request('SET_PRIVATE', { room: name, private: on }, { write: true }));
   return html`<section><${Switch} label="Private" hint="Only people who are invited can join." checked=${isPrivate}
-    change=${on => attempt(client.request('SET_PRIVATE', { room: name, private: on }, { write: true }))} /></section>`;
+    change=${change} /></section>`;
 }
 
 function AboutPerson({ name }) {
@@ -223,10 +240,9 @@ function Confirmation({ label, question, ask, run, cancel, isBusy = false }) {
   useEffect(() => void buttons.current?.scrollIntoView({ block: 'nearest' }), [question]);
   if (!question)
     return html`<button type="button" class="button danger wraps" disabled=${isBusy} onClick=${ask}>${label}</button>`;
-  // The second click of a double click must not confirm a question that the user has not read.
   return html`
     <p class="notice warn" role="status">${question}</p>
     <div class="buttons" ref=${buttons}><button type="button" class="button danger wraps" autofocus disabled=${isBusy}
-      onClick=${event => event.detail < 2 && run()}>${label}</button><button type="button"
+      onClick=${singleClick(run)}>${label}</button><button type="button"
       class="button quiet" onClick=${cancel}>Cancel</button></div>`;
 }

@@ -11,6 +11,7 @@ import { Conversation } from './conversation.js';
 import { Admin, Search } from './deferred.js';
 import { followInvitation } from './invitation.js';
 import { handleKey } from './keys.js';
+import { closePopup } from './layers.js';
 import { Mentions } from './mentions.js';
 import { followMessages, Offer, usePush } from './notifications.js';
 import { openPeople, openRooms } from './open.js';
@@ -89,6 +90,7 @@ export function Chat({ address }) {
       document.removeEventListener('keydown', handleKey);
       document.removeEventListener('click', followLink);
       stop();
+      closePopup(); // Its actions are not meant for the next account.
     };
   }, []);
 

@@ -5,10 +5,11 @@ import { conversationOf } from '../core/state.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { Completion, complete } from './completion.js';
+import { askToConfirm } from './confirm.js';
 import { EmojiPicker } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { AttachButton, Tray, useAttached } from './files.js';
-import { closeDialog, closePopup, openDialog, openPopup } from './layers.js';
+import { closePopup, openPopup } from './layers.js';
 import { autoResize, isSendKey } from './message.js';
 import { Icon, IconButton } from './parts.js';
 import { plain } from './text.js';
@@ -168,9 +169,13 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
     if (attached.add([new File([text], 'message.txt', { type: 'text/plain' })])) write('');
   };
   const pickEmoji = event =>
-    openPopup(event.currentTarget, html`<${EmojiPicker} choose=${emoji => { closePopup(); insert(emoji); }} />`, {
-      label: 'Choose an emoji',
-    });
+    openPopup(
+      event.currentTarget,
+      html`<${EmojiPicker} choose=${emoji => { closePopup(); if (box.current) insert(emoji); }} />`,
+      {
+        label: 'Choose an emoji',
+      },
+    );
 
   return html`
     <form class="composer" onSubmit=${send}>
@@ -207,28 +212,21 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
  * Asks for confirmation before sending text that looks like a slash command. The web client has no commands, so it
  * would post the text, which the user may not have meant others to read.
  */
-function askToSend(name, text, sendText) {
-  const send = () => {
-    closeDialog();
-    sendText();
-  };
-  openDialog(
-    'Send this as a message?',
-    html`
+async function askToSend(name, text, sendText) {
+  const content = html`
     <p>The web client has no slash commands. ${isRoom(name) ? `Everyone in ${title(name)}` : title(name)} would read:</p>
-    <p class="removed card" dir="auto">${text}</p>
-    <footer class="dialog-foot"><button type="button" class="button quiet" autofocus onClick=${closeDialog}>Cancel</button><button
-      type="button" class="button" onClick=${send}>Send</button></footer>`,
-  );
+    <p class="removed card" dir="auto">${text}</p>`;
+  if (await askToConfirm('Send this as a message?', content, 'Send')) sendText();
 }
 
 /** Returns a function that saves the draft after a pause in typing, or when the user leaves. */
 function useDraft(name) {
+  const [author] = useState(client.state.me);
   const waiting = useRef(null);
   const timer = useRef();
   const keepNow = () => {
     clearTimeout(timer.current);
-    if (waiting.current !== null) client.setDraft(name, waiting.current);
+    if (waiting.current !== null) client.setDraft(name, waiting.current, author);
     // Keep a non-empty draft in memory, so that it is saved again when the user leaves. All tabs share the stored
     // draft, and another tab deletes it when it sends a message in this conversation.
     waiting.current ||= null;

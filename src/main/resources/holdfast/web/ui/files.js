@@ -5,6 +5,7 @@
 import { isImage, isStrip, prepare } from '../core/images.js';
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
+import { singleClick } from './confirm.js';
 import { hidesConversation } from './address.js';
 import { openDialog, openMenu, toast } from './layers.js';
 import { Icon, IconButton } from './parts.js';
@@ -225,7 +226,7 @@ function Progress({ id }) {
         : 'Sending';
   return html`
     <p class="upload"><progress max=${size} value=${held} aria-label="Upload" /> ${why}
-      <button type="button" class="link-button" onClick=${() => client.discard(id)}>Cancel</button></p>`;
+      <button type="button" class="link-button" onClick=${singleClick(() => client.discard(id))}>Cancel</button></p>`;
 }
 
 // ---- before they are sent
@@ -355,8 +356,8 @@ export function AttachButton({ add }) {
     hasMouse()
       ? chooser.current.click()
       : openMenu(event.currentTarget, 'Attach', [
-          { label: 'Take a photo', icon: 'camera', run: () => camera.current.click() },
-          { label: 'Choose images or files', icon: 'file', run: () => chooser.current.click() },
+          { label: 'Take a photo', icon: 'camera', run: () => camera.current?.click() },
+          { label: 'Choose images or files', icon: 'file', run: () => chooser.current?.click() },
         ]);
   return html`
     <${IconButton} icon="clip" label="Attach" onClick=${open} />

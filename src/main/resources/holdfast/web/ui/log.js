@@ -135,6 +135,13 @@ export class Log extends Component {
     return this.box.scrollHeight - this.box.scrollTop - this.box.clientHeight < AT_END;
   }
 
+  /** The message that is being edited, unless the user has scrolled past it. While it has the focus, any part counts. */
+  get editOnScreen() {
+    const row = this.list.querySelector('.edit-box')?.closest('.message');
+    const margin = row?.contains(document.activeElement) ? row.offsetHeight : 1;
+    return row && row.offsetTop + margin > this.box.scrollTop ? row : null;
+  }
+
   /** The heights of the content and of its visible part, as a value that can be compared. */
   get layout() {
     return `${this.box.scrollHeight} ${this.box.clientHeight}`;
@@ -190,7 +197,7 @@ export class Log extends Component {
   /**
    * Scrolls towards the end, but stops following it when the first unseen message reaches the top. That happens if the
    * user is away, if the list is covered, or if more than a screen of messages arrives at once. A message that is
-   * being edited stays on screen, too.
+   * being edited stays on screen, too, but the list never scrolls back to it.
    */
   follow() {
     const { open, root } = this.props;
@@ -199,9 +206,9 @@ export class Log extends Component {
     const passed = Math.max(this.passedSeq, conversation ? positionOf(conversation, client.state.preferences) : 0);
     const first = open.messages.find(({ seq, sender }) => seq > passed && sender !== client.state.me);
     const unseen = first && this.sentRows.find(row => Number(row.dataset.seq) >= first.seq);
-    const edited = this.list.querySelector('.edit-box')?.closest('.message');
+    const edited = this.editOnScreen;
     const end = unseen ? unseen.offsetTop - AT_END : this.box.scrollHeight;
-    this.box.scrollTop = Math.min(end, edited?.offsetTop ?? end);
+    this.box.scrollTop = edited ? Math.min(end, Math.max(edited.offsetTop, this.box.scrollTop)) : end;
     this.isHeldByEdit = Boolean(edited);
     this.top = this.box.scrollTop;
     this.atEnd = this.isNearEnd && !open.hasNewer;

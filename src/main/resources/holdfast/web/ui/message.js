@@ -5,13 +5,14 @@ import { namesOf } from '../core/files.js';
 import { isFor, own } from '../core/messages.js';
 import { isIgnored, unreadReplies } from '../core/unread.js';
 import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
-import { canModerate, client, isRoom, ownRoomTitle, senderName, errorMessage, useChat } from './client.js';
+import { canModerate, client, isRoom, ownRoomTitle, senderName, errorMessage, title, useChat } from './client.js';
 import { conversationAddress, go, messageAddress, threadAddress } from './address.js';
+import { askToConfirm, singleClick } from './confirm.js';
 import { linkTo } from './links.js';
 import { EmojiPicker, QUICK } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { Attachments } from './files.js';
-import { closeDialog, closePopup, isPopupOpen, openDialog, openMenu, openPopup, toast } from './layers.js';
+import { closePopup, isPopupOpen, openMenu, openPopup, toast } from './layers.js';
 import { hasBlocks, useParser } from './markdown.js';
 import { Avatar, count, Icon, IconButton } from './parts.js';
 import { NameButton, showPerson } from './person.js';
@@ -104,12 +105,12 @@ function MessageRow({
           <p class="message-head"><span class="sender"><${NameButton} of=${sender} /></span>
             ${senderNote(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
         ${message.replyTo && message.replyTo !== root && html`<${Quote} conversation=${conversation} reply=${message} original=${original} />`}
-        ${isEditing ? html`<${EditBox} message=${message} actions=${actions} />`
+        ${isEditing ? html`<${EditBox} conversation=${conversation} message=${message} actions=${actions} />`
           : text === null ? html`<p class="text deleted">${isFromIgnored ? 'This message is hidden because you ignore its sender' : 'This message was deleted'}</p>`
           : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${text}`} message=${message} me=${me} />`}
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
         ${message.files.length > 0 && html`<${Attachments} message=${message} />`}
-        <${Reactions} message=${message} me=${me} />
+        <${Reactions} conversation=${conversation} message=${message} me=${me} />
         ${own && seq && text !== null && html`<${Unreached} conversation=${conversation} seq=${seq} />`}
         <${Failure} message=${message} conversation=${conversation} />
         ${isPinned && text !== null && html`<p class="read-mark"><${Icon} name="pin" size=${12} />Pinned</p>`}
@@ -145,8 +146,8 @@ function senderNote({ sender, senderDeleted, isGuest }) {
 }
 
 /** @param {MessageData} message */
-const toggle = (message, emoji, me) =>
-  attempt(client.react(message.seq, emoji, own(message.reactions, emoji)?.includes(me) ?? false));
+const toggle = (conversation, message, emoji, me) =>
+  attempt(client.react(conversation, message.seq, emoji, own(message.reactions, emoji)?.includes(me) ?? false));
 
 /**
  * A message's formatted text, followed by its status. This component never updates in place, because a browser's page
@@ -168,7 +169,7 @@ class Text extends Component {
         ${actionText ? [html`<bdi>${senderName(sender)}</bdi> `, formatted(actionText, me, message, ownRoomTitle)] : formatted(text, me, message, ownRoomTitle)}
         ${edited && html` <small class="edited" title="Edited: ${full(edited)}">edited</small>`}
         ${status === 'sending' && files.length === 0 && html` <small class="waiting">waiting to be sent <button type="button" class="link-button"
-          onClick=${() => client.discard(key)}>Discard</button></small>`}
+          onClick=${singleClick(() => client.discard(key))}>Discard</button></small>`}
       </div>`;
   }
 }
@@ -176,19 +177,17 @@ class Text extends Component {
 /** Removes the focus on touch screens. A focused message would keep its toolbar open, covering other messages. */
 const leaveOnTouch = () => hasMouse() || document.activeElement.blur();
 
-/** @param {MessageData} message */
-function askToRemove({ seq, sender, text }) {
-  const remove = () => {
-    closeDialog();
-    attempt(client.remove(seq, 'everyone'));
-  };
-  openDialog(
-    'Delete for everyone?',
-    html`
-    <p class="removed card"><bdi class="sender">${senderName(sender)}</bdi> <span dir="auto">${plain(text)}</span></p>
-    <footer class="dialog-foot"><button type="button" class="button quiet" onClick=${closeDialog}>Cancel</button><button
-      type="button" class="button danger" autofocus onClick=${remove}>Delete</button></footer>`,
-  );
+/**
+ * @param {string} conversation
+ * @param {MessageData} message
+ * @param {'me' | 'everyone'} whom
+ */
+async function askToRemove(conversation, { seq, sender, text }, whom) {
+  const content = html`
+    <p>This message in ${isRoom(conversation) ? '' : 'your conversation with '}<bdi>${title(conversation)}</bdi> cannot be restored:</p>
+    <p class="removed card"><bdi class="sender">${senderName(sender)}</bdi> <span dir="auto">${plain(text)}</span></p>`;
+  if (await askToConfirm(`Delete for ${whom}?`, content, 'Delete', { isDefault: true }))
+    attempt(client.remove(conversation, seq, whom));
 }
 
 /** @param {{ message: MessageData, [other: string]: any }} props */
@@ -206,7 +205,11 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
         { label: 'Copy text', icon: 'copy', run: () => copy(text) },
         { label: 'Copy link', icon: 'link', run: () => copy(link) },
         !own && { label: `About ${senderName(message.sender)}`, icon: 'people', run: () => showPerson(message.sender) },
-        !inThread && { label: 'Mark as unread', icon: 'unread', run: () => attempt(client.markUnread(seq)) },
+        !inThread && {
+          label: 'Mark as unread',
+          icon: 'unread',
+          run: () => attempt(client.markUnread(conversation, seq)),
+        },
         {
           label: 'Save for me',
           icon: 'bookmark',
@@ -227,19 +230,19 @@ function Toolbar({ message, conversation, role, own, me, actions, inThread, onPo
                 .then(() => toast('Pinned. Everyone can find it under “Pinned”.')),
             ),
         },
-        { label: 'Delete for me', icon: 'trash', run: () => attempt(client.remove(seq, 'me')) },
+        { label: 'Delete for me', icon: 'trash', run: () => askToRemove(conversation, message, 'me') },
         (own || moderates) && {
           label: 'Delete for everyone',
           icon: 'trash',
           danger: true,
-          run: () => askToRemove(message),
+          run: () => askToRemove(conversation, message, 'everyone'),
         },
       ],
       { onToggle: onPopup },
     );
   const react = emoji => {
     leaveOnTouch();
-    toggle(message, emoji, me);
+    toggle(conversation, message, emoji, me);
   };
   const pick = event =>
     openPopup(event.currentTarget, html`<${EmojiPicker} choose=${emoji => { closePopup(); react(emoji); }} />`, {
@@ -281,8 +284,8 @@ function Replies({ conversation, message: { seq, thread } }) {
     </a>`;
 }
 
-/** @param {{ message: MessageData, me: string }} props */
-function Reactions({ message, me }) {
+/** @param {{ conversation: string, message: MessageData, me: string }} props */
+function Reactions({ conversation, message, me }) {
   const all = Object.entries(message.reactions);
   if (all.length === 0) return null;
   return html`
@@ -291,7 +294,7 @@ function Reactions({ message, me }) {
         const mine = names.includes(me);
         const who = names.map(name => (name === me ? 'you' : name)).join(', ');
         return html`<li key=${emoji}><button type="button" class="reaction" aria-pressed=${mine} title=${who}
-          onClick=${() => toggle(message, emoji, me)}>${emoji}<span>${names.length}</span><span
+          onClick=${() => toggle(conversation, message, emoji, me)}>${emoji}<span>${names.length}</span><span
           class="visually-hidden"> ${who}</span></button></li>`;
       })}
     </ul>`;
@@ -311,7 +314,7 @@ function Failure({ message: { key, status, error }, conversation }) {
       ${error?.code === 'NOT_A_MEMBER' && isRoom(conversation) ? html`<button type="button" class="link-button"
         onClick=${() => attempt(client.joinRoom(conversation).then(() => client.retry(key)))}>Join and send</button>` : html`<button
         type="button" class="link-button" onClick=${() => client.retry(key)}>Try again</button>`}
-      <button type="button" class="link-button" onClick=${() => client.discard(key)}>Discard</button>
+      <button type="button" class="link-button" onClick=${singleClick(() => client.discard(key))}>Discard</button>
     </p>`;
 }
 
@@ -345,8 +348,8 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
     </a>`;
 }
 
-/** @param {{ message: MessageData, actions: any }} props */
-function EditBox({ message, actions: { endEdit, keepEdit, keptEdit } }) {
+/** @param {{ conversation: string, message: MessageData, actions: any }} props */
+function EditBox({ conversation, message, actions: { endEdit, keepEdit, keptEdit } }) {
   const [kept] = useState(keptEdit(message.seq));
   const box = useRef();
   const end = () => {
@@ -364,7 +367,7 @@ function EditBox({ message, actions: { endEdit, keepEdit, keptEdit } }) {
     const text = box.current.value.trimEnd();
     if (text && text !== message.text) {
       try {
-        await client.edit(message.seq, withEmoji(text));
+        await client.edit(conversation, message.seq, withEmoji(text));
       } catch (error) {
         toast(errorMessage(error));
         return;

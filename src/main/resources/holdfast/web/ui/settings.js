@@ -3,6 +3,7 @@
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, errorMessage, useChat } from './client.js';
 import { Switch } from './about.js';
+import { askToConfirm } from './confirm.js';
 import { closeDialog, toast } from './layers.js';
 import { attempt } from './message.js';
 import { canNotify, needsHomeScreen, notifies, reach, setNotifications, showsText, syncPush } from './notifications.js';
@@ -19,6 +20,9 @@ import { hasMouse } from './viewport.js';
 // about a second to appear in the list.
 const LISTED_MS = 2_000;
 
+const DELETED_WITH_ACCOUNT =
+  'Rooms in which you are the last member are deleted with their messages, unless they are archived. So are your notes to yourself, and your direct messages with deleted accounts. Other messages stay.';
+
 const THEMES = { system: 'System', light: 'Light', dark: 'Dark' };
 
 export function Settings() {
@@ -27,7 +31,8 @@ export function Settings() {
   const isSso = useChat(state => state.isSso);
   const [passwords, setPasswords] = useState(0); // Counts password changes. Each one reloads the session list.
   const onPassword = () => setPasswords(count => count + 1);
-  const signOut = () => {
+  const signOut = async () => {
+    if (isGuest && !(await askToLeave(me))) return;
     closeDialog();
     attempt(client.signOut());
   };
@@ -49,6 +54,14 @@ export function Settings() {
       ${!isGuest && html`<${DeleteAccount} me=${me} isSso=${isSso} />`}
     </div>`;
 }
+
+const askToLeave = guest =>
+  askToConfirm(
+    'Leave and delete your guest account?',
+    html`<p>The account <b>${guest}</b> is deleted, and others can take its name. ${DELETED_WITH_ACCOUNT}</p>
+      <p class="hint">To keep it, set a password in the settings instead.</p>`,
+    'Leave',
+  );
 
 const KEYS = [
   ['Ctrl K', 'go to a conversation, or search'],
@@ -114,9 +127,9 @@ function Notifications() {
         : html`<p class="hint">${needsHomeScreen()
           ? 'Add this page to your home screen first: tap Share, then Add to Home Screen. Open it from there and sign in.'
           : 'This browser cannot show notifications for this page. It may not trust its certificate.'}</p>`}
-      ${on && reached && html`<p class=${reached.why ? 'notice warn' : 'hint'} role="status">${REACH[reached.when]} ${reached.why}</p>`}
       ${on && reached?.when !== 'never' && html`<${Switch} label="Show the message text" hint="Otherwise they show only who wrote, on all your devices." checked=${hasText}
         change=${wanted => attempt(client.setPreference('notify.text', wanted ? undefined : 'off'))} />`}
+      ${on && reached && html`<p class=${reached.why ? 'notice warn' : 'hint'} role="status">${REACH[reached.when]} ${reached.why}</p>`}
       ${isBlocked && html`<p class="notice warn" role="alert">The browser has blocked notifications. You can allow them in its site settings.</p>`}
     </section>`;
 }
@@ -246,7 +259,7 @@ function DeleteAccount({ me, isSso }) {
   return html`
     <form class="form" onSubmit=${submit}>
       <h3>Delete the account</h3>
-      <p class="hint">This cannot be undone. You leave all rooms, and your username can never be used again. Rooms in which you are the last member are deleted with their messages, unless they are archived. So are your notes to yourself, and your direct messages with deleted accounts. Other messages stay.</p>
+      <p class="hint">This cannot be undone. You leave all rooms, and your username can never be used again. ${DELETED_WITH_ACCOUNT}</p>
       ${!isSso && html`
         <${Username} name=${me} />
         <div class="field"><label for="delete-password">Your password</label><input id="delete-password" name="password" class="input"

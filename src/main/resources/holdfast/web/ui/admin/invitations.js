@@ -1,8 +1,11 @@
 // Administration: who may sign up, and invitation links.
 
 import { html, useState } from '/lib/preact.js';
+import { client } from '../client.js';
+import { askToConfirm } from '../confirm.js';
 import { isLocalOnly, joinLink } from '../links.js';
 import { newCode } from '../members.js';
+import { attempt } from '../message.js';
 import { usePages, useRequest } from '../panel.js';
 import { count } from '../parts.js';
 import { shortTime } from '../time.js';
@@ -23,13 +26,32 @@ const REGISTRATIONS = {
 
 export const Invitations = () => html`<${Links} /><${Registration} />`;
 
+/** Resolves to true if changing the setting is harmless, or once the user has confirmed its consequences. */
+async function mayChange(from, to) {
+  const warnings = [
+    from === 'guests' &&
+      'All guest accounts are deleted permanently, and so are the messages of conversations that have only guests.',
+    ['guests', 'open'].includes(to) &&
+      'Anybody who can reach this page can then join every public room and read its whole history.',
+  ].filter(Boolean);
+  if (from === to || warnings.length === 0) return true;
+  const content = warnings.map(text => html`<p>${text}</p>`);
+  return askToConfirm(`Change who may sign up to “${REGISTRATIONS[to][0]}”?`, content, 'Change');
+}
+
 function Registration() {
   const [hello] = useRequest('HELLO', {});
   const [chosen, setChosen] = useState(null);
   const shown = chosen ?? hello?.registration;
   const choose = async registration => {
     setChosen(registration);
-    if (!(await change('SET_REGISTRATION', { registration }))) setChosen(chosen);
+    let current = shown;
+    // Read the setting again, because guests may have been admitted since this view was loaded.
+    const isChanged =
+      (await attempt(client.request('HELLO').then(now => (current = now.registration)))) &&
+      (await mayChange(current, registration)) &&
+      (await change('SET_REGISTRATION', { registration }));
+    setChosen(isChanged ? registration : current);
   };
   return html`
     <fieldset>

@@ -148,13 +148,14 @@ function Devices({ account }) {
     </section>`;
 }
 
-function Access({ account: { username, disabled }, onChanged }) {
+function Access({ account: { username, disabled, guest }, onChanged }) {
   const run = () => change(disabled ? 'ENABLE_ACCOUNT' : 'DISABLE_ACCOUNT', { username }).then(onChanged);
   return html`
     <section>
       <h3>Access</h3>
       ${disabled ? html`<button type="button" class="button" onClick=${run}>Enable the account</button>` : html`
         <${ConfirmButton} label="Disable the account" run=${run}
-          question="${username} is signed out, and cannot sign in until the account is enabled. Messages stay." />`}
+          question=${guest ? `${username} is signed out. A guest’s account is then deleted, and so are rooms without another member.`
+            : `${username} is signed out, and cannot sign in until the account is enabled. Messages stay.`} />`}
     </section>`;
 }

@@ -1,0 +1,35 @@
+// The question that precedes an action which cannot be undone.
+
+import { html, useLayoutEffect } from '/lib/preact.js';
+import { client, useChat } from './client.js';
+import { closeDialog, openDialog } from './layers.js';
+
+/** Returns a click handler that ignores the second click of a double click, which was aimed at something else. */
+export const singleClick = run => event => event.detail < 2 && run();
+
+/**
+ * Asks in a dialog. Resolves to true if the user chooses the button `label`, and to false if the dialog closes in any
+ * other way. Enter cancels, unless the action `isDefault`.
+ *
+ * The Back button can open another conversation behind the dialog, so the caller must choose its target beforehand.
+ */
+export function askToConfirm(heading, content, label, { isDefault = false } = {}) {
+  return new Promise(resolve =>
+    openDialog(heading, html`<${Question} ...${{ content, label, isDefault, resolve }} account=${client.state.me} />`),
+  );
+}
+
+function Question({ content, label, isDefault, resolve, account }) {
+  useLayoutEffect(() => () => resolve(false), [resolve]);
+  // Another tab may sign out, and sign in to another account.
+  const isObsolete = useChat(state => state.me !== account);
+  useLayoutEffect(() => void (isObsolete && closeDialog()), [isObsolete]);
+  const confirm = () => {
+    closeDialog();
+    resolve(true);
+  };
+  return html`
+    ${content}
+    <footer class="dialog-foot"><button type="button" class="button quiet" autofocus=${!isDefault} onClick=${closeDialog}>Cancel</button><button
+      type="button" class="button danger" autofocus=${isDefault} onClick=${singleClick(confirm)}>${label}</button></footer>`;
+}
