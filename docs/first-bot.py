@@ -10,15 +10,20 @@ cursor_file = name + ".cursor"  # stores the cursor of the last processed event
 class Connection:
     def __init__(self, server):
         host, port = server.rsplit(":", 1)
+        self.server = server
         self.socket = socket.create_connection((host, int(port)), timeout=300)
         self.lines = self.socket.makefile("rb")
         self.events = collections.deque()  # received while waiting for a response
 
     def read(self):
-        line = self.lines.readline()
-        frame = json.loads(line) if line else {"type": "ERROR"}
-        if frame["type"] == "ERROR" and (frame.get("id") is None or frame["payload"]["retry"]):
-            raise OSError("try another server")
+        if not (line := self.lines.readline()):
+            raise OSError("connection closed")
+        frame = json.loads(line)
+        if frame["type"] == "ERROR":
+            error = "{code}: {message}".format(**frame["payload"])
+            if frame.get("id") is None or frame["payload"]["retry"]:
+                raise OSError(error)  # try another server
+            print(f"{self.server}: {error}", file=sys.stderr)
         return frame
 
     def request(self, kind, payload, request_id=None):
@@ -34,7 +39,7 @@ def serve(server):
     cursor = open(cursor_file).read() if os.path.exists(cursor_file) else None
     event = connection.request("LOGIN", {"username": name, "password": password, "cursor": cursor})
     if "code" in event:
-        sys.exit(event["message"])
+        sys.exit(1)
     while True:
         if event.get("text") == "ping" and event.get("sender") not in (None, name):
             conversation, seq = event["conversation"], event["seq"]
@@ -51,5 +56,6 @@ def serve(server):
 for server in itertools.cycle(servers):
     try:
         serve(server)
-    except OSError:
+    except OSError as error:
+        print(f"{server}: {error}", file=sys.stderr)
         time.sleep(0.2)

@@ -1,14 +1,20 @@
 package holdfast.protocol;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +57,26 @@ final class FirstBotTest {
             .path("messages")
             .forEach(message -> texts.add(message.path("text").asString()));
         assertEquals(List.of("ping", "pong", "ping", "pong"), texts);
+      }
+    }
+  }
+
+  @Test
+  void botPrintsWhyAServerRejectsIt() throws Exception {
+    Programs.require("python3");
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+      server.setSoTimeout(RawClient.TIMEOUT_MS);
+      String address = "127.0.0.1:" + server.getLocalPort();
+      Path errors = tempDir.resolve("errors");
+      var command = new ProcessBuilder("python3", BOT.toString(), "bot", "password", address);
+      Process bot = Processes.start(command.redirectError(errors.toFile()));
+      try (Socket socket = server.accept()) {
+        String error = "{'type':'ERROR','payload':{'code':'TLS_REQUIRED','message':'use TLS'}}\n";
+        socket.getOutputStream().write(RawClient.json(error).getBytes(StandardCharsets.UTF_8));
+        Awaitility.await()
+            .untilAsserted(() -> assertMentions(Files.readString(errors), address, "TLS_REQUIRED"));
+      } finally {
+        bot.destroyForcibly().waitFor();
       }
     }
   }
