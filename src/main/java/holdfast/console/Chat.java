@@ -311,11 +311,11 @@ final class Chat {
 
   /// Executes a line. Requests are sent in the order of the lines.
   private void execute(String entered) {
-    if (entered.isEmpty()) {
-      return;
+    if (!pasted.isEmpty()) {
+      return; // The line is held until a second Enter.
     }
     String text = screen.echoes() ? TerminalSanitizer.typed(entered) : entered;
-    Optional<Runnable> confirmed = lastLine.confirmedBy(text);
+    Optional<Runnable> confirmed = lastLine.onNextLine(text);
     lastLine = new InputLine(text);
     attempt(confirmed.orElse(() -> Commands.run(this, text)));
   }
@@ -333,14 +333,13 @@ final class Chat {
   /// Prints `question`, and runs `action` if the line after `asked` repeats it. The repetition is
   /// not interpreted again, so it acts on the target that the question named.
   void confirm(InputLine asked, String question, Runnable action) {
-    out.print(() -> {
-      // A line that was entered before the question appeared cannot confirm it.
-      if (!screen.hasUnreadInput()) {
-        asked.awaitConfirmation(action);
-      }
-    });
     String keys = isTerminal() ? " (Up, Enter)" : "";
-    out.info("%s\nRepeat %s to confirm%s.".formatted(question, asked.label(), keys));
+    // A line that was entered before the question appeared cannot confirm it. A repetition may then
+    // have another target, so none is suggested.
+    out.info(() ->
+        !screen.hasUnreadInput() && asked.awaitConfirmation(action)
+            ? "%s\nRepeat %s to confirm%s.".formatted(question, asked.label(), keys)
+            : question + "\nNot done: you had moved on before this question appeared.");
   }
 
   /// Records that the user was shown a message of the conversation `name` that they may answer.

@@ -244,12 +244,7 @@ final class Commands {
               "shows more search results, unread messages or earlier messages, like PageUp"),
           entry(
               "/conversations",
-              (chat, _) ->
-                  list(
-                      chat,
-                      new ClientRequest.Conversations(PLAIN, Optional.empty(), ROWS),
-                      OkPayload.Conversations.class,
-                      page -> TextTable.conversations(page, chat::unreadCount)),
+              (chat, _) -> conversations(chat),
               "lists conversations with their unread counts"),
           entry(
                   "/rooms [PATTERN]",
@@ -833,6 +828,24 @@ final class Commands {
         response -> {
           chat.out.response(RequestTypes.of(request), response);
           chat.rows(rows.apply(response));
+        });
+  }
+
+  private static void conversations(Chat chat) {
+    list(
+        chat,
+        new ClientRequest.Conversations(PLAIN, Optional.empty(), ROWS),
+        OkPayload.Conversations.class,
+        page -> {
+          // The list quotes each conversation's last message.
+          for (OkPayload.Conversation one : page.conversations()) {
+            boolean isForUser = chat.unread(one.conversation()).isPersonal() || one.mentions() > 0;
+            if (isForUser
+                && one.last().filter(last -> !last.sender().equals(chat.me)).isPresent()) {
+              chat.onShown(one.conversation());
+            }
+          }
+          return TextTable.conversations(page, chat::unreadCount);
         });
   }
 

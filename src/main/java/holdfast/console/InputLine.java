@@ -36,16 +36,20 @@ final class InputLine {
     spellings.clear();
   }
 
-  synchronized void awaitConfirmation(Runnable confirmed) {
+  /// Stores the action. Returns false if this line was abandoned.
+  synchronized boolean awaitConfirmation(Runnable confirmed) {
     action = Optional.of(confirmed);
+    return !spellings.isEmpty();
   }
 
   synchronized boolean awaitsConfirmation() {
     return action.isPresent();
   }
 
-  /// Returns the action that the line `next` confirms, if any.
-  synchronized Optional<Runnable> confirmedBy(String next) {
-    return action.filter(_ -> spellings.contains(Words.of(next)));
+  /// Abandons this line, and returns its action if `next` confirms it.
+  synchronized Optional<Runnable> onNextLine(String next) {
+    Optional<Runnable> confirmed = action.filter(_ -> spellings.contains(Words.of(next)));
+    abandon();
+    return confirmed;
   }
 }

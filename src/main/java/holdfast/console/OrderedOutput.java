@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// Keeps output in order even if part of it must first be fetched from a server, such as the links
 /// to a message's files. Later output is queued behind the missing part, so no caller blocks.
@@ -59,8 +60,12 @@ final class OrderedOutput implements Output {
     target.response(request, payload);
   }
 
-  /// Runs `printing` once all earlier output is printed. It must not block.
-  synchronized void print(Runnable printing) {
+  /// Prints a note whose text is chosen once all earlier output is printed. `text` must not block.
+  void info(Supplier<String> text) {
+    print(() -> target.info(text.get()));
+  }
+
+  private synchronized void print(Runnable printing) {
     queue.add(CompletableFuture.completedFuture(printing));
     printReady();
   }

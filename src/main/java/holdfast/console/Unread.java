@@ -44,7 +44,7 @@ final class Unread {
   /// Whether the servers have listed this conversation as one of the user's.
   volatile boolean isOwn;
 
-  private boolean isGroup;
+  private volatile boolean isGroup;
 
   /// The seq of the newest message.
   long lastSeq;

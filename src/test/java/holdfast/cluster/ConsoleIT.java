@@ -427,7 +427,7 @@ final class ConsoleIT {
         one.signal(1, "CONT");
         plain.await(
             "two warnings",
-            lines -> lines.stream().filter(line -> line.contains("Repeat /leave")).count() == 2);
+            lines -> lines.stream().filter(line -> line.contains("last member")).count() == 2);
       }
       one.passed();
     }

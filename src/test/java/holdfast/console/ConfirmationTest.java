@@ -82,6 +82,8 @@ final class ConfirmationTest {
     assertMentions(enter("/delete 1", QUESTION), bobName, room, "rules");
     enter("/hide 1", QUESTION);
     enter("/delete 1", QUESTION);
+    console.type("");
+    enter("/delete 1", QUESTION);
     enter("/delete 1 spam", QUESTION);
     assertMentions(askAbandonAndAsk("/delete 1 2"), "rules", "morning");
     assertEquals(List.of("rules", "morning"), texts(ann));
@@ -174,6 +176,8 @@ final class ConfirmationTest {
     bob.ok(
         "CREATE_GROUP", "{'room':'%s','title':'Us','usernames':['%s']}".formatted(group, annName));
     arrive(group, "between us");
+    assertReplyAsks();
+    enter("/conversations", "between us");
     assertReplyAsks();
     ann.ok("PIN", "{'room':'%s','seq':1}".formatted(other));
     ann.ok("SAVE", "{'conversation':'%s','seq':1}".formatted(other));

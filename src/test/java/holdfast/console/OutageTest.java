@@ -198,7 +198,8 @@ final class OutageTest {
         console.type("/delete 1", "/delete 1", "/server");
         console.await("Connected to server 1.");
         released.complete(null);
-        Awaitility.await().until(() -> console.await("").split("Repeat", -1).length == 3);
+        Awaitility.await().until(() -> console.await("").split("Not done", -1).length == 3);
+        assertFalse(console.await("").contains("Repeat"));
         console.clear();
         console.type("/delete 1");
         console.await("Repeat");
