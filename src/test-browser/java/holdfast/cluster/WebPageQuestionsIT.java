@@ -67,7 +67,11 @@ final class WebPageQuestionsIT {
       ann.button("Cancel").click();
     }
     openMenu("first of two");
-    choose("Delete for everyone");
+    ann.page().getByText("Delete for everyone").focus();
+    ann.page().keyboard().down("Enter");
+    assertThat(ann.button("Delete")).isFocused();
+    ann.page().keyboard().down("Enter"); // The key repeats.
+    ann.page().keyboard().up("Enter");
     goBack();
     assertThat(dialog(ann)).containsText("#two");
     ann.button("Delete").click();
@@ -115,11 +119,30 @@ final class WebPageQuestionsIT {
     assertThat(dialog(ann)).containsText("join #two and read its whole history");
     ann.page().keyboard().press("Space");
     assertThat(box).isChecked();
+    aSecondClickOnTheSameSpotConfirmsNothing(box);
     assertTrue(isPrivate());
     box.click();
     ann.button("Make public").click();
     Awaitility.await().until(() -> !isPrivate());
     assertThat(box).not().isChecked();
+  }
+
+  /// Moves the switch to where the dialog's button appears, as scrolling does on a phone.
+  private void aSecondClickOnTheSameSpotConfirmsNothing(Locator box) {
+    box.click();
+    ann.button("Make public").hover();
+    var spot = ann.button("Make public").boundingBox();
+    ann.button("Cancel").click();
+    assertThat(box).isChecked();
+    box.evaluate(
+        "(box, [x, y]) => box.style.cssText = `position: fixed; z-index: 99; left: ${x}px; top: ${y}px`",
+        List.of(spot.x, spot.y));
+    for (int click = 0; click < 2; click++) {
+      ann.page().mouse().click(spot.x + 10, spot.y + 10);
+      dialog(ann).hover();
+    }
+    ann.button("Cancel").click();
+    assertThat(box).isChecked();
   }
 
   private void aForgottenEditDoesNotHoldTheView() throws IOException {

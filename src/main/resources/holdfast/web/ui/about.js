@@ -3,10 +3,10 @@
 /** @import { Open } from '../core/model.js' */
 import { conversationOf } from '../core/state.js';
 import { isFavourite } from '../core/unread.js';
-import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
 import { beginNavigation, conversationAddress, go, WIDE, searchAddress } from './address.js';
-import { askToConfirm, singleClick } from './confirm.js';
+import { askToConfirm, avoidLastTap, singleClick } from './confirm.js';
 import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel, useRequest } from './panel.js';
@@ -237,7 +237,10 @@ export function ConfirmButton({ label, question, run }) {
 /** A button that calls `ask`. Once there is a `question`, shows it with buttons for `run` and `cancel`. */
 function Confirmation({ label, question, ask, run, cancel, isBusy = false }) {
   const buttons = useRef();
-  useEffect(() => void buttons.current?.scrollIntoView({ block: 'nearest' }), [question]);
+  useLayoutEffect(() => {
+    buttons.current?.scrollIntoView({ block: 'nearest' });
+    avoidLastTap(buttons.current);
+  }, [question]);
   if (!question)
     return html`<button type="button" class="button danger wraps" disabled=${isBusy} onClick=${ask}>${label}</button>`;
   return html`

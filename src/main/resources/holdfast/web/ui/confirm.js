@@ -1,8 +1,21 @@
 // The question that precedes an action which cannot be undone.
 
-import { html, useLayoutEffect } from '/lib/preact.js';
+import { html, useLayoutEffect, useRef } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { closeDialog, openDialog } from './layers.js';
+
+const TAP_RADIUS = 24; // How far a repeated tap may land from the first, in px.
+
+let lastTap = null;
+addEventListener('pointerdown', ({ x, y }) => (lastTap = { x, y }), { capture: true });
+
+/** Mirrors a row of buttons if the one that confirms has appeared where the user may tap again. */
+export function avoidLastTap(row) {
+  if (!row || !lastTap) return;
+  const { left, right, top, bottom } = row.querySelector('.danger').getBoundingClientRect();
+  const distance = Math.max(left - lastTap.x, lastTap.x - right, top - lastTap.y, lastTap.y - bottom);
+  if (distance < TAP_RADIUS) row.classList.toggle('mirrored');
+}
 
 /** Returns a click handler that ignores the second click of a double click, which was aimed at something else. */
 export const singleClick = run => event => event.detail < 2 && run();
@@ -24,12 +37,17 @@ function Question({ content, label, isDefault, resolve, account }) {
   // Another tab may sign out, and sign in to another account.
   const isObsolete = useChat(state => state.me !== account);
   useLayoutEffect(() => void (isObsolete && closeDialog()), [isObsolete]);
+  const foot = useRef();
+  // The buttons have no position until the dialog is shown.
+  useLayoutEffect(() => queueMicrotask(() => avoidLastTap(foot.current)), []);
+  const ignoreHeldEnter = event => event.repeat && event.key === 'Enter' && event.preventDefault();
   const confirm = () => {
     closeDialog();
     resolve(true);
   };
   return html`
     ${content}
-    <footer class="dialog-foot"><button type="button" class="button quiet" autofocus=${!isDefault} onClick=${closeDialog}>Cancel</button><button
+    <footer class="dialog-foot" ref=${foot} onKeyDown=${ignoreHeldEnter}><button
+      type="button" class="button quiet" autofocus=${!isDefault} onClick=${closeDialog}>Cancel</button><button
       type="button" class="button danger" autofocus=${isDefault} onClick=${singleClick(confirm)}>${label}</button></footer>`;
 }
