@@ -64,7 +64,7 @@ final class FirstBotTest {
   @Test
   void botPrintsWhyAServerRejectsIt() throws Exception {
     Programs.require("python3");
-    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       server.setSoTimeout(RawClient.TIMEOUT_MS);
       String address = "127.0.0.1:" + server.getLocalPort();
       Path errors = tempDir.resolve("errors");
