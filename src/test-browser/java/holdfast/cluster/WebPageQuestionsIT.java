@@ -190,6 +190,20 @@ final class WebPageQuestionsIT {
     }
     ann.page().getByPlaceholder("Write to #one").waitFor();
 
+    // A second tap on the same spot cancels.
+    go(guest, "two/about");
+    guest.button("Add a webhook").waitFor();
+    guest.button("Create a link").waitFor();
+    assertThat(guest.page().locator(".panel .name-button")).hasCount(1);
+    guest.page().locator(".panel-inside").evaluate("panel => panel.scrollTop = panel.scrollHeight");
+    var spot = guest.button("Leave #two").boundingBox();
+    Runnable tap =
+        () -> guest.page().mouse().click(spot.x + spot.width - 9, spot.y + spot.height - 9);
+    tap.run();
+    guest.page().getByText("You are the last member").waitFor();
+    tap.run();
+    assertThat(guest.button("Cancel")).hasCount(0);
+
     go(guest, "");
     for (String answer : List.of("Cancel", "Leave")) {
       guest.page().getByLabel("Settings").tap();

@@ -245,7 +245,7 @@ function Confirmation({ label, question, ask, run, cancel, isBusy = false }) {
     return html`<button type="button" class="button danger wraps" disabled=${isBusy} onClick=${ask}>${label}</button>`;
   return html`
     <p class="notice warn" role="status">${question}</p>
-    <div class="buttons" ref=${buttons}><button type="button" class="button danger wraps" autofocus disabled=${isBusy}
+    <div class="buttons stacked" ref=${buttons}><button type="button" class="button danger wraps" autofocus disabled=${isBusy}
       onClick=${singleClick(run)}>${label}</button><button type="button"
       class="button quiet" onClick=${cancel}>Cancel</button></div>`;
 }

@@ -9,12 +9,17 @@ const TAP_RADIUS = 24; // How far a repeated tap may land from the first, in px.
 let lastTap = null;
 addEventListener('pointerdown', ({ x, y }) => (lastTap = { x, y }), { capture: true });
 
-/** Mirrors a row of buttons if the one that confirms has appeared where the user may tap again. */
-export function avoidLastTap(row) {
-  if (!row || !lastTap) return;
-  const { left, right, top, bottom } = row.querySelector('.danger').getBoundingClientRect();
-  const distance = Math.max(left - lastTap.x, lastTap.x - right, top - lastTap.y, lastTap.y - bottom);
-  if (distance < TAP_RADIUS) row.classList.toggle('mirrored');
+/** Mirrors a group of buttons if the one that confirms has appeared where the user may tap again. */
+export function avoidLastTap(group) {
+  if (!group || !lastTap) return;
+  const distance = () => {
+    const { left, right, top, bottom } = group.querySelector('.danger').getBoundingClientRect();
+    return Math.max(left - lastTap.x, lastTap.x - right, top - lastTap.y, lastTap.y - bottom);
+  };
+  const before = distance();
+  if (before >= TAP_RADIUS) return;
+  group.classList.toggle('mirrored');
+  if (distance() < before) group.classList.toggle('mirrored');
 }
 
 /** Returns a click handler that ignores the second click of a double click, which was aimed at something else. */
