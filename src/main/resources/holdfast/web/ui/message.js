@@ -359,6 +359,7 @@ function EditBox({ conversation, message, actions: { endEdit, keepEdit, keptEdit
   useEffect(() => {
     autoResize(box.current);
     if (kept !== null) return; // The user may be writing a new message by now.
+    if (document.activeElement === box.current) return; // The user has placed the cursor before this effect ran.
     box.current.focus();
     box.current.setSelectionRange(message.text.length, message.text.length);
   }, []);
