@@ -158,6 +158,9 @@ final class WebPageButtonsIT {
     bob.button("Try again").click();
     alice.log().getByText("can you read this?").waitFor();
     click("Close");
+    onMessage("can you read this?", "Reply in thread");
+    assertThat(alice.page().locator(".thread [data-seq]")).containsText("can you read this?");
+    click("Close");
     bob.page().getByRole(AriaRole.LINK, named("^#town")).click();
     toRoom();
   }
@@ -217,6 +220,7 @@ final class WebPageButtonsIT {
     chooseFor("hello bob", "Mark as unread");
     alice.log().getByText("New since").waitFor();
     chooseFor("hello bob", "Pin to the room");
+    assertThat(message(alice, "hello bob")).containsText("Pinned"); // The mark moves the rows.
     click("Dismiss");
     chooseFor("hello alice", "Delete for me");
     click("Delete");
