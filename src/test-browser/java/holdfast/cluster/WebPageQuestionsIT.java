@@ -20,6 +20,8 @@ import tools.jackson.databind.JsonNode;
 /// drafts and unfinished edits.
 @Tag("browser")
 final class WebPageQuestionsIT {
+  private static final int TAP_RADIUS_PX = 24;
+
   private ChatPage ann;
   private RawClient bob;
 
@@ -190,19 +192,24 @@ final class WebPageQuestionsIT {
     }
     ann.page().getByPlaceholder("Write to #one").waitFor();
 
-    // A second tap on the same spot cancels.
+    // Wherever the first tap lands, the button that confirms is out of reach of a second one.
     go(guest, "two/about");
     guest.button("Add a webhook").waitFor();
     guest.button("Create a link").waitFor();
     assertThat(guest.page().locator(".panel .name-button")).hasCount(1);
-    guest.page().locator(".panel-inside").evaluate("panel => panel.scrollTop = panel.scrollHeight");
-    var spot = guest.button("Leave #two").boundingBox();
-    Runnable tap =
-        () -> guest.page().mouse().click(spot.x + spot.width - 9, spot.y + spot.height - 9);
-    tap.run();
-    guest.page().getByText("You are the last member").waitFor();
-    tap.run();
-    assertThat(guest.button("Cancel")).hasCount(0);
+    Locator leave = guest.button("Leave #two");
+    for (int offset = 2; offset < leave.boundingBox().height; offset += 4) {
+      guest.page().locator(".panel-inside").evaluate("it => it.scrollTop = it.scrollHeight");
+      var asks = leave.boundingBox();
+      double y = asks.y + offset;
+      guest.page().mouse().click(asks.x + asks.width / 2, y);
+      guest.page().getByText("You are the last member").waitFor();
+      var confirms = leave.boundingBox();
+      double distance = Math.max(confirms.y - y, y - confirms.y - confirms.height);
+      assertTrue(distance >= TAP_RADIUS_PX, distance + " px from a tap at " + offset);
+      guest.button("Cancel").click();
+      assertThat(guest.button("Cancel")).hasCount(0);
+    }
 
     go(guest, "");
     for (String answer : List.of("Cancel", "Leave")) {
