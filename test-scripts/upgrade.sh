@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.3.2. Change it with the first commit after a release.
-LAST_RELEASE=f86cab0634f0cd91e5d4eaee9a0cf2d99981eb68
+# Version 1.3.3. Change it with the first commit after a release.
+LAST_RELEASE=a91ced62e5ffc061457f0e0f4b601cef89c239fb
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
