@@ -244,8 +244,19 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   }
 
   @Override
-  public void onInbound(int peer, Optional<String> from) {
-    post(() -> driver.peerConditions().onInbound(new ServerId(peer), from));
+  public void onInboundUp(int peer, PeerIdentity other, String from) {
+    post(() -> {
+      driver.peerConditions().onInbound(new ServerId(peer), Optional.of(from));
+      driver.members().onInboundUp(new ServerId(peer), other);
+    });
+  }
+
+  @Override
+  public void onInboundDown(int peer) {
+    post(() -> {
+      driver.peerConditions().onInbound(new ServerId(peer), Optional.empty());
+      driver.members().onInboundDown(new ServerId(peer));
+    });
   }
 
   @Override

@@ -495,7 +495,7 @@ public final class ReplicaDriver {
     requests.onTime(now);
     clients.onTime(now, requests::propose, replica.roundTripTicks() * settings.tickNanos());
     bootstrap.onTime(now);
-    members.dial(statusTable.reportedMembers());
+    members.dial(statusTable.reportedMembers(), views.current().clusterId());
     events.addAll(members.onTime(now, bootstrap.isJoining()));
     takeover.onTime(now).ifPresent(events::add);
     snapshots.onTime(now).ifPresent(events::add);

@@ -68,7 +68,7 @@ final class ServerAddresses implements PeerLinks.AlternateAddresses {
   public void onPeerConnected(int peer, PeerIdentity identity) {
     identity
         .address()
-        .filter(own -> !own.host().isEmpty() && own.peerPort() > 0 && own.peerPort() < 1 << 16)
+        .filter(PeerIdentity.Address::canBeDialled)
         .ifPresent(own -> advertised.put(peer, own));
   }
 

@@ -86,9 +86,8 @@ final class PeerDialer {
     Optional<InboundLink> from(int peer);
   }
 
-  /// @param predecessor the stopped dialer for the peer's previous address. The new dialer waits
-  ///   for its predecessor to finish, so that the end of the old link is reported before any new
-  ///   link.
+  /// @param predecessor the peer's previous dialer, which is stopped. The new dialer waits for it
+  ///   to finish, so that the end of the old link is reported before any new link.
   PeerDialer(
       PeerLinks.Settings settings,
       PeerLinks.PeerAddress address,
@@ -147,6 +146,10 @@ final class PeerDialer {
     wakeUp.release();
     link.ifPresent(open -> open.close("the dialer was stopped"));
     connector.stop();
+  }
+
+  boolean hasEnded() {
+    return !thread.isAlive();
   }
 
   void join() throws InterruptedException {

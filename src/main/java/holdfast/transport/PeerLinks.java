@@ -17,7 +17,7 @@ import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -188,10 +188,11 @@ public final class PeerLinks implements AutoCloseable {
     /// process, a call to `onLinkUp` follows.
     void onPeerDied(int peer);
 
-    /// Called when a link that the peer dialed starts or ends.
-    ///
-    /// @param from the link's remote address, or empty if the link has ended
-    default void onInbound(int peer, Optional<String> from) {}
+    /// Called when a link that `peer` dialed from the host `from` has been admitted.
+    default void onInboundUp(int peer, PeerIdentity identity, String from) {}
+
+    /// Called when the link that `peer` dialed has ended, before a newer one is reported.
+    default void onInboundDown(int peer) {}
 
     /// Called after each failed connection attempt.
     default void onNoLink(int peer, NoLink why) {}
@@ -229,6 +230,10 @@ public final class PeerLinks implements AutoCloseable {
   private final Handler handler;
   private final AlternateAddresses alternates;
   private final ConcurrentHashMap<Integer, PeerDialer> dialers = new ConcurrentHashMap<>();
+
+  /// The stopped dialers that may still report the end of their link. Guarded by `this`.
+  private final Map<Integer, PeerDialer> stopped = new HashMap<>();
+
   private final Map<Integer, InboundLink> inbound = new ConcurrentHashMap<>();
   private final ConnectionBudget handshakeBudget = budget(Runtime.getRuntime().maxMemory());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
@@ -284,18 +289,16 @@ public final class PeerLinks implements AutoCloseable {
 
   /// Sets the servers to dial, ignoring this server's own entry. Must be called after `start`.
   public synchronized void peers(List<PeerAddress> addresses) {
-    Set<Integer> wanted = new HashSet<>();
+    stopped.values().removeIf(PeerDialer::hasEnded);
+    for (PeerDialer dialer : dialers.values()) {
+      if (!addresses.contains(dialer.address())) {
+        dialers.remove(dialer.address().id()).stop();
+        stopped.put(dialer.address().id(), dialer);
+      }
+    }
     for (PeerAddress address : addresses) {
-      if (address.id() == settings.self()) {
+      if (closed || address.id() == settings.self() || dialers.containsKey(address.id())) {
         continue;
-      }
-      wanted.add(address.id());
-      PeerDialer before = dialers.get(address.id());
-      if (closed || (before != null && before.address().equals(address))) {
-        continue;
-      }
-      if (before != null) {
-        before.stop();
       }
       PeerDialer dialer =
           new PeerDialer(
@@ -305,14 +308,9 @@ public final class PeerLinks implements AutoCloseable {
               handler,
               alternates,
               peer -> Optional.ofNullable(inbound.get(peer)),
-              Optional.ofNullable(before));
+              Optional.ofNullable(stopped.remove(address.id())));
       dialers.put(address.id(), dialer);
       dialer.start();
-    }
-    for (Integer id : List.copyOf(dialers.keySet())) {
-      if (!wanted.contains(id)) {
-        dialers.remove(id).stop();
-      }
     }
   }
 
@@ -454,12 +452,12 @@ public final class PeerLinks implements AutoCloseable {
         older.awaitEnd();
       }
       Thread.currentThread().setName("peer-" + peer + "-reader");
-      handler.onInbound(peer, Optional.of(from));
+      handler.onInboundUp(peer, accepted.identity(), from);
       // A peer that dials this server is listening again, so dial it at once.
       wakeUpDialer(peer);
       link.read(frames, lines -> handler.onFrames(peer, accepted.identity().memberKey(), lines));
     } finally {
-      handler.onInbound(peer, Optional.empty());
+      handler.onInboundDown(peer);
       inbound.remove(peer, link);
       link.onEnded();
       wakeUpDialer(peer);

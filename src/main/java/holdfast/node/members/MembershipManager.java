@@ -16,7 +16,6 @@ import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +47,9 @@ public final class MembershipManager {
   /// server's last connection.
   static final long FOREIGN_WARNING_NANOS = 10_000_000_000L;
 
+  /// Maximum number of connected non-members that this server dials. No membership is larger.
+  static final int NON_MEMBERS_DIALLED_MAX = Membership.MEMBERS_MAX;
+
   private static final Logger log = LoggerFactory.getLogger(MembershipManager.class);
 
   private final ServerId self;
@@ -64,6 +65,9 @@ public final class MembershipManager {
   /// The address that each connected peer advertised in its handshake. `followAddresses` compares
   /// these addresses with the addresses in the membership.
   private final Map<ServerId, PeerIdentity.Address> reached = new TreeMap<>();
+
+  /// The servers that have a link to this server, oldest link first.
+  private final Map<ServerId, PeerIdentity> inbound = new LinkedHashMap<>();
 
   private final CommandVersions versions;
   private final Set<ServerId> dropped = new TreeSet<>();
@@ -137,6 +141,21 @@ public final class MembershipManager {
   public void onLinkDown(ServerId peer) {
     rejections.onLinkDown(peer);
     reached.remove(peer);
+    // A server with another data directory may be added under this id later.
+    if (!replica.jointMembership().contains(peer)) {
+      peerKeys.remove(peer);
+    }
+  }
+
+  /// Records that this server has admitted a link from `peer`. Unlike `onHandshake`, this does not
+  /// show that `peer` accepts this server.
+  public void onInboundUp(ServerId peer, PeerIdentity identity) {
+    inbound.put(peer, identity);
+  }
+
+  /// Records that the link from `peer` has ended.
+  public void onInboundDown(ServerId peer) {
+    inbound.remove(peer);
   }
 
   /// Requests an address change in the membership for each member that this server has reached at a
@@ -370,25 +389,45 @@ public final class MembershipManager {
   /// Maintains links to all members.
   ///
   /// @param reported the members as last reported by the primary
-  public void dial(List<Member> reported) {
-    List<Member> members = dialTargets(reported);
+  /// @param clusterId this server's cluster, or empty until it has applied the bootstrap entry
+  public void dial(List<Member> reported, Optional<String> clusterId) {
+    List<Member> members = dialTargets(reported, clusterId);
     if (!dialled.equals(Optional.of(members))) {
       dialled = Optional.of(members);
       peers.dial(members);
     }
   }
 
-  /// Returns the servers to dial: all members of the memberships in effect. A backup with an
-  /// outdated membership also dials the members reported by the primary, so that it can respond to
-  /// a newer primary (thesis §4.1).
-  private List<Member> dialTargets(List<Member> reported) {
-    List<Member> members = new ArrayList<>(replica.jointMembership().members());
+  /// Returns the servers to dial: all members of the memberships in effect. Unless this server is
+  /// primary, those may be outdated, and it must still respond to a newer primary or candidate
+  /// (thesis §4.1). It therefore also dials the members reported by the primary, and the servers
+  /// that are connected to it.
+  private List<Member> dialTargets(List<Member> reported, Optional<String> clusterId) {
+    Map<ServerId, Member> targets = new TreeMap<>();
+    replica.jointMembership().members().forEach(member -> targets.put(member.id(), member));
     if (replica.role() != Role.PRIMARY) {
-      Set<ServerId> known = members.stream().map(Member::id).collect(Collectors.toSet());
-      reported.stream().filter(member -> !known.contains(member.id())).forEach(members::add);
+      reported.forEach(member -> targets.putIfAbsent(member.id(), member));
+      inbound.keySet().stream()
+          .filter(peer -> !targets.containsKey(peer))
+          .flatMap(peer -> possibleMember(peer, clusterId).stream())
+          .limit(NON_MEMBERS_DIALLED_MAX)
+          .forEach(member -> targets.put(member.id(), member));
     }
-    members.sort(Comparator.comparing(Member::id));
-    return members;
+    return List.copyOf(targets.values());
+  }
+
+  /// Returns the connected server `peer` at the address that it announces, unless it was removed or
+  /// is not of this cluster. A voter that missed even the bootstrap entry knows no cluster id.
+  private Optional<Member> possibleMember(ServerId peer, Optional<String> clusterId) {
+    PeerIdentity identity = inbound.get(peer);
+    return identity
+        .clusterId()
+        .filter(presented -> clusterId.map(presented::equals).orElse(true))
+        .filter(_ -> replica.acceptsMessagesFrom(peer, identity.memberKey()))
+        .flatMap(_ -> identity.address())
+        .filter(PeerIdentity.Address::canBeDialled)
+        .map(at ->
+            new Member(peer, at.host(), at.clientPort(), at.peerPort(), false, Optional.empty()));
   }
 
   /// Closes the links to removed members. A removed member then reconnects, is rejected, and learns

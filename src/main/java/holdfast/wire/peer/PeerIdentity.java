@@ -28,7 +28,12 @@ public record PeerIdentity(
     Optional<Address> address,
     @JsonUnwrapped DirectoryContent content) {
   /// The address at which a server listens for clients and peers.
-  public record Address(String host, int clientPort, int peerPort) {}
+  public record Address(String host, int clientPort, int peerPort) {
+    /// Returns whether a peer could connect to this address.
+    public boolean canBeDialled() {
+      return !host.isEmpty() && peerPort > 0 && peerPort < 1 << 16;
+    }
+  }
 
   /// The newest frame version that this server can read. A new frame type requires a new frame
   /// version, and may be sent only to servers that announce at least that version (see

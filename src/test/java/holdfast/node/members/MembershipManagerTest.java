@@ -21,16 +21,19 @@ import holdfast.server.TestCore;
 import holdfast.transport.PeerLinks.Rejection;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
 import holdfast.wire.peer.TestIdentities;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Tests whether server 1, a backup, stops because other servers reject it.
+/// Tests which servers server 1 dials, and whether it stops because others reject it.
 final class MembershipManagerTest {
+  private static final ServerId NINE = new ServerId(9);
   private static final int TICKS = 1_000;
   private static final long LEAVE = PeerRejections.STOP_TIMEOUT_NANOS;
   private static final long LAPSE = PeerRejections.EXPIRY_NANOS;
@@ -38,6 +41,7 @@ final class MembershipManagerTest {
   private final TestCore core = new TestCore(ReplicaSettings.defaults(), 1, "1 2 3");
   private final List<String> stopReasons = new ArrayList<>();
   private Rejection rejection = new Rejection(PeerLinkHandler.LOST_DISK, "another data directory");
+  private List<Member> dialled = List.of();
   private long now;
   private boolean isFrozen;
   private boolean mayFreeze;
@@ -56,7 +60,7 @@ final class MembershipManagerTest {
         why -> stopReasons.add(why.sentence()));
   }
 
-  private static final class NoPeers implements Peers {
+  private final class NoPeers implements Peers {
     @Override
     public boolean send(ServerId to, PeerFrame frame) {
       return false;
@@ -66,7 +70,9 @@ final class MembershipManagerTest {
     public void flush() {}
 
     @Override
-    public void dial(List<Member> members) {}
+    public void dial(List<Member> members) {
+      dialled = members;
+    }
 
     @Override
     public void drop(ServerId peer) {}
@@ -89,6 +95,76 @@ final class MembershipManagerTest {
       }
       members.onTime(now, false);
     }
+  }
+
+  private static PeerIdentity identity(String cluster, String host, int peerPort) {
+    return TestIdentities.of(Optional.of(cluster), "key", "boot")
+        .at(Optional.of(new PeerIdentity.Address(host, 8091, peerPort)));
+  }
+
+  private List<Integer> dialledBy(MembershipManager manager) {
+    manager.dial(List.of(), Optional.of("c"));
+    return dialled.stream().map(member -> member.id().value()).toList();
+  }
+
+  @Test
+  void nonMemberIsDialledAtItsAddressOnlyWhileItIsConnected() {
+    members.onInboundUp(NINE, identity("c", "nine", 8081));
+    members.onInboundUp(TWO, identity("c", "unverified", 8081));
+    assertEquals(List.of(1, 2, 3, 9), dialledBy(members));
+    assertEquals(core.replica.membership().members(), dialled.subList(0, 3));
+    assertEquals("nine:8081", dialled.getLast().host() + ":" + dialled.getLast().peerPort());
+    members.onInboundDown(NINE);
+    assertEquals(List.of(1, 2, 3), dialledBy(members));
+  }
+
+  @Test
+  void nonMemberOfAnotherClusterOrWithoutAValidAddressIsNotDialled() {
+    for (PeerIdentity identity :
+        List.of(
+            identity("other", "nine", 8081),
+            identity("c", "", 8081),
+            identity("c", "nine", 0),
+            identity("c", "nine", 65_536),
+            identity("c", "nine", 8081).at(Optional.empty()))) {
+      members.onInboundUp(NINE, identity);
+      assertEquals(List.of(1, 2, 3), dialledBy(members), identity::toString);
+    }
+  }
+
+  @Test
+  void primaryDialsOnlyMembers() {
+    MembershipManager manager = members(TestCore.primary(ReplicaSettings.defaults()));
+    manager.onInboundUp(NINE, identity("c", "nine", 8081));
+    assertFalse(dialledBy(manager).contains(9));
+  }
+
+  @Test
+  void surplusNonMembersDisplaceNoEarlierOne() {
+    for (int id = 1_000; id > 3; id--) {
+      members.onInboundUp(new ServerId(id), identity("c", "host", id));
+    }
+    assertTrue(dialledBy(members).containsAll(List.of(2, 3, 1_000)));
+    assertEquals(3 + MembershipManager.NON_MEMBERS_DIALLED_MAX, dialled.size());
+  }
+
+  @Test
+  void onlyTheKeysOfMembersOutliveTheirLinks() {
+    for (ServerId peer : List.of(TWO, NINE)) {
+      members.onHandshake(peer, identity("c", "host", 8081));
+      members.onLinkDown(peer);
+    }
+    assertEquals(Map.of(TWO, "key"), members.peerKeys());
+  }
+
+  @Test
+  void inboundLinksDoNotKeepARemovedLastSurvivorRunning() {
+    rejection = new Rejection(Rejection.REMOVED, "removed");
+    MembershipManager manager = lastSurvivor();
+    manager.onInboundUp(THREE, identity("c", "three", 8081));
+    manager.onHandshake(NINE, identity("c", "nine", 8081));
+    pass(manager, 2 * LEAVE, TWO);
+    assertFalse(stopReasons.isEmpty());
   }
 
   @Test
