@@ -402,6 +402,12 @@ class Disk implements Store {
     return lostTailTerm > 0;
   }
 
+  /// Returns whether a log that ends at `last` has everything that this server may have
+  /// acknowledged.
+  boolean isCoveredBy(LogPosition last) {
+    return last.compareTo(last()) >= 0 && last.term() > lostTailTerm;
+  }
+
   @Override
   public void clearLostTail() {
     lostTailTerm = 0;

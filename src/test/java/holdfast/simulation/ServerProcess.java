@@ -30,13 +30,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
@@ -58,8 +58,10 @@ final class ServerProcess implements Peers, LocalClients, Host {
   private final ArrayDeque<Runnable> inbox = new ArrayDeque<>();
   private Set<ServerId> dialed = Set.of();
 
-  /// The peers that this server has a link to, with their member keys.
-  private final Map<ServerId, String> linked = new HashMap<>();
+  /// The links that this server has dialed.
+  private final Map<ServerId, Link> linked = new TreeMap<>();
+
+  private record Link(ServerProcess to, String memberKey) {}
 
   private boolean alive = true;
   private boolean paused;
@@ -180,6 +182,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
 
   void crash() {
     alive = false;
+    List.copyOf(linked.keySet()).forEach(this::onLinkDown);
   }
 
   /// Returns when the replica loop last began a pass with all entries on disk. The entries that it
@@ -275,7 +278,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
       world.trace().line(world.scheduler().now(), "%s->%s %s", id(), to, text(frame, message));
     }
     message.ifPresent(m -> world.invariants().sent(id(), new Envelope(to, m)));
-    world.deliver(this, to, linked.get(to), frame);
+    world.deliver(this, to, linked.get(to).memberKey(), frame);
     return true;
   }
 
@@ -314,7 +317,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
         }
       }
     }
-    linked.keySet().retainAll(dialed);
+    List.copyOf(linked.keySet()).stream().filter(peer -> !dials(peer)).forEach(this::onLinkDown);
   }
 
   boolean dials(ServerId peer) {
@@ -326,13 +329,19 @@ final class ServerProcess implements Peers, LocalClients, Host {
     world.unlink(world.server(peer), server);
   }
 
-  void onLinkUp(ServerId peer, PeerIdentity identity) {
-    linked.put(peer, identity.memberKey());
-    links.onLinkUp(peer.value(), identity);
+  /// Reports to both sides that this server has dialed `peer`.
+  void onLinkUp(ServerProcess peer) {
+    PeerIdentity identity = World.identity(peer.server);
+    linked.put(peer.id(), new Link(peer, identity.memberKey()));
+    peer.links.onInboundUp(id().value(), World.identity(server), "localhost");
+    // The simulated network routes by id, so a link verifies no address.
+    links.onLinkUp(peer.id().value(), identity.at(Optional.empty()));
   }
 
   void onLinkDown(ServerId peer) {
-    if (linked.remove(peer) != null) {
+    Link ended = linked.remove(peer);
+    if (ended != null) {
+      ended.to().links.onInboundDown(id().value());
       links.onLinkDown(peer.value());
     }
   }

@@ -1,21 +1,27 @@
 package holdfast.simulation;
 
 import holdfast.replication.Role;
+import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
-/// Simulates a whole cluster for one seed, in four phases:
+/// Simulates a whole cluster for one seed, in five phases:
 ///
 /// 1. Faults are injected while clients write and read.
 /// 2. A majority is healed, and must make progress.
 /// 3. All servers are healed, and must converge.
 /// 4. One more event with a known maximum cost is injected into the idle cluster.
+/// 5. If the plan changes members, a voter misses some changes, and phases 2 and 3 are repeated.
 final class Simulation {
   private static final long PROGRESS_US = 20 * Scheduler.SECOND;
 
@@ -47,12 +53,16 @@ final class Simulation {
   /// plus one more election attempt. The typical time is half of that.
   private static final long SILENCE_COST_US_MAX = 2 * Scheduler.SECOND;
 
+  /// The maximum number of membership changes that a voter misses in the last phase.
+  private static final int MISSED_CHANGES_MAX = 6;
+
   /// Statistics of a run.
   ///
   /// @param events the number of scheduler events
   /// @param timelines the number of timelines that servers created
   /// @param rescued the number of writes rescued from abandoned timelines
   /// @param effective see `Invariants.effective`
+  /// @param checks the liveness checks that passed, and why others were impossible
   record Report(
       int servers,
       long events,
@@ -65,7 +75,8 @@ final class Simulation {
       long timelines,
       long rescued,
       long virtualUs,
-      Set<String> effective) {}
+      Set<String> effective,
+      Set<LivenessCheck> checks) {}
 
   /// The final event in the idle cluster.
   private enum Epilogue {
@@ -88,6 +99,7 @@ final class Simulation {
   private final ClockFaults clocks;
   private final DiskSpaceFaults fullDisks;
   private final RandomGenerator random;
+  private final Set<LivenessCheck> checks = EnumSet.noneOf(LivenessCheck.class);
 
   private Simulation(long seed, Trace trace) {
     SplittableRandom root = new SplittableRandom(seed);
@@ -149,7 +161,9 @@ final class Simulation {
     if (plan.stallsSnapshots()) {
       loseWhatIsTolerated();
     }
-    healMajority();
+    List<Server> shuffled = new ArrayList<>(world.machines());
+    Collections.shuffle(shuffled, random);
+    healMajority(shuffled);
     phase("heal all");
     world.upgradeAll();
     chaos.heal(world.servers());
@@ -160,7 +174,11 @@ final class Simulation {
     // timeout after the healing.
     world.scheduler().runUntil(world.scheduler().now() + SETTLE_US);
     requireConvergence();
+    checks.add(LivenessCheck.CONVERGENCE);
     epilogue();
+    if (plan.membersChange()) {
+      missChanges();
+    }
     return new Report(
         plan.servers(),
         world.scheduler().eventsRun(),
@@ -173,7 +191,8 @@ final class Simulation {
         0,
         0,
         world.scheduler().now(),
-        world.invariants().effective());
+        world.invariants().effective(),
+        checks);
   }
 
   private void phase(String name) {
@@ -191,6 +210,7 @@ final class Simulation {
     Optional<ServerProcess> primary = world.primary().filter(p -> chaos.isUp(world.server(p.id())));
     int tolerated = primary.map(p -> p.replica().failuresTolerated()).orElse(0);
     if (tolerated == 0) {
+      checks.add(LivenessCheck.NOTHING_TOLERATED);
       return;
     }
     phase("lose " + tolerated);
@@ -204,42 +224,100 @@ final class Simulation {
       world.crash(voters.remove(random.nextInt(voters.size())));
     }
     requireProgress();
+    checks.add(LivenessCheck.TOLERATED_FAILURES);
   }
 
-  /// Heals a random majority, partitions it from the rest, and requires progress. This is skipped
-  /// while a membership change is pending, or while the log lacks a member's key, because such a
-  /// member does not count towards a quorum.
-  private void healMajority() {
+  /// Heals a bare majority of the voters, partitions it from the rest, and requires progress.
+  /// Impossibility is judged only afterwards, because entries in flight and the operator may still
+  /// change the membership.
+  ///
+  /// @param machines all machines; the first voters among them are healed
+  private void healMajority(List<Server> machines) {
     Membership membership = world.invariants().membership();
-    boolean allCount =
-        membership.members().stream().allMatch(member -> membership.counts(member.id()));
-    boolean settled =
-        operator.idle()
-            && membership.voters().stream()
-                .map(world::server)
-                .allMatch(s ->
-                    s.disk()
-                        .log()
-                        .membershipsNeededAfter(s.disk().appliedIndex(), world.configured())
-                        .equals(List.of(membership)));
-    if (!membership.isBootstrapped() || !allCount || !settled || random.nextBoolean()) {
-      return;
-    }
-    phase("heal a majority");
-    List<Server> others = new ArrayList<>(membership.voters().stream().map(world::server).toList());
-    List<Server> majority = new ArrayList<>();
-    while (majority.size() < membership.quorum()) {
-      majority.add(others.remove(random.nextInt(others.size())));
-    }
-    if (majority.stream().anyMatch(server -> !server.disk().hasState())) {
-      return; // The only database may be on another server.
-    }
-    if (majority.stream().anyMatch(server -> server.disk().mayHaveLostEntries())) {
-      return; // The only copy of an acknowledged write may be on another server.
-    }
+    List<Server> majority =
+        machines.stream()
+            .filter(server -> membership.counts(server.id()) && !server.hasLostDisk())
+            .limit(membership.quorum())
+            .toList();
+    phase("heal a majority: " + majority.stream().map(Server::id).toList());
     chaos.heal(majority);
     chaos.cutOff(majority);
-    requireProgress();
+    List<Membership> known =
+        majority.stream().map(s -> s.disk().log().membership(s.configured())).toList();
+    Client prober = world.newClient();
+    boolean serves =
+        world.scheduler().runUntil(prober::registered, world.scheduler().now() + PROGRESS_US);
+    prober.stop();
+    if (!serves) {
+      Optional<LivenessCheck> reason = impossibility(majority);
+      ViolationException.unless(reason.isPresent(), "a healed majority does not serve");
+      checks.add(reason.orElseThrow());
+      return;
+    }
+    checks.add(LivenessCheck.MAJORITY);
+    for (Membership own : known) {
+      if (!own.voters().equals(membership.voters()) && own.index() < membership.index()) {
+        checks.add(LivenessCheck.OUTDATED_VOTER);
+      }
+      if (majority.size() > 1
+          && majority.stream().filter(s -> own.member(s.id()).isPresent()).count() == 1) {
+        checks.add(LivenessCheck.UNKNOWN_VOTER);
+      }
+    }
+  }
+
+  /// Returns why `healed` cannot serve without the other servers, judging only by their disks.
+  private Optional<LivenessCheck> impossibility(List<Server> healed) {
+    List<Disk> disks = healed.stream().map(Server::disk).toList();
+    MemoryLog best = Collections.max(disks, Comparator.comparing(Disk::last)).log();
+    if (best.memberships().isEmpty()) {
+      return Optional.of(LivenessCheck.NOT_BOOTSTRAPPED);
+    }
+    long committed = disks.stream().mapToLong(Disk::appliedIndex).max().orElseThrow();
+    for (Membership needed : best.membershipsNeededAfter(committed, world.configured())) {
+      if (healed.stream().map(Server::id).filter(needed::counts).count() < needed.quorum()) {
+        return Optional.of(LivenessCheck.NO_QUORUM);
+      }
+    }
+    // The healed servers are a bare majority, so a candidate needs all their votes.
+    if (!disks.stream().allMatch(disk -> disk.isCoveredBy(best.last()))) {
+      return Optional.of(LivenessCheck.LOST_ENTRIES);
+    }
+    return disks.stream().anyMatch(disk -> disk.hasState() && disk.log().knows(best.compacted()))
+        ? Optional.empty()
+        : Optional.of(LivenessCheck.NO_DATABASE);
+  }
+
+  /// Changes the members while one voter is down, and then requires that it serves together with
+  /// the newest voters. The random faults rarely last long enough for that.
+  private void missChanges() {
+    // With fewer than four voters, no learner is promoted while one is down (DESIGN, rule 23).
+    for (int voters = world.servers().size(); voters < 4; voters++) {
+      operator.addServer();
+      requireConvergence();
+    }
+    Server absent = world.servers().get(random.nextInt(world.servers().size()));
+    phase("server " + absent.id() + " misses membership changes");
+    world.crash(absent);
+    for (int i = 0, changes = 1 + random.nextInt(MISSED_CHANGES_MAX); i < changes; i++) {
+      if (i == 0 || random.nextInt(3) == 0) {
+        operator.addServer();
+      } else {
+        world.servers().stream().filter(s -> s != absent).findFirst().ifPresent(operator::remove);
+      }
+      world
+          .scheduler()
+          .runUntil(() -> operator.idle() && !hasLearner(), world.scheduler().now() + QUIET_US);
+    }
+    healMajority(
+        Stream.concat(Stream.of(absent), world.machines().reversed().stream()).distinct().toList());
+    phase("heal all again");
+    chaos.heal(world.servers());
+    requireConvergence();
+  }
+
+  private boolean hasLearner() {
+    return !world.invariants().membership().members().stream().allMatch(Member::voter);
   }
 
   /// Requires that a new client can sign up.
@@ -284,9 +362,13 @@ final class Simulation {
   private void epilogue() {
     Epilogue epilogue = Epilogue.values()[random.nextInt(Epilogue.values().length)];
     ServerProcess primary = world.primary().orElseThrow();
-    if (world.servers().size() < 3 && epilogue != Epilogue.HAND_OVER) {
+    if (world.servers().size() < 3
+        && epilogue != Epilogue.HAND_OVER
+        && epilogue != Epilogue.NOTHING) {
+      checks.add(LivenessCheck.TOO_FEW_SERVERS);
       return;
     }
+    checks.add(LivenessCheck.EPILOGUE);
     phase("epilogue " + epilogue);
     Server primaryServer = world.server(primary.id());
     List<Server> backups = new ArrayList<>(world.servers());

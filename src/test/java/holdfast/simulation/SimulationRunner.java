@@ -3,6 +3,8 @@ package holdfast.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongUnaryOperator;
 
@@ -84,6 +86,7 @@ public final class SimulationRunner {
     AtomicLong timelines = new AtomicLong();
     AtomicLong installs = new AtomicLong();
     AtomicLong rescued = new AtomicLong();
+    Map<LivenessCheck, Long> checks = new ConcurrentHashMap<>();
     long start = System.nanoTime();
     List<Thread> workers = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
@@ -100,6 +103,7 @@ public final class SimulationRunner {
                     timelines.addAndGet(report.timelines());
                     installs.addAndGet(report.installs());
                     rescued.addAndGet(report.rescued());
+                    report.checks().forEach(check -> checks.merge(check, 1L, Long::sum));
                   } catch (RuntimeException e) {
                     violations.incrementAndGet();
                     System.out.println(failure(seed, e));
@@ -114,6 +118,7 @@ public final class SimulationRunner {
     for (Thread worker : workers) {
       worker.join();
     }
+    System.out.println(LivenessCheck.summary(check -> checks.getOrDefault(check, 0L)));
     double ms = (System.nanoTime() - start) / 1e6;
     System.out.printf(
         Locale.ROOT,

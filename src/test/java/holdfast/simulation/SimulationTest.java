@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,20 @@ final class SimulationTest {
     assertTrue(run(seed, failures).isPresent(), failures::toString);
   }
 
+  /// Searches for such runs, so that the test survives changes of the random choices.
+  @Tag("slow")
+  @Test
+  void majorityServesAlthoughAVoterHasNeverHeardOfTheOthers() {
+    long runs =
+        LongStream.rangeClosed(1, 300)
+            .filter(seed -> seed % Simulation.SURVIVORS_EVERY != 0 && !Simulation.isOnFiles(seed))
+            .mapToObj(seed -> Simulation.run(seed, new Trace(false)))
+            .filter(report -> report.checks().contains(LivenessCheck.UNKNOWN_VOTER))
+            .limit(2)
+            .count();
+    assertEquals(2, runs);
+  }
+
   private static void assertInvariantsHold(long from, long count) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
     List<Simulation.Report> reports =
@@ -89,6 +104,12 @@ final class SimulationTest {
     Set<String> unmet = new TreeSet<>(MUST_TAKE_EFFECT);
     reports.forEach(report -> unmet.removeAll(report.effective()));
     assertEquals(Set.of(), unmet, "commands that never took effect");
+    ToLongFunction<LivenessCheck> runs =
+        check -> reports.stream().filter(report -> report.checks().contains(check)).count();
+    String summary = LivenessCheck.summary(runs);
+    System.out.println(summary);
+    assertTrue(runs.applyAsLong(LivenessCheck.MAJORITY) > count / 2, summary);
+    assertTrue(runs.applyAsLong(LivenessCheck.UNKNOWN_VOTER) > count / 100, summary);
   }
 
   private static Optional<Simulation.Report> run(long seed, Queue<String> failures) {

@@ -1,7 +1,9 @@
 package holdfast.simulation;
 
 import holdfast.replication.log.Membership;
+import holdfast.replication.log.ServerId;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -24,10 +26,6 @@ final class SurvivorSimulation {
 
   /// The maximum time between two timelines that an operator forces.
   private static final long FORCED_US_MAX = 12 * Scheduler.SECOND;
-
-  /// The largest cluster in which servers are killed one by one. With five or more voters, two can
-  /// fail before either is demoted, and a third failure is then not tolerated.
-  private static final int KILLED_FROM_MAX = 4;
 
   private final Plan plan;
   private final World world;
@@ -90,9 +88,7 @@ final class SurvivorSimulation {
     requireProgress();
     world.clients().forEach(Client::stop);
     requireConvergence();
-    if (plan.servers() <= KILLED_FROM_MAX && random.nextBoolean()) {
-      killAllButOne();
-    }
+    killAllButOne();
     return new Simulation.Report(
         plan.servers(),
         world.scheduler().eventsRun(),
@@ -105,7 +101,8 @@ final class SurvivorSimulation {
         invariants.timelinesCreated(),
         invariants.rescued(),
         world.scheduler().now(),
-        invariants.effective());
+        invariants.effective(),
+        EnumSet.of(LivenessCheck.CONVERGENCE, LivenessCheck.LAST_SURVIVOR));
   }
 
   private void phase(String name) {
@@ -166,6 +163,11 @@ final class SurvivorSimulation {
     while (left.size() > 1) {
       phase("kill one of " + left.size());
       await("the next failure is tolerated", PROGRESS_US, () -> tolerates(left));
+      // Five voters tolerate a second failure before the first has led to a demotion. Neither
+      // could be demoted then (survivor rule 2).
+      if (left.size() > 3) {
+        await("the failed voter is demoted", PROGRESS_US, () -> areTheVoters(left));
+      }
       Server victim = left.remove(random.nextInt(left.size()));
       if (random.nextBoolean()) {
         world.crash(victim);
@@ -183,6 +185,13 @@ final class SurvivorSimulation {
     phase("heal all again");
     chaos.heal(world.servers());
     requireConvergence();
+  }
+
+  private static boolean areTheVoters(List<Server> left) {
+    List<ServerId> ids = left.stream().map(Server::id).toList();
+    return left.stream()
+        .flatMap(server -> server.process().stream())
+        .allMatch(process -> process.replica().appliedMembership().voters().equals(ids));
   }
 
   private boolean tolerates(List<Server> left) {

@@ -463,7 +463,7 @@ final class World {
             trace.line(scheduler.now(), "%s->%s no link: %s", dialer.id(), target.id(), rejection);
             scheduler.after(random.nextLong(REDIAL_US_MAX), () -> link(dialer, target));
           } else {
-            process.onLinkUp(target.id(), identity(target));
+            process.onLinkUp(other.get());
           }
         });
   }
@@ -475,16 +475,18 @@ final class World {
   /// Returns the identity that a server presents in the handshake.
   static PeerIdentity identity(Server server) {
     Disk disk = server.disk();
+    Member own = member(server.id());
     return new PeerIdentity(
-        disk.clusterId(),
-        disk.memberKey(),
-        "",
-        server.commandVersions(),
-        new DirectoryContent(
-            disk.lastIndex(),
-            disk.chat().hasPasswords() ? 1 : 0,
-            Optional.empty(),
-            !disk.hasState()));
+            disk.clusterId(),
+            disk.memberKey(),
+            "",
+            server.commandVersions(),
+            new DirectoryContent(
+                disk.lastIndex(),
+                disk.chat().hasPasswords() ? 1 : 0,
+                Optional.empty(),
+                !disk.hasState()))
+        .at(Optional.of(new PeerIdentity.Address(own.host(), own.clientPort(), own.peerPort())));
   }
 
   /// Closes the link from `dialer` to `target`, and schedules a reconnect.
