@@ -6,6 +6,7 @@ import holdfast.demo.KillTwo;
 import holdfast.demo.LastSurvivor;
 import holdfast.demo.Narrator;
 import holdfast.demo.ProxyNetwork;
+import holdfast.demo.ReplaceAll;
 import holdfast.demo.SplitBrain;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/// The `drill` command, behind the scripts that kill two servers. It is part of the program so that
-/// its servers inherit the launcher's jar, JVM flags and start-up cache.
+/// The `drill` command, behind the scripts that kill or replace servers. It is part of the program
+/// so that its servers inherit the launcher's jar, JVM flags and start-up cache.
 @Command(
     name = "drill",
     hidden = true,
@@ -25,7 +26,8 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Used by the scripts in test-scripts.", "Example: drill kill-two-of-five 10"},
     mixinStandardHelpOptions = true)
 final class DrillCommand extends ConfiguredCommand {
-  private static final String NAMES = "kill-two-of-five, kill-two-of-three or split-brain";
+  private static final String NAMES =
+      "kill-two-of-five, kill-two-of-three, split-brain or replace-all-machines";
 
   @Parameters(index = "0", paramLabel = "NAME", description = NAMES + ".")
   private String name = "";
@@ -37,7 +39,7 @@ final class DrillCommand extends ConfiguredCommand {
       description = "Default: as many as fit into about a minute.")
   private Optional<Integer> rounds = Optional.empty();
 
-  @Option(names = "--writers", paramLabel = "N", description = "For kill-two (default: 10).")
+  @Option(names = "--writers", paramLabel = "N", description = "Not for split-brain (default: 10).")
   private int writers = 10;
 
   @Option(names = "--messages", paramLabel = "N", description = "For split-brain (default: 50).")
@@ -50,13 +52,15 @@ final class DrillCommand extends ConfiguredCommand {
     }
     Narrator narrator = Narrator.onTerminal(TerminalWriter.unfiltered(spec.commandLine().getOut()));
     boolean isFive = name.equals("kill-two-of-five");
-    List<String> sets = new ArrayList<>(isFive ? List.of() : List.of(LastSurvivor.TAKEOVER));
+    boolean goesSolo = name.equals("kill-two-of-three") || name.equals("split-brain");
+    List<String> sets = new ArrayList<>(goesSolo ? List.of(LastSurvivor.TAKEOVER) : List.of());
     sets.addAll(options.sets());
     try (ClusterDrill drill = ClusterDrill.of(isFive ? 5 : 3, sets)) {
       boolean passed =
           switch (name) {
             case "kill-two-of-five" -> new KillTwo(drill, narrator, writers).run(rounds);
             case "kill-two-of-three" -> new LastSurvivor(drill, narrator, writers).run(rounds);
+            case "replace-all-machines" -> new ReplaceAll(drill, narrator, writers).run(rounds);
             case "split-brain" -> {
               try (ProxyNetwork network = ProxyNetwork.create(drill.cluster())) {
                 yield new SplitBrain(drill, narrator, network, messages).run(rounds);

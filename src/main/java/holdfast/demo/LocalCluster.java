@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ public final class LocalCluster implements AutoCloseable {
   private final Path directory;
   private final ServerConfig config;
   private final List<String> sets;
+  private final List<Member> members;
   private final Map<ServerId, Process> processes = new TreeMap<>();
 
   private boolean keepsFiles;
@@ -50,6 +52,7 @@ public final class LocalCluster implements AutoCloseable {
   private LocalCluster(Path directory, ServerConfig config, List<String> sets) {
     this.directory = directory;
     this.config = config;
+    this.members = new CopyOnWriteArrayList<>(config.servers());
     this.sets = List.copyOf(sets);
   }
 
@@ -103,7 +106,36 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   public List<Member> members() {
-    return config.servers();
+    return List.copyOf(members);
+  }
+
+  /// Assigns the next id and free ports to a server that the caller will add to the cluster.
+  Member newMember() throws IOException {
+    ServerId id = new ServerId(members.getLast().id().value() + 1);
+    List<Integer> ports = freePorts(2);
+    Member added = new Member(id, HOST, ports.get(0), ports.get(1), true, Optional.empty());
+    if (members.stream().anyMatch(added::collidesWith)) {
+      return newMember(); // The ports of a stopped member are free, too.
+    }
+    members.add(added);
+    return added;
+  }
+
+  /// Kills server `id`, deletes its data, and forgets it.
+  synchronized void destroy(ServerId id) throws IOException, InterruptedException {
+    processes.remove(id).destroyForcibly().waitFor();
+    members.removeIf(member -> member.id().equals(id));
+    remove(config.directory(id));
+  }
+
+  /// Runs an operator's command, such as `remove 3`, without a terminal.
+  ///
+  /// @throws DrillException with the command's output, if it fails
+  void run(String command) throws IOException, InterruptedException, DrillException {
+    Path output = directory.resolve(command.replaceAll("\\W+", "-") + ".log");
+    if (launch(command, config.file(), List.of(), output).waitFor() != 0) {
+      throw new DrillException("`%s` failed: %s".formatted(command, Files.readString(output)));
+    }
   }
 
   /// Returns the members whose process is running.
@@ -120,10 +152,15 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Starts server `id` with another configuration file and additional JVM flags.
   public synchronized void start(ServerId id, Path file, List<String> flags) throws IOException {
+    processes.put(id, launch("server " + id, file, flags, log(id)));
+  }
+
+  private synchronized Process launch(String command, Path file, List<String> flags, Path output)
+      throws IOException {
     if (closed) {
       throw new IOException("the cluster is closed");
     }
-    List<String> arguments = new ArrayList<>(List.of("server", id.toString()));
+    List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
     arguments.addAll(List.of("--config", file.toString()));
     sets.forEach(set -> arguments.addAll(List.of("--set", set)));
     ProcessBuilder builder = new ProcessBuilder(JavaCommand.with(flags, arguments));
@@ -134,10 +171,10 @@ public final class LocalCluster implements AutoCloseable {
         .keySet()
         .removeIf(n -> n.startsWith("HOLDFAST_") && !n.equals("HOLDFAST_LOG"));
     builder.redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log(id).toFile()));
+    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
     Process process = builder.start();
     process.getOutputStream().close();
-    processes.put(id, process);
+    return process;
   }
 
   /// Kills server `id` with SIGKILL. Returns the System.nanoTime just before the signal.

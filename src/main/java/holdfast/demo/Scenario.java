@@ -28,7 +28,7 @@ public abstract class Scenario {
   /// Unless the number of rounds is given, a round starts only if it should end within this time.
   private static final Duration DEFAULT_DURATION = Duration.ofSeconds(75);
 
-  /// The usual duration of a round on two cores.
+  /// The usual duration of the start, and of most drills' rounds, on two cores.
   private static final long ROUND_SECONDS = 20;
 
   final ClusterDrill drill;
@@ -41,6 +41,10 @@ public abstract class Scenario {
 
   /// Says what a round does.
   abstract String description();
+
+  long roundSeconds() {
+    return ROUND_SECONDS;
+  }
 
   /// Starts the servers and the load.
   abstract void prepare() throws DrillException, IOException, InterruptedException;
@@ -63,8 +67,9 @@ public abstract class Scenario {
     narrator.chapter(description());
     narrator.say(
         rounds
-            .map(n -> "This takes about %d s on two cores.".formatted((n + 1L) * ROUND_SECONDS))
-            .orElse("This takes about a minute. For a longer run, pass the number of rounds."));
+            .map(n ->
+                "This takes about %d s on two cores.".formatted(ROUND_SECONDS + n * roundSeconds()))
+            .orElse("This takes a minute or two. For a longer run, pass the number of rounds."));
     long deadline = System.nanoTime() + DEFAULT_DURATION.toNanos();
     Thread reporter =
         narrator.reportSilences(() -> drill.progress().current().orElse("still running"));

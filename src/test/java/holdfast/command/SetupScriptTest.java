@@ -145,7 +145,8 @@ final class SetupScriptTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"kill-two-of-five", "kill-two-of-three", "split-brain"})
+  @ValueSource(
+      strings = {"kill-two-of-five", "kill-two-of-three", "split-brain", "replace-all-machines"})
   void drillHasHelpWithoutABuildAndRunsThroughTheLauncher(String name) throws Exception {
     String script = "test-scripts/" + name + ".sh";
     program("project/" + script, Files.readString(Path.of(script)));
