@@ -25,6 +25,10 @@ public record MemberRules(
     Predicate<ServerId> inSync,
     Predicate<ServerId> staysInSync,
     boolean survivor) {
+  /// What to do in survivor mode if several voters are lost, since none of them can be removed.
+  public static final String SURVIVOR_REMEDY =
+      "set survivor.takeover=off on all running servers, and stop and start them (writes pause meanwhile): that setting allows no change of voters while several are down. Then follow `status`, and restore the setting";
+
   /// Returns the reason why `wanted` must not become the next membership, or empty if it is
   /// allowed. `wanted` may differ from the current membership in at most one member (thesis §4.1).
   /// Recording a member's key for the first time does not count as a difference.
@@ -217,8 +221,14 @@ public record MemberRules(
         remedies.add(
             responsive.test(voter)
                 ? notInSync(voter) + ": wait until it has caught up"
-                : "server %s is not responding: start it, or remove it first".formatted(voter));
+                : "server %s is not responding: start it%s"
+                    .formatted(
+                        voter,
+                        hasEnoughInSync(current.without(voter)) ? ", or remove it first" : ""));
       }
+    }
+    if (survivor && current.voters().stream().filter(responsive.negate()).count() > 1) {
+      remedies.add("if the servers that are down are gone for good, " + SURVIVOR_REMEDY);
     }
     return "server %s is needed and cannot be removed yet: %d voters would remain, with only %d of them in sync, but writes need %d; %s"
         .formatted(
@@ -245,12 +255,10 @@ public record MemberRules(
     if (current.member(id).isEmpty()) {
       return current.isRetired(id) ? toAdd(successor) : notAMember(id);
     }
-    Optional<String> rejection =
-        current.member(successor.id()).isPresent()
-            ? Optional.empty()
-            : new MemberRules(self, current.without(id), responsive, inSync, staysInSync, survivor)
-                .reasonNotToAdd(successor);
-    return rejection.<ChangeStep>map(ChangeStep.Rejected::new).orElseGet(() -> toRemove(id));
+    ChangeStep addition =
+        new MemberRules(self, current.without(id), responsive, inSync, staysInSync, survivor)
+            .toAdd(successor);
+    return addition instanceof ChangeStep.Rejected ? addition : toRemove(id);
   }
 
   private ChangeStep toTransfer(ServerId id) {

@@ -5,6 +5,7 @@ import static holdfast.replication.TestLog.member;
 import static holdfast.replication.TestLog.membership;
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -270,6 +271,28 @@ final class MemberRulesTest {
     assertEquals(
         "server 7 is not a member",
         rejection(rules("1 2 3").nextStep(new MemberChange.Replace(id(7), FIVE))));
+  }
+
+  @Test
+  void aSuccessorThatCannotBeAddedRemovesNothing() {
+    Member elsewhere = new Member(id(2), "10.0.0.9", 1, 2, false, Optional.empty());
+    assertMentions(
+        rejection(rules("1 2 3").nextStep(new MemberChange.Replace(id(3), elsewhere))), "server 2");
+    assertEquals(
+        membership(9, "1 2 x3 5l"),
+        proposal(rules("1 2 3 5l").nextStep(new MemberChange.Replace(id(3), FIVE))));
+  }
+
+  @Test
+  void aRejectedRemovalAdvisesOnlyRemovalsThatAreAllowed() {
+    MemberRules plain = rules("1 2 3 4 5", List.of(2, 3));
+    assertMentions(rejection(plain.nextStep(new MemberChange.Remove(id(3)))), "remove it first");
+    MemberRules survivor =
+        new MemberRules(
+            id(1), plain.current(), plain.responsive(), plain.inSync(), _ -> true, true);
+    String reason = rejection(survivor.nextStep(new MemberChange.Remove(id(4))));
+    assertFalse(reason.contains("remove it first"), reason);
+    assertMentions(reason, "survivor.takeover=off");
   }
 
   @Test
