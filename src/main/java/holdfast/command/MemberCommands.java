@@ -21,6 +21,7 @@ import holdfast.server.JoinClient;
 import holdfast.server.LeftoverDirectories;
 import holdfast.util.FileOwner;
 import holdfast.util.LocalHost;
+import holdfast.util.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -70,9 +72,94 @@ final class MemberCommands {
     REMOVE
   }
 
+  /// Base class of commands that report how a membership change affects fault tolerance.
+  abstract static class MembershipChange extends ConfiguredCommand {
+    /// How long to wait for an election to end, or for the number of tolerated failures to rise.
+    private static final Duration STABLE_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /// Returns the most reliable status, after waiting briefly for it to be stable.
+    static ClusterStatus.Response viewBefore(ServerConfig config)
+        throws IOException, InterruptedException {
+      ClusterStatus.Response first = OperatorClient.requireStatus(config).view().orElseThrow();
+      return isStable(config, first)
+          ? first
+          : awaitStable(config, first.members(), _ -> true).view().orElse(first);
+    }
+
+    private static boolean isStable(ServerConfig config, ClusterStatus.Response view) {
+      return view.isPrimary() && new MemberAdvice(config, view.status()).isToleranceFinal();
+    }
+
+    private static ClusterStatus awaitStable(
+        ServerConfig config, List<Member> members, Predicate<OkPayload.Status> isCurrent)
+        throws InterruptedException {
+      long deadline = System.nanoTime() + STABLE_TIMEOUT.toNanos();
+      while (true) {
+        ClusterStatus status = ClusterStatus.query(config, members, STATUS_TIMEOUT);
+        if (System.nanoTime() - deadline >= 0
+            || status
+                .view()
+                .filter(view -> isStable(config, view) && isCurrent.test(view.status()))
+                .isPresent()) {
+          return status;
+        }
+        Thread.sleep(POLL_INTERVAL);
+      }
+    }
+
+    /// Warns if removing `subject` lowers fault tolerance. Returns false if the operator cancels.
+    boolean confirmRemoval(
+        ServerConfig config, OkPayload.Status view, ServerId subject, boolean yes)
+        throws IOException {
+      Optional<String> warning =
+          Optional.of(
+              "there is no primary, so it is unknown how many servers may fail afterwards.");
+      if (view.primary().isPresent()) {
+        MemberAdvice advice = new MemberAdvice(config, view);
+        view.row(subject)
+            .filter(row -> !row.up())
+            .flatMap(advice::onlyCopy)
+            .ifPresent(text -> printLine(text + ". Keep its disk if it still exists."));
+        warning = view.row(subject).flatMap(advice::removalWarning);
+      }
+      warning.ifPresent(text -> printLine("warning: " + text));
+      return warning.isEmpty()
+          || yes
+          || !StandardOutput.isTerminal()
+          || isConfirmed("remove server %s permanently".formatted(subject));
+    }
+
+    /// Prints how many servers may fail now that `subject` was added or removed, and the next
+    /// steps.
+    ///
+    /// @param members the servers to query; the config file may list none that remains
+    void printTolerance(
+        ServerConfig config, List<Member> members, ServerId subject, boolean isMember)
+        throws InterruptedException {
+      Predicate<OkPayload.Status> isCurrent = view -> view.row(subject).isPresent() == isMember;
+      List<Member> others =
+          members.stream().filter(one -> isMember || !one.id().equals(subject)).toList();
+      ClusterStatus status = awaitStable(config, others, isCurrent);
+      Optional<OkPayload.Status> view =
+          status.view().map(ClusterStatus.Response::status).filter(isCurrent);
+      printLine(view.map(StatusTable::summary).orElse("`status` shows how many servers may fail."));
+      if (view.isPresent() && status.acceptsWrites()) {
+        MemberAdvice advice = new MemberAdvice(config, view.get());
+        advice
+            .steps(row ->
+                !row.member().id().equals(subject) && !StatusTable.runs(row, status, List.of()))
+            .forEach(this::printLine);
+        advice.growth().ifPresent(this::printLine);
+      }
+    }
+  }
+
   /// Base class of commands that assign an address to a server. They write the members to this
   /// machine's config file, and print the `join` command for the server's machine.
-  abstract static class AddressChange extends ConfiguredCommand {
+  abstract static class AddressChange extends MembershipChange {
     /// How long to wait until a server's status shows a change that has been committed.
     private static final Duration VIEW_TIMEOUT = Duration.ofSeconds(20);
 
@@ -83,18 +170,23 @@ final class MemberCommands {
         throws ConfigException, IOException, InterruptedException {
       PrintWriter out = spec.commandLine().getOut();
       out.printf(
-          "server %s is a member of the cluster, and becomes a voter once it has caught up.%n",
+          "server %s is a member of the cluster, and can get a vote once it has caught up.%n",
           added.id());
       String file = write(config, added, replaced);
       replaced.flatMap(old -> dnsAdvice(config, old, DnsChange.REMOVE)).ifPresent(out::println);
       dnsAdvice(config, added.id(), DnsChange.ADD).ifPresent(out::println);
       if (!config.isLocal(added)) {
         printFilesToCopy(config);
+      }
+      printTolerance(config, ClusterStatus.queryCluster(config).members(config), added.id(), true);
+      if (!config.isLocal(added)) {
         out.println(
-            "Run this command on its machine. It contains the cluster secret, so keep it private.");
+            "Run this command on the machine of server %s. It contains the cluster secret, so keep it private."
+                .formatted(added.id()));
         out.println("  " + JoinCommand.line(spec, config, added, file, false, clusterId(config)));
       } else {
-        out.printf("Start it:%n  %s%n", PrintedCommand.of(spec, "up " + added.id()));
+        out.printf(
+            "Start server %s:%n  %s%n", added.id(), PrintedCommand.of(spec, "up " + added.id()));
       }
       out.flush();
     }
@@ -151,64 +243,18 @@ final class MemberCommands {
       }
       return text;
     }
-  }
 
-  /// The `add` command: makes a new server a member before it starts.
-  @Command(
-      name = "add",
-      description = "Add a new server to the cluster, and print the command for its machine.",
-      footer = {
-        "",
-        "The new server does not vote until it is running and has caught up, so the cluster is not "
-            + "affected in the meantime. Run this on any machine of the cluster; no other file needs editing.",
-        "Exit status: 0 added, 4 rejected, 1 result unknown or no server answers.",
-        "Examples: add 4 10.0.0.4        add 4 10.0.0.4:8094:8084"
-      },
-      mixinStandardHelpOptions = true)
-  static final class Add extends AddressChange {
-
-    @Parameters(
-        index = "0",
-        paramLabel = "N",
-        description = "Number of the new server; it must never have been used in this cluster.")
-    private ServerId id = new ServerId(1);
-
-    @Parameters(
-        index = "1",
-        paramLabel = "HOST[:CLIENT_PORT:PEER_PORT]",
-        description = "Address of the new server (default: the first server's ports).")
-    private String address = "";
-
-    @Override
-    public Integer call() throws Exception {
-      ServerConfig config = options.load();
-      List<Member> onLoopback = loopbackMembers(config);
-      if (!onLoopback.isEmpty()) {
-        printLine(loopbackAdvice(config, onLoopback));
-        return ExitStatus.REJECTED;
-      }
-      Member member = JoinClient.at(config, id, address);
-      ask(
-          new ServerAdmin.AddServer(RequestHeader.PLAIN, new MemberChange.Add(member)),
-          OkPayload.Empty.class);
-      print(config, member, Optional.empty());
-      return 0;
-    }
-
-    /// Returns the members that would be unreachable from the new server because they have a
-    /// loopback address. The list is empty if the new server has a loopback address too.
-    private List<Member> loopbackMembers(ServerConfig config) throws InterruptedException {
+    /// Returns false, and says what to do, if a new server at `address` could not reach `members`
+    /// because they have loopback addresses.
+    boolean canReach(ServerConfig config, String address, List<Member> members) {
       String host = address.replaceFirst(":[^:]*:[^:]*$", "").replaceAll("[\\[\\]]", "");
-      if (MemberReader.isLoopback(host)) {
-        return List.of();
+      List<Member> onLoopback =
+          members.stream().filter(member -> MemberReader.isLoopback(member.host())).toList();
+      if (MemberReader.isLoopback(host) || onLoopback.isEmpty()) {
+        return true;
       }
-      return ClusterStatus.queryCluster(config)
-          .view()
-          .map(ClusterStatus.Response::members)
-          .orElse(List.of())
-          .stream()
-          .filter(member -> MemberReader.isLoopback(member.host()))
-          .toList();
+      printLine(loopbackAdvice(config, onLoopback));
+      return false;
     }
 
     /// Returns instructions for moving this machine's servers from loopback to a network address.
@@ -241,15 +287,57 @@ final class MemberCommands {
     }
   }
 
+  /// The `add` command: makes a new server a member before it starts.
+  @Command(
+      name = "add",
+      description = "Add a new server to the cluster, and print the command for its machine.",
+      footer = {
+        "",
+        "The new server does not vote until it is running and has caught up, so the cluster is not "
+            + "affected in the meantime. Run this on any machine of the cluster; no other file needs editing.",
+        "Exit status: 0 added, 4 rejected, 1 result unknown or no server answers.",
+        "Examples: add 4 10.0.0.4        add 4 10.0.0.4:8094:8084"
+      },
+      mixinStandardHelpOptions = true)
+  static final class Add extends AddressChange {
+
+    @Parameters(
+        index = "0",
+        paramLabel = "N",
+        description = "Number of the new server; it must never have been used in this cluster.")
+    private ServerId id = new ServerId(1);
+
+    @Parameters(
+        index = "1",
+        paramLabel = "HOST[:CLIENT_PORT:PEER_PORT]",
+        description = "Address of the new server (default: the first server's ports).")
+    private String address = "";
+
+    @Override
+    public Integer call() throws Exception {
+      ServerConfig config = options.load();
+      Optional<ClusterStatus.Response> view = ClusterStatus.queryCluster(config).view();
+      if (!canReach(config, address, view.map(ClusterStatus.Response::members).orElse(List.of()))) {
+        return ExitStatus.REJECTED;
+      }
+      Member member = JoinClient.at(config, id, address);
+      ask(
+          new ServerAdmin.AddServer(RequestHeader.PLAIN, new MemberChange.Add(member)),
+          OkPayload.Empty.class);
+      print(config, member, Optional.empty());
+      return 0;
+    }
+  }
+
   /// The `replace` command: replaces a server whose disk or machine is lost.
   @Command(
       name = "replace",
       description = "Replace server N with a new server.",
       footer = {
         "",
-        "The old server is removed permanently. The new server does not vote until it is running and "
+        "The old server is removed first, and permanently; if it still runs, use `add` and then `remove` instead. The new server does not vote until it is running and "
             + "has caught up. The output shows the command to run on its machine, and any DNS changes.",
-        "Exit status: 0 replaced, 4 rejected, 1 result unknown or no server answers. To resume an "
+        "Exit status: 0 replaced, 4 rejected, 1 cancelled, result unknown or no server answers. To resume an "
             + "interrupted replacement, run the command again.",
         "Example: replace 3 --by 6 10.0.0.6:8091:8081"
       },
@@ -276,10 +364,30 @@ final class MemberCommands {
         description = "Proceed even if the server may have the last copy of a file.")
     private boolean loseFiles;
 
+    @Option(names = "--yes", description = "Do not ask before lowering fault tolerance.")
+    private boolean yes;
+
     @Override
     public Integer call() throws Exception {
       ServerConfig config = options.load();
       Member next = JoinClient.at(config, successor, address);
+      ClusterStatus.Response view = viewBefore(config);
+      // Servers before 1.3.4 remove the old member before they reject such a successor.
+      if (view.status().row(subject).isPresent()
+          && view.row(next)
+              .filter(row -> row.voter() || !next.sameAddress(row.member()))
+              .isPresent()) {
+        printError(
+            "rejected: server %s is already a member; --by needs an unused number"
+                .formatted(successor));
+        return ExitStatus.REJECTED;
+      }
+      if (!canReach(config, address, view.members())) {
+        return ExitStatus.REJECTED;
+      }
+      if (!confirmRemoval(config, view.status(), subject, yes)) {
+        return ExitStatus.FAILED;
+      }
       MemberChange.Replace change = new MemberChange.Replace(subject, next);
       ask(
           new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change, loseFiles),
@@ -365,11 +473,11 @@ final class MemberCommands {
         "",
         "A running server shuts down automatically; a primary hands over first. The removal is rejected if too "
             + "few of the remaining servers are in sync. The command is safe to run twice. Afterwards, remove the server's address from DNS.",
-        "Exit status: 0 removed, 4 rejected, 1 result unknown or no server answers.",
+        "Exit status: 0 removed, 4 rejected, 1 cancelled, result unknown or no server answers.",
         "Example: remove 3"
       },
       mixinStandardHelpOptions = true)
-  static final class Remove extends ConfiguredCommand {
+  static final class Remove extends MembershipChange {
     @Parameters(paramLabel = "N", description = "The server's number, which cannot be used again.")
     private ServerId subject = new ServerId(1);
 
@@ -378,8 +486,16 @@ final class MemberCommands {
         description = "Proceed even if the server may have the last copy of a file.")
     private boolean loseFiles;
 
+    @Option(names = "--yes", description = "Do not ask before lowering fault tolerance.")
+    private boolean yes;
+
     @Override
     public Integer call() throws Exception {
+      ServerConfig config = options.load();
+      ClusterStatus.Response view = viewBefore(config);
+      if (!confirmRemoval(config, view.status(), subject, yes)) {
+        return ExitStatus.FAILED;
+      }
       MemberChange.Remove change = new MemberChange.Remove(subject);
       ask(
           new ServerAdmin.RemoveServer(RequestHeader.PLAIN, change, loseFiles),
@@ -387,7 +503,8 @@ final class MemberCommands {
       printLine(
           "server %s was removed. If it is running, it shuts down automatically. Its number cannot be used again"
               .formatted(subject));
-      dnsAdvice(options.load(), subject, DnsChange.REMOVE).ifPresent(this::printLine);
+      dnsAdvice(config, subject, DnsChange.REMOVE).ifPresent(this::printLine);
+      printTolerance(config, view.members(), subject, false);
       return 0;
     }
   }

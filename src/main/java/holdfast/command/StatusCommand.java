@@ -11,6 +11,7 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,6 +33,15 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class StatusCommand extends ConfiguredCommand {
+  /// Matches a server's own advice to remove a member. It may date from when there was a primary,
+  /// or come from an older release, so [MemberAdvice] supersedes it.
+  private static final Pattern REMOVAL_ADVICE =
+      Pattern.compile(
+          "\\. If [a-z ]*the disk is lost, [a-z ]*`replace [^`]*`(, where M is an unused id)?|, or remove (it|them) and add (a new server|new servers)");
+
+  /// Matches a server's offer to continue alone, which it makes without knowing the others' state.
+  private static final Pattern SURVIVOR_ADVICE =
+      Pattern.compile("; if the other servers cannot be started, `survivor continue .*? it has");
 
   @Option(
       names = "--json",
@@ -99,6 +109,18 @@ final class StatusCommand extends ConfiguredCommand {
     List<UnreachableServers.Cause> causes = UnreachableServers.causes(config, servers, status);
     List<String> sentences = new ArrayList<>(StatusTable.messages(config, status, causes));
     causes.forEach(cause -> sentences.add(cause.sentence()));
+    sentences.replaceAll(one -> REMOVAL_ADVICE.matcher(one).replaceAll(""));
+    if (status.primary().isPresent()) {
+      sentences.replaceAll(one -> SURVIVOR_ADVICE.matcher(one).replaceAll(""));
+    } else if (causes.stream().anyMatch(UnreachableServers.Cause::runs)) {
+      String wait =
+          "; a running server that does not answer may have more data: wait for it, or stop it, before you let another continue alone";
+      sentences.replaceAll(one -> SURVIVOR_ADVICE.matcher(one).replaceAll(wait));
+    }
+    if (status.acceptsWrites()) {
+      MemberAdvice advice = new MemberAdvice(config, status.view().orElseThrow().status());
+      sentences.addAll(advice.steps(row -> !StatusTable.runs(row, status, causes)));
+    }
     UnreachableServers.withOldSecret(status).ifPresent(sentences::add);
     if (status.responses().isEmpty() && causes.isEmpty()) {
       sentences.add(

@@ -83,6 +83,8 @@ final class StatusTable {
     if (status.primary().isPresent()) {
       addDown(lines, view.get().status(), status, causes);
       addNonMembers(lines, view.get(), status);
+    } else if (view.get().willContinueAlone()) {
+      lines.add("if you cannot start the other voter, wait: no command is needed");
     }
     webUrlLine(config, view.get().status()).ifPresent(lines::add);
     ircLine(view.get().status()).ifPresent(lines::add);
@@ -170,12 +172,20 @@ final class StatusTable {
     if (status.primary().isEmpty() && status.busy().contains(server.member().id())) {
       return downRow(server.serverId(), server.host(), server.clientPort(), "BUSY");
     }
-    boolean runs =
-        status.of(server.member()).isPresent()
-            || cause(server, causes).filter(UnreachableServers.Cause::runs).isPresent()
-            || server.why().filter(why -> !why.meansDown()).isPresent();
     return downRow(
-        server.serverId(), server.host(), server.clientPort(), runs ? "NO LINK" : "DOWN");
+        server.serverId(),
+        server.host(),
+        server.clientPort(),
+        runs(server, status, causes) ? "NO LINK" : "DOWN");
+  }
+
+  /// Returns true if there is any sign that `server` is running.
+  static boolean runs(
+      ServerStatus server, ClusterStatus status, List<UnreachableServers.Cause> causes) {
+    return server.up()
+        || status.of(server.member()).isPresent()
+        || cause(server, causes).filter(UnreachableServers.Cause::runs).isPresent()
+        || server.why().filter(why -> !why.meansDown()).isPresent();
   }
 
   private static Optional<UnreachableServers.Cause> cause(
@@ -293,7 +303,8 @@ final class StatusTable {
     return rows;
   }
 
-  private static String summary(OkPayload.Status status) {
+  /// Returns the line that names the primary and the number of tolerated failures.
+  static String summary(OkPayload.Status status) {
     long voters = status.servers().stream().filter(ServerStatus::voter).count();
     if (status.primary().isEmpty()) {
       return "no primary, so no writes: "
@@ -304,10 +315,7 @@ final class StatusTable {
           + voters
           + ")";
     }
-    int spare = status.failuresTolerated();
-    String tolerance =
-        (spare == 0 ? "no server" : spare + " more " + (spare == 1 ? "server" : "servers"))
-            + " may fail";
+    String tolerance = MemberAdvice.mayFail(status.failuresTolerated());
     return "server "
         + status.primary().get()
         + " is primary; quorum "

@@ -61,8 +61,10 @@ final class SurvivorCommand extends ConfiguredCommand {
       throws Exception {
     ServerConfig config = options.load();
     Member member = ClusterStatus.member(config, survivor);
+    ClusterStatus status = ClusterStatus.queryCluster(config);
+    status.of(member).ifPresent(chosen -> warnOfBetter(status.view().orElseThrow(), chosen));
     if (!yes) {
-      printPossibleLosses(config, survivor);
+      printPossibleLosses(config, status, survivor);
       if (!isConfirmed("let server " + survivor + " continue alone")) {
         return ExitStatus.FAILED;
       }
@@ -80,9 +82,19 @@ final class SurvivorCommand extends ConfiguredCommand {
     }
   }
 
-  private void printPossibleLosses(ServerConfig config, ServerId survivor)
-      throws InterruptedException {
-    ClusterStatus status = ClusterStatus.queryCluster(config);
+  private void warnOfBetter(ClusterStatus.Response best, ClusterStatus.Response chosen) {
+    if (chosen.status().primary().isEmpty()
+        && (best.isPrimary() || ClusterStatus.BY_DATA.compare(best, chosen) > 0)) {
+      printLine(
+          "warning: server %s is running, and %s. Writes that server %s lacks are taken back, and replayed with new times; `status` shows the safer step."
+              .formatted(
+                  best.member().id(),
+                  best.isPrimary() ? "is primary" : "has more recent data",
+                  chosen.member().id()));
+    }
+  }
+
+  private void printPossibleLosses(ServerConfig config, ClusterStatus status, ServerId survivor) {
     String silent =
         status.members(config).stream()
             .filter(member -> status.of(member).isEmpty())

@@ -14,6 +14,7 @@ import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
+import holdfast.replication.log.Timeline;
 import holdfast.server.LeftoverDirectories;
 import holdfast.transport.tls.ServerTrust;
 import holdfast.wire.ClientCodec;
@@ -76,7 +77,30 @@ public record ClusterStatus(
       return status.primary().equals(Optional.of(member.id().toString()))
           && own().map(row -> row.role().equals("PRIMARY")).orElse(false);
     }
+
+    /// Returns true if this server will continue alone without an operator (survivor rule 3).
+    public boolean willContinueAlone() {
+      return status.why().orElse("").contains("will continue alone once");
+    }
+
+    private boolean lacksDatabase() {
+      return status
+          .warning()
+          .orElse("")
+          .contains("server " + member.id() + " has lost its database");
+    }
+
+    private boolean canContinueAlone() {
+      return willContinueAlone() || status.why().orElse("").contains("`survivor continue ");
+    }
   }
+
+  /// Orders servers by the data with which they would continue alone, the most complete last. A
+  /// server that will continue by itself has every acknowledged write of its timeline.
+  public static final Comparator<Response> BY_DATA =
+      Comparator.comparing((Response one) -> Timeline.of(one.status().term()))
+          .thenComparing(Response::willContinueAlone)
+          .thenComparingLong(one -> one.own().map(ServerStatus::lastIndex).orElse(0L));
 
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -314,11 +338,21 @@ public record ClusterStatus(
         .isPresent();
   }
 
-  /// Returns the most reliable response: the primary's, or else the one with the highest term.
+  /// Returns the most reliable response: the primary's, or else that of the best server to continue
+  /// alone, or else the one with the highest term.
   public Optional<Response> view() {
     return primary()
+        .or(this::bestSurvivor)
         .or(() ->
             responses.stream().max(Comparator.comparingLong(response -> response.status().term())));
+  }
+
+  /// Returns the usable server with the most data, if any server offers to continue alone.
+  private Optional<Response> bestSurvivor() {
+    return responses.stream()
+        .filter(one -> one.status().fault().isEmpty() && !one.lacksDatabase())
+        .max(BY_DATA.thenComparing(one -> one.status().primary().isPresent()))
+        .filter(_ -> responses.stream().anyMatch(Response::canContinueAlone));
   }
 
   /// Returns the response of `member`.

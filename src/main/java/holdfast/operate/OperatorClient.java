@@ -194,20 +194,28 @@ public final class OperatorClient implements Closeable {
   ///   exit before it learns the outcome.
   private void discoverServers(Optional<ServerId> leaving)
       throws InterruptedException, IOException {
-    ClusterStatus status = ClusterStatus.queryCluster(config);
-    if (status.responses().isEmpty()) {
-      status = ClusterStatus.queryCluster(config, BUSY_STATUS_TIMEOUT);
-    }
-    status.responses().stream()
+    requireStatus(config).responses().stream()
         .sorted(
             Comparator.<ClusterStatus.Response, Boolean>comparing(
                     response -> leaving.equals(Optional.of(response.member().id())))
                 .thenComparing(response -> !response.isPrimary()))
         .forEach(response -> servers.add(response.member()));
-    if (servers.isEmpty()) {
+  }
+
+  /// Queries the cluster, allowing for busy servers.
+  ///
+  /// @throws IOException if no server responds
+  public static ClusterStatus requireStatus(ServerConfig config)
+      throws InterruptedException, IOException {
+    ClusterStatus status = ClusterStatus.queryCluster(config);
+    if (status.responses().isEmpty()) {
+      status = ClusterStatus.queryCluster(config, BUSY_STATUS_TIMEOUT);
+    }
+    if (status.responses().isEmpty()) {
       throw new IOException(
           "no server answers: start the servers, or check the network connection to them; see `status`");
     }
+    return status;
   }
 
   private static Optional<ServerId> leaving(ClientRequest request) {

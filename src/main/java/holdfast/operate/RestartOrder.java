@@ -99,7 +99,8 @@ public final class RestartOrder {
     return lockedOut;
   }
 
-  private static boolean isInSync(ServerStatus row) {
+  /// Estimates from STATUS whether a member is in sync.
+  public static boolean isInSync(ServerStatus row) {
     return row.up() && row.lagMs() <= LAG_MS_MAX;
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import holdfast.protocol.FreePorts;
 import holdfast.util.Processes;
+import holdfast.util.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,10 +92,32 @@ final class LifecycleIT {
       assertTrue(up.text().contains("add 2 " + address), up.text());
       assertFalse(Files.exists(servers.directory(2).resolve("pid")));
       Commands.ok(servers, "add", "2", address);
+      assertRemovalAsksAtATerminal(servers);
       Commands.ok(servers, "up", "2");
       Commands.ok(servers, "down", "2");
       servers.passed();
     }
+  }
+
+  /// Cancels the removal of learner 2, and removes another learner with `--yes`.
+  private static void assertRemovalAsksAtATerminal(ServerProcesses servers) throws Exception {
+    Programs.require("tmux");
+    try (TerminalSession terminal = atTerminal(servers, "remove", "2")) {
+      terminal.await("Type yes");
+      terminal.line("no");
+      terminal.await("ended with 1");
+    }
+    Commands.ok(servers, "add", "3", "127.0.0.3");
+    try (TerminalSession terminal = atTerminal(servers, "remove", "3", "--yes")) {
+      assertMentions(String.join("\n", terminal.await("ended with 0")), "one copy");
+    }
+  }
+
+  private static TerminalSession atTerminal(ServerProcesses servers, String... words)
+      throws Exception {
+    List<String> command = Commands.start(servers, words).command();
+    return TerminalSession.start(
+        servers.workDirectory(), 200, 40, servers.environmentOfCommands(), command);
   }
 
   @Tag("nightly")

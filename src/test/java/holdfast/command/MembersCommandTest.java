@@ -185,6 +185,13 @@ final class MembersCommandTest {
           printed.toString().endsWith("\n  holdfast up %d --config %s\n".formatted(moving, file)),
           printed::toString);
       assertTrue(Files.readString(file).contains("server.%d=%s\n".formatted(moving, there)));
+
+      // It never returns, and blocks the promotion of a new server.
+      await().until(() -> run("status") == 0 && printed.toString().contains("replace " + moving));
+      assertEquals(0, run("add", "4", "127.0.0.4"), printed::toString);
+      assertMentions(printed.toString(), "no server may fail", "remove " + moving);
+      assertEquals(0, run("remove", "" + moving), printed::toString);
+      assertFalse(printed.toString().contains("warning"), printed::toString);
     }
   }
 
@@ -198,6 +205,9 @@ final class MembersCommandTest {
       assertEquals(4, run("remove", "9"));
       assertEquals("holdfast: rejected: server 9 is not a member\n", printed.toString());
       assertEquals(4, run("replace", primary, "--by", primary, there), printed::toString);
+      assertEquals(4, run("replace", "" + gone, "--by", primary, there), printed::toString);
+      assertEquals(0, run("status"), printed::toString);
+      assertMentions(printed.toString(), "quorum 2 of 3");
 
       Path file = directory.resolve("servers.properties");
       Files.writeString(
@@ -205,6 +215,12 @@ final class MembersCommandTest {
           Files.readString(file)
               + "\nweb.url=https://chat.example.org\nweb.servers=https://s{N}.example.org\n");
       assertEquals(0, run("replace", "" + gone, "--by", "4", there), printed::toString);
+      assertMentions(
+          printed.toString(),
+          "warning",
+          "add M",
+          "remove " + gone,
+          "quorum 2 of 2; no server may fail");
       assertMentions(printed.toString(), "DNS", "chat.example.org", "s" + gone + ".example.org");
       assertMentions(printed.toString(), "DNS", "chat.example.org", "s4.example.org");
       assertTrue(
@@ -221,6 +237,8 @@ final class MembersCommandTest {
             assertEquals(0, run("status"), printed::toString);
             return printed.toString().lines().anyMatch(row -> row.matches(" 4 .* DOWN .*"));
           });
+
+      assertEquals(0, run("replace", "" + gone, "--by", "4", there), "it can be resumed");
 
       String elsewhere = "127.0.0.1:%d:%d".formatted(ports.get(0), ports.get(2));
       assertEquals(0, run("move", "4", elsewhere), printed::toString);
@@ -239,6 +257,7 @@ final class MembersCommandTest {
 
       // The primary hands over first, and may exit before it responds.
       assertEquals(0, run("remove", primary), printed::toString);
+      assertMentions(printed.toString(), "one copy", "quorum 1 of 1");
     }
   }
 }

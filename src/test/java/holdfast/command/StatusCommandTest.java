@@ -367,7 +367,8 @@ final class StatusCommandTest {
     assertEquals(0, status());
     String text = out.toString().replaceAll(" +", " ");
     assertTrue(text.contains(" DOWN - - - - -\n"), text);
-    assertTrue(text.endsWith("no server may fail\nserver 2 is down: start it\n"), text);
+    assertTrue(text.contains("no server may fail\nserver 2 is down: start it\n"), text);
+    assertMentions(text, "replace 2 --by M");
   }
 
   @Test

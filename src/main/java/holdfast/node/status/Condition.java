@@ -23,7 +23,7 @@ import org.slf4j.event.Level;
 /// A state that an operator should know about, as structured data: its kind, the server, and the
 /// relevant numbers. The code that detects a condition only creates the record. This file contains
 /// the messages and remedies, which are the same in STATUS, in the web client and in the log
-/// (`WarningLog`).
+/// (`WarningLog`). Commands recognize a few of these texts; `MemberAdviceTest` covers them.
 public sealed interface Condition {
   /// Returns the server that the condition concerns.
   ServerId server();
@@ -476,10 +476,8 @@ public sealed interface Condition {
             : "wait for %s to catch up".formatted(names(learners, " and "));
       }
       return absent.size() == 1
-          ? "bring back %s with its disk, or remove it and add a new server"
-              .formatted(names(absent, " and "))
-          : "bring back %s with their disks, or remove them and add new servers"
-              .formatted(names(absent, " and "));
+          ? "bring back %s with its disk".formatted(names(absent, " and "))
+          : "bring back %s with their disks".formatted(names(absent, " and "));
     }
 
     @Override

@@ -301,9 +301,9 @@ final class SurvivorTakeoverTest {
   void singleServerWarnsAndNamesTheServersToRestart() {
     TestCore core = solo();
     SurvivorTakeover takeover = takeoverOf(core);
-    assertMentions(texts(takeover.warnings()), "server 1", "alone", "servers 2 and 3", "remove");
+    assertMentions(texts(takeover.warnings()), "server 1", "alone", "servers 2 and 3", "disks");
     core.beat(TWO);
-    assertMentions(texts(takeover.warnings()), "server 1", "alone", "server 3", "remove");
+    assertMentions(texts(takeover.warnings()), "server 1", "alone", "server 3", "disk");
     core.beat(TWO, THREE);
     assertMentions(texts(takeover.warnings()), "server 1", "alone", "servers 2 and 3", "catch up");
   }

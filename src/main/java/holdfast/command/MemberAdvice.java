@@ -1,0 +1,182 @@
+package holdfast.command;
+
+import holdfast.api.OkPayload;
+import holdfast.api.ServerStatus;
+import holdfast.config.MemberReader;
+import holdfast.config.ServerConfig;
+import holdfast.operate.RestartOrder;
+import holdfast.replication.log.Timeline;
+import holdfast.replication.member.MemberRules;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Says what a removal costs, and which commands lead back to a healthy cluster. It predicts the
+/// decisions of `MemberRules` from STATUS, and so also works with servers of older releases.
+///
+/// @param view the status of a cluster that has a primary
+/// @param survivor whether `survivor.takeover` is on
+record MemberAdvice(OkPayload.Status view, boolean survivor) {
+  /// The smallest cluster whose quorum survives a failure.
+  private static final int TOLERANT_MEMBERS_MIN = 3;
+
+  /// Matches the warnings that no running server is known to have an intact database.
+  private static final Pattern NO_INTACT_DATABASE =
+      Pattern.compile("no in-sync voter has an intact database|no majority shows which");
+
+  MemberAdvice(ServerConfig config, OkPayload.Status view) {
+    this(view, config.survivorTakeover().isPresent() || view.solo());
+  }
+
+  /// Formats a number of tolerated failures.
+  static String mayFail(int failures) {
+    return (failures == 0 ? "no server" : failures + " more server" + (failures == 1 ? "" : "s"))
+        + " may fail";
+  }
+
+  /// Returns a warning if removing `leaving` lowers fault tolerance, or leaves one copy. A voter
+  /// that lags counts as healthy before the removal, because it may be in sync a moment later.
+  Optional<String> removalWarning(ServerStatus leaving) {
+    List<ServerStatus> rest = rows(row -> row.voter() && !row.equals(leaving));
+    String loss;
+    if (rest.size() == 1) {
+      loss =
+          "only one copy of new writes is kept, on %s: no server may fail".formatted(names(rest));
+    } else if (spare(rest, ServerStatus::up) < spare(rows(ServerStatus::voter), ServerStatus::up)) {
+      loss =
+          "the cluster tolerates fewer failures: "
+              + (survivor && rest.size() == 2
+                  ? "after the next one, a server continues alone"
+                  : mayFail(spare(rest, RestartOrder::isInSync)));
+    } else {
+      return Optional.empty();
+    }
+    String safeOrder =
+        "\nIt is still running. To replace it safely, run `add %s` (M is an unused number), start the new server, wait until `status` shows it as BACKUP and reports no missing files, and then run `remove %s`."
+            .formatted(newServer(), leaving.serverId());
+    return Optional.of(
+        "without server %s, %s.%s"
+            .formatted(leaving.serverId(), loss, leaving.up() && leaving.voter() ? safeOrder : ""));
+  }
+
+  /// Returns false while the number of tolerated failures is about to rise, as it is just after a
+  /// membership change or before a promotion.
+  boolean isToleranceFinal() {
+    return view.failuresTolerated() >= expectedTolerance()
+        && rows(row -> !row.up() && row.why().isEmpty() && row.voter()).isEmpty()
+        && (!blockingVoters().isEmpty() || rows(row -> row.up() && !row.voter()).isEmpty());
+  }
+
+  private int expectedTolerance() {
+    List<ServerStatus> voters = rows(ServerStatus::voter);
+    return survivor && voters.size() == 2 ? 1 : spare(voters, ServerStatus::up);
+  }
+
+  /// Advises adding a server if the cluster is too small.
+  Optional<String> growth() {
+    return Optional.of(
+            "A fault-tolerant cluster needs three servers: `add %s` adds another (M is an unused number)."
+                .formatted(newServer()))
+        .filter(_ -> view.servers().size() < TOLERANT_MEMBERS_MIN);
+  }
+
+  /// Says why learners get no vote, and what to do about members that will not return.
+  ///
+  /// @param isDown tests whether a member shows no sign of running
+  List<String> steps(Predicate<ServerStatus> isDown) {
+    List<String> lines = new ArrayList<>();
+    List<ServerStatus> learners = rows(row -> !row.voter());
+    if (!learners.isEmpty() && !blockingVoters().isEmpty()) {
+      lines.add(
+          "%s cannot get a vote yet, because too few voters are in sync to enlarge the quorum safely: the cluster is waiting for %s"
+              .formatted(names(learners), names(blockingVoters())));
+    }
+    List<ServerStatus> absent = rows(row -> row.voter() && !row.up());
+    if (survivor && absent.size() > 1) {
+      rows(isDown).forEach(down -> onlyCopy(down).ifPresent(lines::add));
+      lines.add(
+          "if %s are gone for good, %s".formatted(names(absent), MemberRules.SURVIVOR_REMEDY));
+      return lines;
+    }
+    for (ServerStatus down : rows(isDown)) {
+      if (!down.voter() && down.version().isEmpty()) {
+        lines.add(
+            "if server %s has never run, `add %s %s` shows again how to start it"
+                .formatted(down.serverId(), down.serverId(), MemberReader.text(down.member())));
+      }
+      lines.add(ifGone(down, learners));
+    }
+    return lines;
+  }
+
+  private String ifGone(ServerStatus down, List<ServerStatus> learners) {
+    String id = down.serverId();
+    Optional<String> onlyCopy = onlyCopy(down);
+    if (onlyCopy.isPresent()) {
+      return onlyCopy.get()
+          + ": bring it back with its disk. If that is impossible, see \"A disk is lost\" in REFERENCE.md";
+    }
+    // An odd number of members needs no successor: one more would add no fault tolerance.
+    int remaining = view.servers().size() - 1;
+    String command =
+        remaining >= TOLERANT_MEMBERS_MIN && remaining % 2 == 1
+            ? "`remove %s`".formatted(id)
+            : "`replace %s --by %s` (M is an unused number)".formatted(id, newServer());
+    boolean blocks = !learners.isEmpty() && blockingVoters().contains(down);
+    return "if server %s or its disk is gone for good, run %s%s"
+        .formatted(
+            id, command, blocks ? "; then %s can get a vote".formatted(names(learners)) : "");
+  }
+
+  /// Says which data may exist only on the disk of `down`. In survivor mode, a member that has not
+  /// responded in this term may have written on another timeline. After a take-over, any member may
+  /// also have rescued writes.
+  Optional<String> onlyCopy(ServerStatus down) {
+    String warnings = view.warning().orElse("");
+    String start = "server %s may have the only ".formatted(down.serverId());
+    if (survivor && (Timeline.of(view.term()).creator() != 0 || down.term() != view.term())) {
+      return Optional.of(start + "copy of some writes, if any server has continued alone");
+    }
+    if (NO_INTACT_DATABASE.matcher(warnings).find()) {
+      return Optional.of(start + "intact database");
+    }
+    return rows(ServerStatus::up).stream()
+            .allMatch(row -> warnings.contains("server %s lacks ".formatted(row.serverId())))
+        ? Optional.of(start + "copy of the missing files")
+        : Optional.empty();
+  }
+
+  /// Returns the voters whose absence prevents promotions (DESIGN, rule 23; survivor rule 2).
+  private List<ServerStatus> blockingVoters() {
+    int voters = rows(ServerStatus::voter).size();
+    List<ServerStatus> absent = rows(row -> row.voter() && !RestartOrder.isInSync(row));
+    return survivor || voters - absent.size() < quorum(voters + 1) ? absent : List.of();
+  }
+
+  private static int spare(List<ServerStatus> voters, Predicate<ServerStatus> isHealthy) {
+    return Math.max(0, (int) voters.stream().filter(isHealthy).count() - quorum(voters.size()));
+  }
+
+  private static int quorum(int voters) {
+    return voters / 2 + 1;
+  }
+
+  /// Returns placeholders for a new server's number and address. A shared machine needs ports.
+  private String newServer() {
+    return rows(row -> MemberReader.isLoopback(row.host())).isEmpty()
+        ? "M HOST"
+        : "M HOST:CLIENT_PORT:PEER_PORT";
+  }
+
+  private List<ServerStatus> rows(Predicate<ServerStatus> filter) {
+    return view.servers().stream().filter(filter).toList();
+  }
+
+  private static String names(List<ServerStatus> rows) {
+    return (rows.size() == 1 ? "server " : "servers ")
+        + rows.stream().map(ServerStatus::serverId).collect(Collectors.joining(" and "));
+  }
+}
