@@ -64,6 +64,7 @@ INSERT INTO message(id, low, high, seq, sender, time, text, reply_to, reply_to_s
   FROM state, pieces, generate_series(0, $messages - 1);
 UPDATE state SET applied_index = 2000 + $messages, applied_id = 2000 + $messages;
 END
+  rm -f "$work_dir/seed.backup.sha256"
   quietly holdfast restore --yes "$work_dir/seed.backup"
   rm "$work_dir/seed.backup"
   quietly holdfast up --wait "$wait_seconds"

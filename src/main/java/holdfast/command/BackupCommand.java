@@ -18,6 +18,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
+import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.storage.snapshot.BackupFile;
 import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.StoreException;
@@ -67,7 +68,7 @@ final class BackupCommand extends ConfiguredCommand {
   @Parameters(
       paramLabel = "FILE",
       arity = "0..1",
-      description = "File to create; it must not exist.")
+      description = "File to create; it must not exist. Its checksum is written to FILE.sha256.")
   private Optional<Path> target = Optional.empty();
 
   @Option(names = "--last", description = "Stop all writes before the backup, until --resume.")
@@ -146,6 +147,7 @@ final class BackupCommand extends ConfiguredCommand {
       // be able to read each backup in this directory, to find out which attached files are still
       // needed.
       FileOwner.inherit(file);
+      FileOwner.inherit(BackupChecksum.fileOf(file));
     }
     return downloadFiles(config, sources, file);
   }

@@ -16,6 +16,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
+import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.storage.snapshot.StateFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,11 +45,11 @@ import picocli.CommandLine.Parameters;
       "Servers are checked one at a time and stay available. A server that does not answer is skipped.",
       "Rows that differ are listed. If a majority of the servers agree, the cluster repairs the others "
           + "automatically. Otherwise inspect the rows with --show, and choose a server with --accept.",
-      "With FILE, a temporary server is started from the backup, on free ports and in a directory next "
+      "FILE is compared with FILE.sha256. A temporary server is then started from it, on free ports and in a directory next "
           + "to FILE. Its tables and all attached files are verified, and the directory is deleted. This "
           + "needs as much free space as FILE occupies.",
       "Exit status: 0 all servers are intact and equal; 1 problems were found, a server was skipped, or "
-          + "the backup lacks files; 4 the backup is unusable.",
+          + "the backup lacks files; 4 the backup has changed or is unusable.",
       "Examples: check        check --show        check --accept 2        check monday.backup"
     },
     mixinStandardHelpOptions = true)
@@ -97,6 +98,11 @@ final class CheckCommand extends ConfiguredCommand {
   }
 
   private int testBackup(Path file) throws Exception {
+    BackupChecksum checksum = BackupChecksum.compare(file);
+    printLine(checksum.text());
+    if (checksum.failed()) {
+      return ExitStatus.REJECTED;
+    }
     StateFile backup = StateFile.verified(file);
     printLine(RestoreCommand.summary(backup));
     List<String> faults = RestoreTrial.run(backup, file.toAbsolutePath().getParent()).faults();

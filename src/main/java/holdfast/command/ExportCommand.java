@@ -1,6 +1,7 @@
 package holdfast.command;
 
 import holdfast.importexport.MattermostWriter;
+import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,6 +49,8 @@ final class ExportCommand extends ConfiguredCommand {
       if (backup.isEmpty() && !download(source)) {
         return ExitStatus.FAILED;
       }
+      var mismatch = backup.map(BackupChecksum::compare).filter(BackupChecksum::failed);
+      mismatch.ifPresent(checksum -> printError(checksum.text()));
       MattermostWriter.Summary written = MattermostWriter.write(source, directory);
       printLine(
           "%s: %d accounts, %d rooms, %d messages and %d files"

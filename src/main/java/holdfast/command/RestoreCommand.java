@@ -19,6 +19,7 @@ import holdfast.server.LeftoverDirectories;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.log.LogFiles;
+import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.snapshot.OfflineDirectory;
@@ -116,8 +117,10 @@ final class RestoreCommand extends ConfiguredCommand {
     if (file.endsWith(DataDirectory.MAIN)) {
       DirectorySeeder.checkStopped(file.toAbsolutePath().getParent());
     }
+    BackupChecksum checksum = BackupChecksum.compare(file);
+    printLine(checksum.text());
     if (!Salvage.isNeeded(file)) {
-      return fromBackup(config, StateFile.verified(file), false);
+      return fromBackup(config, StateFile.verified(file), checksum, false);
     }
     printLine(
         "%s is corrupt: salvaging the readable rows. The file itself is not changed"
@@ -131,7 +134,7 @@ final class RestoreCommand extends ConfiguredCommand {
       if (losses.isEmpty()) {
         printLine("every row could be read");
       }
-      return fromBackup(config, state, true);
+      return fromBackup(config, state, checksum, true);
     } finally {
       DataDirectory.delete(saved);
     }
@@ -155,7 +158,8 @@ final class RestoreCommand extends ConfiguredCommand {
     }
   }
 
-  private int fromBackup(ServerConfig config, StateFile backup, boolean isSalvaged)
+  private int fromBackup(
+      ServerConfig config, StateFile backup, BackupChecksum checksum, boolean isSalvaged)
       throws Exception {
     printLine(summary(backup));
     if (backup.time() > System.currentTimeMillis()) {
@@ -164,9 +168,13 @@ final class RestoreCommand extends ConfiguredCommand {
     }
     List<Member> here = LocalAddresses.localServers(config, List.of());
     List<Member> servers = printServers(config);
-    if ((printLosses(config, here, backup) || isSalvaged)
+    String purpose =
+        checksum.failed()
+            ? "restore a backup that does not match its checksum"
+            : "replace this data";
+    if ((printLosses(config, here, backup) || isSalvaged || checksum.failed())
         && !yes
-        && !isConfirmed("replace this data")) {
+        && !isConfirmed(purpose)) {
       return ExitStatus.FAILED;
     }
     BackgroundProcess.stop(config, here, this::printLine);

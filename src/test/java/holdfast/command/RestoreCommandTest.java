@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Digest;
 import holdfast.chat.model.RoomOptions;
 import holdfast.config.ServerConfig;
 import holdfast.demo.FaultProxy;
@@ -31,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
@@ -106,6 +108,38 @@ final class RestoreCommandTest {
     assertEquals(0, run(directory, "check", backup, "--files=" + moved), printed::toString);
     Files.write(FileClient.copyIn(elsewhere, id).orElseThrow(), new byte[1_000]);
     assertEquals(1, run(directory, "check", backup, "--files=" + moved), printed::toString);
+  }
+
+  @Test
+  void changedBackupFailsItsCheckAndIsRestoredOnlyAfterConfirmation() throws Exception {
+    Path backup = directory.resolve("monday.backup");
+    Path checksum = Files.writeString(Path.of(backup + ".sha256"), "of an interrupted backup");
+    try (TestServers servers = TestServers.start(directory, 1);
+        RawClient client = servers.client(1)) {
+      String alice = servers.newUser("alice").name();
+      client.ok("LOGIN", TestServers.credentials(alice));
+      client.ok("SEND", "{'to':'@%s','text':'pay 1000'}".formatted(alice));
+      assertEquals(0, run(directory, "backup", backup.toString()), printed::toString);
+    }
+    byte[] bytes = Files.readAllBytes(backup);
+    String hash = HexFormat.of().formatHex(Digest.sha256().digest(bytes));
+    assertEquals(hash + "  monday.backup\n", Files.readString(checksum));
+    bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("pay 1000") + 4] = '9';
+    Files.write(backup, bytes);
+
+    assertEquals(4, run(directory, "check", backup.toString()), printed::toString);
+    Facts.assertMentions(printed.toString(), checksum.toString());
+    assertEquals(0, run(directory, "export", "--backup=" + backup, backup + ".export"));
+    Facts.assertMentions(printed.toString(), checksum.toString());
+    Path fresh = Files.createDirectories(directory.resolve("new"));
+    Files.copy(directory.resolve("servers.properties"), fresh.resolve("servers.properties"));
+    assertEquals(1, run(fresh, "restore", backup.toString()), printed::toString);
+    Facts.assertMentions(printed.toString().lines().toList().getLast(), "yes", "checksum");
+    assertEquals(0, run(fresh, "restore", backup.toString(), "--yes"), printed::toString);
+
+    Files.delete(checksum);
+    assertEquals(0, run(directory, "check", backup.toString()), printed::toString);
+    Facts.assertMentions(printed.toString(), "no checksum");
   }
 
   @Test

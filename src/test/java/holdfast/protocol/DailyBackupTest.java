@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.command.HoldfastCommand;
 import holdfast.operate.RestoreTrial;
+import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.storage.snapshot.StateFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,7 +30,7 @@ final class DailyBackupTest {
 
   private static List<Path> files(Path tempDir) throws Exception {
     try (Stream<Path> files = Files.list(tempDir)) {
-      return files.toList();
+      return files.sorted().toList();
     }
   }
 
@@ -66,10 +67,11 @@ final class DailyBackupTest {
       awaitBackup(servers);
     }
     List<Path> made = files(backups);
-    assertEquals(1, made.size(), made.toString());
+    assertEquals(List.of(made.getFirst(), BackupChecksum.fileOf(made.getFirst())), made);
     StateFile backup = StateFile.verified(made.getFirst());
     assertEquals(List.of(), RestoreTrial.run(backup, backups).faults());
     assertEquals(made, files(backups));
+    assertFalse(BackupChecksum.compare(made.getFirst()).failed());
   }
 
   @Test
@@ -105,16 +107,21 @@ final class DailyBackupTest {
       }
     }
     Path backups = tempDir.resolve("backups");
-    List<Path> incomplete = files(backups);
+    List<Path> incomplete = dailyBackups(backups);
     assertEquals(1, incomplete.size(), incomplete.toString());
 
+    // Completing the backup must not hide a mismatch.
+    String otherHash = "0".repeat(64);
+    Files.writeString(BackupChecksum.fileOf(incomplete.getFirst()), otherHash + "  name\n");
     Files.move(away, original);
     try (TestServers servers = startWithBackups();
         RawClient client = servers.client(1)) {
       await().until(() -> lastBackup(client) > 0 && !warning(client).contains("backup"));
     }
     Path complete = Path.of(incomplete.getFirst().toString().replace(".incomplete.", "."));
-    assertEquals(Set.of(complete, backups.resolve("files")), Set.copyOf(files(backups)));
+    Path checksum = BackupChecksum.fileOf(complete);
+    assertEquals(otherHash + "  " + complete.getFileName() + "\n", Files.readString(checksum));
+    assertEquals(Set.of(complete, checksum, backups.resolve("files")), Set.copyOf(files(backups)));
     assertTrue(FileClient.copyIn(backups, id).isPresent());
   }
 

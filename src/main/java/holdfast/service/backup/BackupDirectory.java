@@ -5,7 +5,7 @@ import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.BackupFiles.Origin;
 import holdfast.storage.FileDirectory;
-import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -13,7 +13,6 @@ import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -129,8 +128,7 @@ final class BackupDirectory {
     }
     int missing = BackupFiles.collect(named, List.of(uploads), target, reserveBytes).size();
     if (missing == 0) {
-      Files.move(backup.file(), completePath(backup), StandardCopyOption.ATOMIC_MOVE);
-      DataDirectory.sync(directory);
+      BackupChecksum.rename(backup.file(), completePath(backup));
     }
     return missing;
   }
@@ -162,6 +160,7 @@ final class BackupDirectory {
       boolean isNewestComplete = backup.isComplete() && !hasComplete;
       if (!isNewestComplete && (isSuperseded || kept >= keep)) {
         Files.deleteIfExists(backup.file());
+        Files.deleteIfExists(BackupChecksum.fileOf(backup.file()));
       } else {
         kept++;
         hasComplete |= backup.isComplete();

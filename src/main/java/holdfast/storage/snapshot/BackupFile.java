@@ -7,11 +7,9 @@ import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /// Writes a backup: a file with the whole state of a cluster. The file gets its final name only
 /// after it has been verified and fsynced. It contains password hashes, so only its owner may read
@@ -32,15 +30,16 @@ public final class BackupFile {
   }
 
   /// Writes the backup to the temporary file `draft`, then renames it to `target`, which must be in
-  /// the same directory. An existing `draft` is deleted first.
+  /// the same directory. An existing `draft` is deleted first. Also writes the [BackupChecksum].
   public static <E extends Exception> StateFile write(
       Path draft, Path target, Parts<E> parts, Progress progress)
       throws E, IOException, StoreException {
     try {
       copy(draft, parts, progress);
       StateFile copied = StateFile.verified(draft);
+      BackupChecksum.write(target, BackupChecksum.hash(draft));
       Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
-      sync(target.toAbsolutePath().getParent());
+      DataDirectory.sync(target.toAbsolutePath().getParent());
       return copied.at(target);
     } catch (DiskFullException | DiskFailedException e) {
       throw new IOException(e.getMessage(), e);
@@ -66,12 +65,6 @@ public final class BackupFile {
         progress.added(bytes, part.bytes());
       } while (!part.last());
       copy.finish();
-    }
-  }
-
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }

@@ -28,10 +28,14 @@ final class BackupDirectoryTest {
     Path yesterday = Files.createFile(directory.resolve("chat-20261221-230000.incomplete.backup"));
     Path before = Files.createFile(directory.resolve("chat-20261220-030000.backup"));
     Files.createFile(directory.resolve("chat-20261219-030000.backup"));
+    Path kept = Files.createFile(directory.resolve("chat-20261220-030000.backup.sha256"));
+    Path rotated = Files.createFile(directory.resolve("chat-20261219-030000.backup.sha256"));
     BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 3), "chat", CLOCK);
 
     backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
 
+    assertTrue(Files.exists(kept));
+    assertTrue(Files.notExists(rotated));
     assertEquals(
         List.of(newest, yesterday, before),
         backups.newestFirst().stream().map(BackupDirectory.Backup::file).toList());
