@@ -1,9 +1,7 @@
 package holdfast.command;
 
-import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.LocalAddresses;
-import holdfast.operate.Supervisor;
 import holdfast.replication.log.ServerId;
 import holdfast.util.LogQueue;
 import java.time.Duration;
@@ -23,9 +21,9 @@ import picocli.CommandLine.Parameters;
       "A server that crashes is restarted after 1 s, then 2 s, and so on up to one minute.",
       "A server that was shut down (down, SIGTERM) is not restarted, nor is one that was rejected (exit "
           + "status 2 or 4): it needs an operator. SIGTERM and Ctrl-C shut down all servers.",
-      "With --replace-after, a server that stays down for that long is removed from the cluster and "
-          + "replaced by a new one with an unused number. This cannot be combined with survivor.takeover, "
-          + "because the failed server's disk may then hold the only copy of a message.",
+      "With --replace-after, a voter that has lost its data directory or log is replaced by a new server "
+          + "with an unused number. The config file is updated, so it must be writable, and N then selects the "
+          + "successor. This cannot be combined with local.server or survivor.takeover.",
       "Exit status: 0 all were shut down, 1 a server could not be restarted.",
       "Examples: supervise        supervise 2 3        supervise --replace-after 10m"
     },
@@ -41,17 +39,19 @@ final class SuperviseCommand extends ConfiguredCommand {
       names = "--replace-after",
       paramLabel = "TIME",
       description =
-          "Replace a server that has been down for this long, at least 10s (default: never).")
+          "Replace a server that has lost its data after this time, at least 10s (default: never).")
   private Optional<Duration> replaceAfter = Optional.empty();
 
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    if (replaceAfter.isPresent() && config.survivorTakeover().isPresent()) {
-      throw new ConfigException(
-          "--replace-after cannot be used with survivor.takeover: the disk of a failed server may hold the only copy of a message. Use `replace` if the disk is lost");
+    if (replaceAfter.isPresent()) {
+      ServerReplacement.check(config, options.sets());
     }
-    Supervisor supervisor = new Supervisor(config, options.sets(), replaceAfter);
+    for (int i = 0; i < ids.size(); i++) {
+      ids.set(i, ServerReplacement.current(config, ids.get(i)));
+    }
+    Supervisor supervisor = new Supervisor(config, options, replaceAfter);
     try (ShutdownOnSignal _ = new ShutdownOnSignal(() -> stop(supervisor))) {
       return supervisor.run(LocalAddresses.selected(config, ids)) ? 0 : ExitStatus.FAILED;
     } finally {

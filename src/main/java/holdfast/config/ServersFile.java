@@ -4,6 +4,7 @@ import holdfast.replication.log.Member;
 import holdfast.util.RootSafe;
 import holdfast.util.TextFile;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -18,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Edits a config file, preserving comments and other settings. The file is maintained by the
-/// operator, so it must never change unnoticed. Use this class only in interactive commands that
-/// print what they have changed.
+/// operator, so it must never change unnoticed. Use this class only in commands that print what
+/// they have changed.
 public final class ServersFile {
   private ServersFile() {}
 
@@ -96,7 +97,7 @@ public final class ServersFile {
     return text.lines().filter(line -> line.split("=", 2)[0].strip().equals(key)).findFirst();
   }
 
-  /// Validates `text` and replaces the file atomically.
+  /// Validates `text` and replaces the file atomically and durably.
   ///
   /// @throws ConfigException if `text` is not a valid configuration; the file is then unchanged
   public static void write(Path file, String text) throws IOException, ConfigException {
@@ -107,8 +108,10 @@ public final class ServersFile {
     try {
       RootSafe.createLike(target, draft, text.getBytes(StandardCharsets.UTF_8));
       ServerConfig.loadForClient(draft, Map.of(), List.of());
+      sync(draft);
       Files.move(
           draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      sync(target.getParent());
     } catch (ConfigException e) {
       // Report the real file name instead of the temporary one.
       throw new ConfigException(
@@ -116,6 +119,12 @@ public final class ServersFile {
               + e.getMessage().replace(draft.toString(), file.toString()));
     } finally {
       Files.deleteIfExists(draft);
+    }
+  }
+
+  private static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path)) {
+      channel.force(true);
     }
   }
 

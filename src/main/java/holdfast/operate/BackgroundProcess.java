@@ -1,7 +1,5 @@
 package holdfast.operate;
 
-import holdfast.client.HostPort;
-import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -80,27 +78,6 @@ public final class BackgroundProcess {
   /// Starts server `id` of the configuration file. `sets` overrides settings.
   public static Started start(ServerConfig config, ServerId id, List<String> sets)
       throws IOException {
-    return start(config, id, List.of("server", id.toString()), sets);
-  }
-
-  /// Starts `member`, which is missing from the config file or has a different address there.
-  public static Started join(ServerConfig config, Member member, Member seed, List<String> sets)
-      throws IOException {
-    List<String> words =
-        List.of(
-            "server",
-            member.id().toString(),
-            "--address",
-            MemberReader.text(member),
-            "--seed",
-            new HostPort(seed.host(), seed.peerPort()).toString());
-    List<String> all = new ArrayList<>(sets);
-    config.local().ifPresent(_ -> all.add("local.server=" + member.id()));
-    return start(config, member.id(), words, all);
-  }
-
-  private static Started start(
-      ServerConfig config, ServerId id, List<String> words, List<String> sets) throws IOException {
     Optional<String> problem = FileOwner.accessProblem(config.directory(id));
     if (problem.isPresent()) {
       throw new IOException(
@@ -122,7 +99,7 @@ public final class BackgroundProcess {
     // Run the server in a new session with `setsid`, so that neither Ctrl-C nor closing the
     // terminal stops it.
     onPath("setsid").ifPresent(setsid -> command.add(setsid.toString()));
-    command.addAll(JavaCommand.with(List.of(LogFile.flag(log)), arguments(config, words, sets)));
+    command.addAll(JavaCommand.with(List.of(LogFile.flag(log)), arguments(config, id, sets)));
     Process process =
         new ProcessBuilder(command)
             .redirectInput(new File("/dev/null"))
@@ -133,9 +110,8 @@ public final class BackgroundProcess {
     return new Started(id, process, log, logStart);
   }
 
-  private static List<String> arguments(
-      ServerConfig config, List<String> words, List<String> sets) {
-    List<String> arguments = new ArrayList<>(words);
+  private static List<String> arguments(ServerConfig config, ServerId id, List<String> sets) {
+    List<String> arguments = new ArrayList<>(List.of("server", id.toString()));
     arguments.addAll(List.of("--config", config.file().toAbsolutePath().toString()));
     for (String set : sets) {
       arguments.addAll(List.of("--set", set));

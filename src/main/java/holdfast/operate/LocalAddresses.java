@@ -48,7 +48,7 @@ public final class LocalAddresses {
   }
 
   /// Returns the members whose host name cannot be resolved.
-  static List<Member> unresolvable(List<Member> members) {
+  public static List<Member> unresolvable(List<Member> members) {
     return members.stream().filter(member -> LocalHost.addresses(member.host()).isEmpty()).toList();
   }
 

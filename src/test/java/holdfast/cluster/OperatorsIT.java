@@ -218,7 +218,7 @@ final class OperatorsIT {
 
   @Tag("nightly")
   @Test
-  void supervisorReplacesAServerWithALostDisk() throws Exception {
+  void supervisorReplacesAServerWithALostDiskAndStartsItsSuccessorAfterARestart() throws Exception {
     try (ServerProcesses servers =
         ServerProcesses.create(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
       Path log = servers.workDirectory().resolve("supervise.log");
@@ -233,12 +233,37 @@ final class OperatorsIT {
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
         ServerFailureIT.deleteRecursively(servers.directory(3));
         servers.awaitVoters(List.of(1, 2, 4), List.of(1, 2));
+
+        // With outdated numbers for its peers, an empty server is never rejected.
+        Path file = servers.file(1);
+        Files.writeString(
+            file,
+            Files.readString(file)
+                .replace("server.1=", "server.5=")
+                .replace("server.4=", "server.6="));
+        // It would not start if only unlisted servers had data on this machine.
+        Files.createSymbolicLink(servers.directory(5), servers.directory(1));
+        ProcessHandle.of(pid(servers, 2)).orElseThrow().destroyForcibly();
+        ServerFailureIT.deleteRecursively(servers.directory(2));
+        servers.awaitVoters(List.of(1, 4, 7), List.of(1));
       } finally {
         supervisor.destroy();
         assertTrue(supervisor.waitFor(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS));
       }
       String output = Files.readString(log);
       assertTrue(output.contains("server 3 stayed down and was replaced by server 4"), output);
+
+      // Servers 1 and 4 are a quorum only together.
+      Process restarted =
+          Commands.start(servers, "supervise", "1", "3", "--replace-after", "10s")
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+              .start();
+      try {
+        Commands.ok(servers, "health", "4", "--wait", "2m");
+      } finally {
+        restarted.destroy();
+        assertTrue(restarted.waitFor(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS));
+      }
       servers.passed();
     }
   }

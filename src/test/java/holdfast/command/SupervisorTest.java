@@ -1,4 +1,4 @@
-package holdfast.operate;
+package holdfast.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

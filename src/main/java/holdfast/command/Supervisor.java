@@ -1,18 +1,20 @@
-package holdfast.operate;
+package holdfast.command;
 
-import holdfast.api.OkPayload;
-import holdfast.api.RequestHeader;
-import holdfast.api.ServerAdmin;
 import holdfast.api.ServerStatus;
 import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
-import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
+import holdfast.operate.BackgroundProcess;
+import holdfast.operate.ClusterStatus;
+import holdfast.operate.LocalAddresses;
+import holdfast.operate.PidFile;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.replication.member.MemberChange;
+import holdfast.server.LeftoverDirectories;
 import holdfast.util.Backoff;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,14 +25,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Supervises the servers on this machine: restarts those that crash, and optionally replaces those
-/// that stay down. Servers that are already running, started by `up` or an earlier supervisor, are
-/// adopted.
-public final class Supervisor {
+/// that lose their log. Servers that are already running, started by `up` or an earlier supervisor,
+/// are adopted.
+final class Supervisor {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /// The back-off before a restart.
@@ -41,23 +42,23 @@ public final class Supervisor {
 
   /// Exit statuses after which a restart would fail the same way: the configuration is invalid, the
   /// cluster rejected the server, or its data directory is unusable.
-  private static final Set<Integer> PERMANENT_FAILURES = Set.of(2, 4);
+  private static final Set<Integer> PERMANENT_FAILURES =
+      Set.of(ExitStatus.USAGE_ERROR, ExitStatus.REJECTED);
 
   /// Number of log lines printed for a server that failed.
   private static final int LOG_LINES_SHOWN = 3;
 
-  /// Maximum number of IDs tried for a replacement server. Several attempts may be needed, because
-  /// the cluster rejects the IDs of former members.
-  private static final int IDS_TRIED_MAX = 8;
+  /// The delay before an interrupted replacement is resumed.
+  private static final Duration RESUME_AFTER = Duration.ofSeconds(3);
 
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
 
-  private final ServerConfig config;
-  private final List<String> sets;
+  private final CommonOptions options;
   private final Optional<Duration> replaceAfter;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
   private final List<Supervised> servers = new ArrayList<>();
+  private ServerConfig config;
 
   /// The last logged reason why no server is running yet.
   private String reason = "";
@@ -65,10 +66,6 @@ public final class Supervisor {
   /// A server that is kept running.
   private static final class Supervised {
     private final Member member;
-
-    /// The member that a replacement server contacts to join the cluster, or empty for other
-    /// servers. A replacement server needs this contact because it is not in the config file.
-    private final Optional<Member> seed;
 
     private Optional<ProcessHandle> process = Optional.empty();
 
@@ -85,29 +82,26 @@ public final class Supervisor {
 
     private boolean isRejected;
 
-    /// When the server failed, or empty if it has recovered since its last failure.
-    private Optional<Long> deadNanos = Optional.empty();
+    /// Since when the server is down, or empty if it has been up since its last start.
+    private Optional<Long> deadNanos = Optional.of(System.nanoTime());
 
-    private Supervised(Member member, Optional<Member> seed) {
+    private Supervised(Member member) {
       this.member = member;
-      this.seed = seed;
     }
   }
 
-  /// @param sets overrides of the config file, as with `--set`
   /// @param replaceAfter how long a server must be down before it is replaced, or empty to never
   ///   replace one
-  public Supervisor(ServerConfig config, List<String> sets, Optional<Duration> replaceAfter) {
+  Supervisor(ServerConfig config, CommonOptions options, Optional<Duration> replaceAfter) {
     this.config = config;
-    this.sets = List.copyOf(sets);
+    this.options = options;
     this.replaceAfter = replaceAfter;
   }
 
   /// Keeps the given servers running, ignoring those that belong to other machines. Returns when
   /// all of them have been shut down or `stop` is called. The result is false if any of them exited
   /// with one of the `PERMANENT_FAILURES`.
-  public boolean run(List<Member> members)
-      throws ExecutionException, IOException, InterruptedException {
+  boolean run(List<Member> members) throws ExecutionException, IOException, InterruptedException {
     List<Member> pending = new ArrayList<>(members);
     try {
       boolean isOver = false;
@@ -120,9 +114,9 @@ public final class Supervisor {
             log.error("server {}: {}", server.member.id(), e.getMessage());
             fail(server, Duration.ZERO);
           }
-        }
-        if (replaceAfter.isPresent()) {
-          replaceDead(replaceAfter.get());
+          if (replaceAfter.isPresent() && server.deadNanos.isPresent()) {
+            replaceIfDead(server, replaceAfter.get());
+          }
         }
         isOver =
             pending.isEmpty()
@@ -138,7 +132,7 @@ public final class Supervisor {
   }
 
   /// Shuts down all servers, and waits until they have exited.
-  public void stop() {
+  void stop() {
     stopping.countDown();
     try {
       ended.await();
@@ -152,7 +146,7 @@ public final class Supervisor {
   /// resolve yet.
   private void adoptLocalServers(List<Member> pending) {
     List<Member> here = pending.stream().filter(config::isLocal).toList();
-    here.forEach(member -> servers.add(new Supervised(member, Optional.empty())));
+    here.forEach(member -> servers.add(new Supervised(member)));
     pending.removeAll(here);
     if (!servers.isEmpty()) {
       pending.retainAll(
@@ -178,10 +172,7 @@ public final class Supervisor {
     server.process = PidFile.of(config, id).running();
     server.started = Optional.empty();
     if (server.process.isEmpty()) {
-      BackgroundProcess.Started started =
-          server.seed.isEmpty()
-              ? BackgroundProcess.start(config, id, sets)
-              : BackgroundProcess.join(config, server.member, server.seed.get(), sets);
+      BackgroundProcess.Started started = BackgroundProcess.start(config, id, options.sets());
       server.started = Optional.of(started);
       server.process = Optional.of(started.process().toHandle());
     }
@@ -226,66 +217,58 @@ public final class Supervisor {
     return backoff;
   }
 
-  /// Replaces the servers that have failed and have stayed down for at least the given time.
-  private void replaceDead(Duration after) throws InterruptedException {
-    for (Supervised server : List.copyOf(servers)) {
-      if (server.deadNanos.isEmpty()) {
-        continue;
-      }
-      Optional<ClusterStatus.Response> primary = ClusterStatus.queryCluster(config).primary();
-      boolean isUp =
-          primary.flatMap(view -> view.row(server.member)).filter(ServerStatus::up).isPresent();
-      if (primary.isEmpty() || isUp) {
-        // Downtime counts only while a primary reports the server as down, and no primary does so
-        // now. Stop counting if the server is up and its last exit was not a permanent failure.
-        // Otherwise count again from zero.
-        server.deadNanos =
-            isUp && !server.isRejected ? Optional.empty() : Optional.of(System.nanoTime());
-      } else if (System.nanoTime() - server.deadNanos.get() >= after.toNanos()) {
+  /// Considers replacing a server that has been down for `after`.
+  private void replaceIfDead(Supervised server, Duration after) throws InterruptedException {
+    ServerId id = server.member.id();
+    Path marker = ServerReplacement.marker(config, id);
+    Optional<ClusterStatus.Response> primary = ClusterStatus.queryCluster(config).primary();
+    Optional<ServerStatus> row = primary.flatMap(view -> view.row(server.member));
+    boolean isUp = row.filter(ServerStatus::up).isPresent();
+    Duration down = Duration.ofNanos(System.nanoTime() - server.deadNanos.orElseThrow());
+    try {
+      if (isUp && server.process.isPresent()) {
+        server.deadNanos = Optional.empty();
+        Files.deleteIfExists(marker);
+      } else if (primary.isEmpty() || isUp) {
+        // Downtime counts only while a primary reports the server as down.
         server.deadNanos = Optional.of(System.nanoTime());
-        replace(server, primary.get());
+      } else if (down.compareTo(row.isEmpty() ? RESUME_AFTER : after) >= 0) {
+        server.deadNanos = Optional.of(System.nanoTime());
+        // A voter that restarted without data keeps running if all its peers in the config file
+        // have been replaced: it dials no server that could reject it.
+        if (server.process.isPresent()
+            && row.map(ServerStatus::voter).orElse(Files.exists(marker))
+            && LeftoverDirectories.clusterOf(config.directory(id)).isEmpty()) {
+          BackgroundProcess.stop(config, Map.of(id, server.process.get()), log::info);
+          server.process = Optional.empty();
+          replace(server);
+        } else if (server.isRejected) {
+          replace(server);
+        }
       }
+    } catch (ChatException | ConfigException | ExecutionException | IOException e) {
+      log.warn("cannot replace server {} now: {}", id, e.getMessage());
     }
   }
 
-  /// Replaces `dead` with a new server that has the same address and an unused ID.
-  private void replace(Supervised dead, ClusterStatus.Response primary)
-      throws InterruptedException {
-    Member old = dead.member;
-    int highest =
-        Stream.concat(primary.members().stream(), config.servers().stream())
-            .mapToInt(member -> member.id().value())
-            .max()
-            .orElseThrow();
-    String why = "";
-    for (int id = highest + 1; id <= Math.min(highest + IDS_TRIED_MAX, ServerId.MAX); id++) {
-      Member fresh =
-          new Member(
-              new ServerId(id),
-              old.host(),
-              old.clientPort(),
-              old.peerPort(),
-              false,
-              Optional.empty());
-      MemberChange.Replace change = new MemberChange.Replace(old.id(), fresh);
-      try (OperatorClient client = new OperatorClient(config, log::info)) {
-        client.ask(
-            new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change), OkPayload.Empty.class);
-        log.warn(
-            "server {} stayed down and was replaced by server {}. Its data directory is kept. Replace its line with server.{}={} in {} on all machines{}",
-            old.id(),
-            id,
-            id,
-            MemberReader.text(fresh),
-            config.file(),
-            config.local().isPresent() ? ", and set local.server=" + id + " on this one" : "");
-        servers.remove(dead);
-        servers.add(new Supervised(fresh, Optional.of(primary.member())));
-        return;
-      } catch (ChatException | ConfigException | IOException e) {
-        why = e.getMessage();
-      }
+  private void replace(Supervised dead) throws ConfigException, IOException, InterruptedException {
+    ServerId id = dead.member.id();
+    ServerConfig current = options.load();
+    if (!current.dataDir().equals(config.dataDir())) {
+      throw new ConfigException("data.dir has changed: correct it, or restart supervise");
     }
-    log.warn("server {} is down, and replacing it failed: {}", old.id(), why);
+    Optional<Member> successor = new ServerReplacement(current, options.sets(), dead.member).run();
+    config = options.load();
+    servers.remove(dead);
+    if (successor.isEmpty()) {
+      log.warn("server {} was removed by an operator: delete its line in {}", id, config.file());
+      return;
+    }
+    servers.add(new Supervised(successor.get()));
+    log.warn(
+        "server {} stayed down and was replaced by server {}, which {} now lists. The old data directory is kept",
+        id,
+        successor.get().id(),
+        config.file());
   }
 }
