@@ -1,7 +1,6 @@
 package holdfast.console;
 
 import holdfast.api.NameSyntax;
-import holdfast.api.RoomTitles;
 import java.util.List;
 
 /// Parses input lines and command arguments.
@@ -48,6 +47,17 @@ final class Arguments {
     return NameSyntax.conversation(word).orElseThrow(() -> notAName(word));
   }
 
+  /// Parses the name of a conversation to open, and rejects one that has several words. The words
+  /// after the first are not sent as a message, because they may be the rest of a person's name.
+  static String soleConversation(String name) {
+    if (!Words.of(name).rest().isEmpty()) {
+      throw new BadLineException(
+          "Nothing was sent: the name of a user or room cannot contain spaces. /users and /rooms list the names;"
+              + " /msg NAME TEXT sends a message.");
+    }
+    return conversation(name);
+  }
+
   static String room(String word) {
     return NameSyntax.room(word.startsWith("#") ? word : "#" + word)
         .orElseThrow(() -> notAName(word));
@@ -56,30 +66,6 @@ final class Arguments {
   static String account(String word) {
     return NameSyntax.account(required(word).startsWith("@") ? word.substring(1) : word)
         .orElseThrow(() -> notAName(word));
-  }
-
-  /// Returns the open conversation.
-  static String openConversation(Chat chat) {
-    String name = chat.current();
-    if (name.isEmpty()) {
-      throw new BadLineException("No conversation is open. /room #ROOM or /query NAME opens one.");
-    }
-    return name;
-  }
-
-  /// Returns the room with this name or title, or the open room if `word` is empty.
-  static String roomOr(Chat chat, String word) {
-    if (!word.isEmpty()) {
-      List<String> matches = RoomTitles.resolve(word, chat.ownRoomTitles());
-      return matches.isEmpty() ? room(word) : NameLookups.only(chat, matches);
-    }
-    String name = chat.current();
-    if (!name.startsWith("#")) {
-      throw new BadLineException(
-          (name.isEmpty() ? "No room is open." : name + " is a person, not a room.")
-              + " /room #ROOM opens one.");
-    }
-    return name;
   }
 
   static boolean isOn(String rest) {

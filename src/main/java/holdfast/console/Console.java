@@ -17,7 +17,6 @@ import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -159,19 +158,20 @@ public final class Console {
         kept.flatMap(s -> s.find(login.username()))
             .orElse(SavedSessions.Saved.empty(login.username()));
     SessionSaver saver = new SessionSaver(kept, () -> client.token().orElse(login.token()), saved);
-    Chat chat = new Chat(client, login.username(), screen, output, saver, clock, zone);
-    greet(chat, login, isNew, saved);
+    var ui = new UserInterface(login.username(), screen, output, clock, zone);
+    Chat chat = new Chat(client, ui, saver);
+    greet(client, chat, login, isNew, saved);
     events.setChat(chat);
     login.announcements().stream()
         .flatMap(List::stream)
         .forEach(a -> events.onEvent(new ServerEvent.Announcement(a.text(), a.time(), "")));
     // Also save the session in a shutdown hook, because the terminal may be closed or the process
     // stopped at any moment.
-    Chat.End end;
+    Input.End end;
     try (var _ = ProcessEnd.onShutdown("console-last-save", chat::save)) {
       end = chat.read(false);
     }
-    chat.outbox.describeUnconfirmed(saver.keeps() && end == Chat.End.QUIT).forEach(output::info);
+    chat.describeUnconfirmed(saver.keeps() && end == Input.End.QUIT).forEach(output::info);
     return switch (end) {
       case QUIT -> {
         if (login.guest()) {
@@ -193,15 +193,19 @@ public final class Console {
   /// Welcomes the user, and opens the conversation that was open last time. For a new account,
   /// opens the account's first room.
   private static void greet(
-      Chat chat, OkPayload.LoggedIn login, boolean isNew, SavedSessions.Saved saved) {
+      ChatClient client,
+      Chat chat,
+      OkPayload.LoggedIn login,
+      boolean isNew,
+      SavedSessions.Saved saved) {
     Optional<OkPayload.Conversations> all = Optional.empty();
     String failure = "";
     try {
       ClientRequest request =
-          new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), Commands.ROWS);
-      var page = ChatClient.await(chat.client.ask(request, OkPayload.Conversations.class));
-      if (!chat.isScript()) {
-        ChatClient.await(CompletableFuture.allOf(chat.preferences.load(), chat.learn(page)));
+          new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), Requests.ROWS);
+      var page = ChatClient.await(client.ask(request, OkPayload.Conversations.class));
+      if (!chat.ui().isScript()) {
+        ChatClient.await(chat.load(page));
       }
       all = Optional.of(page);
     } catch (ChatException e) {
@@ -234,8 +238,8 @@ public final class Console {
             + login.username()
             + ". "
             + all.map(page -> TextTable.unread(login, page, chat::unreadCount)).orElse(failure);
-    String opened = chat.isTerminal() ? saved.conversation() : "";
-    boolean isEmpty = chat.isTerminal() && saved.conversation().isEmpty();
+    String opened = chat.ui().isTerminal() ? saved.conversation() : "";
+    boolean isEmpty = chat.ui().isTerminal() && saved.conversation().isEmpty();
     chat.start(isEmpty ? welcome + "\n" + firstStep(names) : welcome, saved, opened);
   }
 

@@ -13,7 +13,15 @@ import java.util.Optional;
 
 /// Messages for the user about failures, notices and room events.
 public final class ConsoleTexts {
+  /// Maximum width of a quoted message, in columns.
+  static final int QUOTED_COLUMNS = 60;
+
   private ConsoleTexts() {}
+
+  /// Returns the start of `text` as one line.
+  static String quoted(String text) {
+    return Graphemes.cut(TerminalSanitizer.line(text), QUOTED_COLUMNS);
+  }
 
   /// Explains why a request failed, and what to do about it if known.
   public static String failure(ChatException why) {

@@ -7,8 +7,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// The console's local state of one conversation. Guarded by the monitor of its [Chat].
+/// The console's local state of one conversation.
 final class Conversation {
+  /// Prefix of an action message, such as `/me waves`.
+  static final String ACTION_PREFIX = "/me ";
+
   /// Maximum number of messages kept, for edits, quotes and `/more`.
   private static final int MESSAGES_MAX = 1_000;
 
@@ -39,6 +42,11 @@ final class Conversation {
   String typist = "";
 
   long typingUntil;
+
+  /// Returns true if there is no history and no draft.
+  boolean isEmpty() {
+    return !loaded && !loading && messages.isEmpty() && draft.isEmpty();
+  }
 
   /// Discards the messages, because their seqs may now belong to other messages.
   void discardHistory() {
@@ -120,13 +128,14 @@ final class Conversation {
   static String decoratedText(
       HistoryMessage message, Optional<HistoryMessage> parent, boolean inThread) {
     String text = text(message);
-    if (text.startsWith(Commands.ACTION_PREFIX)) {
-      text = "*" + text.substring(Commands.ACTION_PREFIX.length()) + "*";
+    if (text.startsWith(ACTION_PREFIX)) {
+      text = "*" + text.substring(ACTION_PREFIX.length()) + "*";
     }
     if (quotedSeq(message, inThread).isPresent()) {
       String quote =
           parent
-              .map(one -> one.sender() + ": " + Chat.quoted(one.deleted() ? text(one) : one.text()))
+              .map(one ->
+                  one.sender() + ": " + ConsoleTexts.quoted(one.deleted() ? text(one) : one.text()))
               .orElse("an earlier message");
       text = "(to " + quote + ")\n" + text;
     }

@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// An input line, and the action that the user confirms by repeating it (see `Chat.confirm`).
+/// An input line, and the action that the user confirms by repeating it (see [Questions]).
 ///
 /// Only the next line can confirm, so a question that a late response raises for an earlier line
 /// has no effect. Thread-safe.
@@ -28,7 +28,7 @@ final class InputLine {
 
   /// Returns the line for a hint, or a description if it is too long to quote.
   synchronized String label() {
-    return Chat.quoted(suggested).equals(suggested) ? suggested : "the command";
+    return ConsoleTexts.quoted(suggested).equals(suggested) ? suggested : "the command";
   }
 
   /// Prevents any confirmation.

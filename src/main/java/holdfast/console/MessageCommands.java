@@ -5,14 +5,13 @@ import static holdfast.console.Arguments.check;
 import static holdfast.console.Arguments.isNumber;
 import static holdfast.console.Arguments.number;
 import static holdfast.console.Arguments.numbers;
-import static holdfast.console.Arguments.openConversation;
 import static holdfast.console.Arguments.required;
-import static holdfast.console.Arguments.roomOr;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.Words;
+import holdfast.util.Emoji;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,145 +19,111 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// The commands that reply to, edit, delete and hide messages.
+/// The commands that act on an existing message.
 ///
-/// None of them can be undone, and the user may mean another message or conversation. They
-/// therefore quote their target and ask, unless it is beyond doubt. Scripts are never asked.
-final class MessageCommands {
-  private MessageCommands() {}
-
-  static void reply(Chat chat, String rest) {
+/// Editing, deleting and hiding cannot be undone, and the user may mean another message. These
+/// commands therefore quote their target and ask, unless it is beyond doubt. Scripts are never
+/// asked.
+record MessageCommands(
+    UserInterface ui,
+    Requests requests,
+    KnownNames names,
+    Conversations conversations,
+    Outbox outbox,
+    LastSent lastSent,
+    Questions questions) {
+  void edit(String rest) {
     Words words = Words.of(required(rest));
     boolean numbered = isNumber(words.first());
-    String text = required(numbered ? words.rest() : rest);
-    String name = openConversation(chat);
-    long seq = numbered ? number(words.first()) : Commands.newest(chat);
-    if (chat.isScript() || !chat.hasShownOther) {
-      chat.outbox.send(name, text, seq);
-      return;
-    }
-    String target =
-        chat.known(name, seq)
-            .map(message -> message.quote(chat))
-            .orElse("message " + seq + " in " + chat.label(name));
-    chat.confirm(
-        chat.lastLine,
-        "Not sent yet. This replies to "
-            + target
-            + "\nTo answer elsewhere, first open that conversation with /query NAME or /room #ROOM.",
-        () -> {
-          chat.hasShownOther = false;
-          chat.outbox.send(name, text, seq);
-        });
-  }
-
-  static void edit(Chat chat, String rest) {
-    Words words = Words.of(required(rest));
-    boolean numbered = isNumber(words.first());
-    String text = chat.outbox.sendable(required(numbered ? words.rest() : rest));
-    String name = openConversation(chat);
+    String text = outbox.sendable(required(numbered ? words.rest() : rest));
+    String name = conversations.requireOpen();
     withTargets(
-        chat,
         name,
         numbered ? List.of(number(words.first())) : List.of(),
-        "Replace the text of this message with \"" + Chat.quoted(text) + "\"?",
+        "Replace the text of this message with \"" + ConsoleTexts.quoted(text) + "\"?",
         targets ->
-            chat.outbox
+            outbox
                 .withdraw(targets.getFirst())
                 .ifPresentOrElse(
-                    sent -> chat.change(new ClientRequest.Edit(PLAIN, name, sent.seq(), text), ""),
-                    () -> chat.outbox.send(name, text, 0)));
+                    sent ->
+                        requests.change(new ClientRequest.Edit(PLAIN, name, sent.seq(), text), ""),
+                    () -> outbox.send(name, text, 0)));
   }
 
-  static void delete(Chat chat, String rest) {
+  void delete(String rest) {
     List<Long> seqs = new ArrayList<>();
     Optional<String> reason = Optional.of(numbers(rest, seqs)).filter(text -> !text.isEmpty());
     check(reason.isEmpty() || !seqs.isEmpty());
-    String name = reason.isEmpty() ? openConversation(chat) : roomOr(chat, "");
+    String name = reason.isEmpty() ? conversations.requireOpen() : conversations.roomOr("");
     Consumer<List<TargetMessage>> delete =
         targets -> {
-          var sent = targets.stream().flatMap(one -> chat.outbox.withdraw(one).stream()).toList();
+          var sent = targets.stream().flatMap(one -> outbox.withdraw(one).stream()).toList();
           if (!sent.isEmpty()) {
             List<Long> numbers = sent.stream().map(TargetMessage::seq).toList();
             var request = new ClientRequest.Delete(PLAIN, name, numbers, false, reason);
-            chat.change(request, quotes(chat, "Deleted ", sent));
-          } else if (!chat.isScript()) {
-            chat.out.info(quotes(chat, "Deleted ", targets));
+            requests.change(request, quotes("Deleted ", sent));
+          } else if (!ui.isScript()) {
+            ui.info(quotes("Deleted ", targets));
           }
-          chat.outbox.forgetLastSent(last -> targets.stream().anyMatch(last::isSame));
+          lastSent.forgetIf(last -> targets.stream().anyMatch(last::isSame));
         };
-    withTargets(chat, name, seqs, "Delete for everyone? This cannot be undone.", delete);
+    withTargets(name, seqs, "Delete for everyone? This cannot be undone.", delete);
   }
 
-  static void hide(Chat chat, String rest) {
+  void hide(String rest) {
     List<Long> seqs = new ArrayList<>();
     check(numbers(required(rest), seqs).isEmpty());
-    var request = new ClientRequest.Delete(PLAIN, openConversation(chat), seqs, true);
+    var request = new ClientRequest.Delete(PLAIN, conversations.requireOpen(), seqs, true);
     fetchAndAsk(
-        chat,
         request.conversation(),
         seqs,
         "Hide from you, on all your devices? This cannot be undone.",
-        targets -> chat.change(request, quotes(chat, "Hid ", targets)));
+        targets -> requests.change(request, quotes("Hid ", targets)));
   }
 
   /// Passes the messages `seqs`, or else the user's newest one, to `action`. Asks first, unless the
   /// only target is the last message that the user sent. That case needs no server.
-  private static void withTargets(
-      Chat chat,
-      String name,
-      List<Long> seqs,
-      String question,
-      Consumer<List<TargetMessage>> action) {
-    Optional<TargetMessage> newest;
-    Optional<TargetMessage> last;
-    synchronized (chat) {
-      newest = seqs.isEmpty() ? Optional.of(newestOwn(chat, name)) : Optional.empty();
-      last = chat.outbox.lastSentIn(name);
-    }
+  private void withTargets(
+      String name, List<Long> seqs, String question, Consumer<List<TargetMessage>> action) {
+    Optional<TargetMessage> newest =
+        seqs.isEmpty() ? Optional.of(newestOwn(name)) : Optional.empty();
+    Optional<TargetMessage> last = outbox.lastSentIn(name);
     if (newest.isEmpty()) {
       last.filter(one -> one.unsent().isEmpty() && seqs.equals(List.of(one.seq())))
           .ifPresentOrElse(
-              one -> action.accept(List.of(chat.known(name, one.seq()).orElse(one))),
-              () -> fetchAndAsk(chat, name, seqs, question, action));
-    } else if (chat.isScript() || last.filter(newest.get()::isSame).isPresent()) {
+              one -> action.accept(List.of(conversations.known(name, one.seq()).orElse(one))),
+              () -> fetchAndAsk(name, seqs, question, action));
+    } else if (ui.isScript() || last.filter(newest.get()::isSame).isPresent()) {
       action.accept(List.of(newest.get()));
     } else if (newest.get().unsent().isPresent()) {
-      ask(chat, chat.lastLine, List.of(newest.get()), question, action);
+      ask(questions.line(), List.of(newest.get()), question, action);
     } else {
-      fetchAndAsk(chat, name, List.of(newest.get().seq()), question, action);
+      fetchAndAsk(name, List.of(newest.get().seq()), question, action);
     }
   }
 
   /// Returns the user's newest message in the open conversation, whether or not it was delivered.
-  /// The caller must hold the monitor of `chat`.
-  private static TargetMessage newestOwn(Chat chat, String name) {
-    if (chat.isLookingUp()) {
-      throw new BadLineException("An earlier line still waits for a server. Try again later.");
-    }
-    Optional<HistoryMessage> shown = chat.newest(false);
+  private TargetMessage newestOwn(String name) {
+
+    Optional<HistoryMessage> shown = conversations.newest(false);
     // On a terminal, an acknowledged message is not stored until its event arrives.
     Optional<TargetMessage> acknowledged =
-        chat.outbox
+        outbox
             .lastSentIn(name)
             .filter(one -> one.seq() > 0)
-            .filter(one -> chat.conversation(name).messages.ceilingKey(one.seq()) == null);
-    return chat.outbox
+            .filter(one -> conversations.get(name).messages.ceilingKey(one.seq()) == null);
+    return outbox
         .newestUnsent(name, shown.map(HistoryMessage::time).orElse(0L))
-        .map(one -> TargetMessage.of(chat.me, one))
+        .map(one -> TargetMessage.of(ui.me(), one))
         .or(() -> acknowledged)
         .or(() -> shown.map(one -> TargetMessage.of(name, one)))
-        .orElseThrow(Commands::noMessage);
+        .orElseThrow(Conversations::noMessage);
   }
 
   /// Asks about the messages `seqs`. Changes nothing unless all of them can be fetched.
-  private static void fetchAndAsk(
-      Chat chat,
-      String name,
-      List<Long> seqs,
-      String question,
-      Consumer<List<TargetMessage>> action) {
-    if (chat.isScript()) {
+  private void fetchAndAsk(
+      String name, List<Long> seqs, String question, Consumer<List<TargetMessage>> action) {
+    if (ui.isScript()) {
       action.accept(
           seqs.stream()
               .map(seq -> new TargetMessage(name, seq, "", "", Optional.empty()))
@@ -167,38 +132,83 @@ final class MessageCommands {
     }
     // Validates the numbers, which bounds the requests below.
     var _ = new ClientRequest.Delete(PLAIN, name, seqs, true);
-    InputLine line = chat.lastLine;
-    chat.reportWaiting("the message to confirm, for up to a minute");
-    var fetches = seqs.stream().distinct().map(seq -> fetch(chat, name, seq)).toList();
-    chat.ask(
+    InputLine line = questions.line();
+    requests.reportWaiting("the message to confirm, for up to a minute");
+    var fetches = seqs.stream().distinct().map(seq -> fetch(name, seq)).toList();
+    requests.handle(
         CompletableFuture.allOf(fetches.toArray(CompletableFuture<?>[]::new))
             .thenApply(_ -> fetches.stream().map(CompletableFuture::join).toList()),
-        targets -> ask(chat, line, targets, question, action),
-        why -> chat.error("Nothing was changed. " + ConsoleTexts.failure(why)));
+        targets -> ask(line, targets, question, action),
+        why -> requests.error("Nothing was changed. " + ConsoleTexts.failure(why)));
   }
 
-  private static CompletableFuture<TargetMessage> fetch(Chat chat, String name, long seq) {
+  private CompletableFuture<TargetMessage> fetch(String name, long seq) {
     String missing =
         "Nothing was changed: %s has no message %d. /numbers lists the numbers."
             .formatted(name, seq);
-    return chat.fetch(name, seq)
+    return requests
+        .fetch(name, seq)
         .thenApply(one -> one.orElseThrow(() -> new BadLineException(missing)))
         .thenApply(message -> TargetMessage.of(name, message));
   }
 
-  private static void ask(
-      Chat chat,
+  private void ask(
       InputLine line,
       List<TargetMessage> targets,
       String question,
       Consumer<List<TargetMessage>> action) {
-    chat.confirm(line, question + "\n" + quotes(chat, "  ", targets), () -> action.accept(targets));
+    questions.confirm(line, question + "\n" + quotes("  ", targets), () -> action.accept(targets));
   }
 
   /// Returns one line per target, or an empty string for a script.
-  private static String quotes(Chat chat, String prefix, List<TargetMessage> targets) {
-    return chat.isScript()
+  private String quotes(String prefix, List<TargetMessage> targets) {
+    return ui.isScript()
         ? ""
-        : targets.stream().map(one -> prefix + one.quote(chat)).collect(Collectors.joining("\n"));
+        : targets.stream().map(one -> prefix + one.quote(names)).collect(Collectors.joining("\n"));
+  }
+
+  void react(String rest, boolean remove) {
+    Words words = Words.of(rest);
+    boolean numbered = isNumber(words.first());
+    String typed = required(numbered ? words.rest() : rest);
+    String known = typed.replace(":", "");
+    String emoji = Emoji.expand(":" + known + ":");
+    boolean isKnown = !emoji.startsWith(":");
+    if (!isKnown && known.matches("[\\w+-]+")) {
+      throw new BadLineException(
+          "There is no emoji "
+              + typed
+              + CommandHelp.closest(known, Emoji.all().keySet())
+                  .map(like -> ". Did you mean :" + like + ":?")
+                  .orElse(". To see emoji names, type a colon and a few letters, then press Tab."));
+    }
+    String name = conversations.requireOpen();
+    long seq = numbered ? number(words.first()) : conversations.newestSeq();
+    requests.change(new ClientRequest.React(PLAIN, name, seq, isKnown ? emoji : typed, remove), "");
+  }
+
+  void pin(String rest) {
+    String in = roomWithPins();
+    long seq = rest.isEmpty() ? conversations.newestSeq() : number(rest);
+    requests.change(new ClientRequest.Pin(PLAIN, in, seq), "");
+  }
+
+  void unpin(String rest) {
+    check(isNumber(rest));
+    requests.change(new ClientRequest.Unpin(PLAIN, roomWithPins(), number(rest)), "");
+  }
+
+  private String roomWithPins() {
+    if (!conversations.requireOpen().startsWith("#")) {
+      throw new BadLineException("Only rooms have pinned messages.");
+    }
+    return conversations.current();
+  }
+
+  void save(String rest, boolean remove) {
+    long seq = rest.isEmpty() ? conversations.newestSeq() : number(rest);
+    requests.change(
+        new ClientRequest.Save(PLAIN, conversations.requireOpen(), seq, remove),
+        remove ? "Removed." : "Saved. /saved lists it.");
   }
 }

@@ -18,12 +18,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /// Asks a server which account or room an input line refers to. The console cannot decide this from
 /// the names it has seen, because real names and room titles can change, can contain spaces and are
 /// not unique.
-final class NameLookups {
+record NameLookups(
+    UserInterface ui,
+    Requests requests,
+    LookupQueue lookups,
+    KnownNames names,
+    Conversations conversations,
+    Navigator navigator) {
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{M}\\p{N}]+");
 
   /// Maximum length of the `name` field of USERS in characters (PROTOCOL, Limits).
@@ -32,37 +37,33 @@ final class NameLookups {
   /// Maximum number of rooms that are loaded in order to find a room by its title.
   private static final int ROOMS_MAX = 20_000;
 
-  /// Maximum number of rooms that an error lists.
-  private static final int LISTED_MAX = 10;
-
-  private NameLookups() {}
-
   /// Runs the action for a line of the form `NAME TEXT`, unless the recipient is ambiguous. The
   /// recipient is ambiguous if NAME and the first words of TEXT together form the real name of
   /// another account or the title of another room. Without this check, `Anna Schmidt hello` would
   /// send "Schmidt hello" to the account `anna`.
   ///
   /// @param expires whether the check times out during an outage
-  static void unlessAmbiguous(Chat chat, String line, boolean expires, Runnable action) {
+  void unlessAmbiguous(String line, boolean expires, Runnable action) {
     Words words = Words.of(line);
     String name = NameSyntax.fold(words.first());
     // Skip the check if a script gives an exact `@account` or `#room`. Otherwise any user could
     // block the script's messages by choosing a real name or room title that matches the start of
     // those messages.
-    if (chat.isScript() && name.matches("[@#].*") && name.equals(words.first())) {
+    if (ui.isScript() && name.matches("[@#].*") && name.equals(words.first())) {
       action.run();
     } else if (name.startsWith("#")) {
-      rejectTitle(chat, name, line);
+      rejectTitle(name, line);
       action.run();
     } else {
-      checkRealNames(chat, name.replaceFirst("^@", ""), line, expires, action);
+      checkRealNames(name.replaceFirst("^@", ""), line, expires, action);
     }
   }
 
-  private static void rejectTitle(Chat chat, String room, String line) {
+  private void rejectTitle(String room, String line) {
     List<String> typed = words(line);
     int nameWords = words(room).size();
-    chat.ownRoomTitles()
+    conversations
+        .ownRoomTitles()
         .forEach((other, title) -> {
           List<String> wanted = words(title);
           if (!other.equals(room)
@@ -76,22 +77,21 @@ final class NameLookups {
         });
   }
 
-  private static void checkRealNames(
-      Chat chat, String account, String line, boolean expires, Runnable action) {
+  private void checkRealNames(String account, String line, boolean expires, Runnable action) {
     List<String> next = words(Words.of(Words.of(line).rest()).first());
     List<String> typed = new ArrayList<>(words(account));
     next.stream().limit(1).forEach(typed::add);
     String longest = typed.stream().max(Comparator.comparingInt(String::length)).orElseThrow();
     boolean mayBeRealName =
         !next.isEmpty() && longest.codePointCount(0, longest.length()) <= REAL_NAME_MAX;
-    chat.afterLookup(
+    lookups.add(
         mayBeRealName
-            ? otherAccount(chat, account, longest, typed, Optional.empty(), expires)
+            ? otherAccount(account, longest, typed, Optional.empty(), expires)
             : CompletableFuture.completedFuture(Optional.<String>empty()),
         line,
         other -> {
           if (other.isPresent()) {
-            closeIfScript(chat);
+            closeIfScript();
             throw new BadLineException(
                 "Nothing was done: the first words match the real name of @%s. Use that username, or open @%s with /query if you meant that user."
                     .formatted(other.get(), account));
@@ -99,33 +99,29 @@ final class NameLookups {
           action.run();
         },
         why -> {
-          closeIfScript(chat);
-          chat.error("Not done: %s. %s".formatted(Chat.quoted(line), ConsoleTexts.failure(why)));
+          closeIfScript();
+          requests.error(
+              "Not done: %s. %s".formatted(ConsoleTexts.quoted(line), ConsoleTexts.failure(why)));
         });
   }
 
   /// Closes the open conversation if the input comes from a script. The script's next lines may be
   /// meant for the recipient that was just rejected, and must not go to the conversation that was
   /// open before.
-  private static void closeIfScript(Chat chat) {
-    if (chat.isScript()) {
-      chat.open("");
+  private void closeIfScript() {
+    if (ui.isScript()) {
+      navigator.open("");
     }
   }
 
   /// Finds an account, other than `account`, whose real name contains all the words in `typed`.
   ///
   /// @param sought the word that the server searches for in real names
-  private static CompletableFuture<Optional<String>> otherAccount(
-      Chat chat,
-      String account,
-      String sought,
-      List<String> typed,
-      Optional<String> after,
-      boolean expires) {
-    var request = new ClientRequest.Users(PLAIN, "*", after, Commands.ROWS, Optional.of(sought));
-    return chat.client
-        .ask(request, OkPayload.Users.class, expires)
+  private CompletableFuture<Optional<String>> otherAccount(
+      String account, String sought, List<String> typed, Optional<String> after, boolean expires) {
+    var request = new ClientRequest.Users(PLAIN, "*", after, Requests.ROWS, Optional.of(sought));
+    return requests
+        .send(request, OkPayload.Users.class, expires)
         .thenCompose(page -> {
           Optional<String> found =
               page.users().stream()
@@ -137,7 +133,7 @@ final class NameLookups {
             return CompletableFuture.completedFuture(found);
           }
           Optional<String> last = Optional.of(page.users().getLast().username());
-          return otherAccount(chat, account, sought, typed, last, expires);
+          return otherAccount(account, sought, typed, last, expires);
         });
   }
 
@@ -153,66 +149,47 @@ final class NameLookups {
 
   /// Opens the room with this name or title, and passes it to `action`. No conversation is open
   /// while a title is being resolved.
-  static void openRoom(Chat chat, String text, Consumer<String> action) {
+  void openRoom(String text, Consumer<String> action) {
     Optional<String> explicit = NameSyntax.room(text);
     if (explicit.isPresent()) {
-      chat.open(explicit.get());
+      navigator.open(explicit.get());
       action.accept(explicit.get());
       return;
     }
-    long choice = chat.open("");
+    long choice = navigator.open("");
     Optional<String> name = NameSyntax.room("#" + text);
-    chat.afterLookup(
-        rooms(chat, "*"),
+    lookups.add(
+        rooms("*"),
         text,
         titles -> {
           List<String> matches = RoomTitles.resolve(text, titles);
           if (matches.isEmpty() && name.isEmpty()) {
             throw new BadLineException(
                 "No room has the name or title %s. %s"
-                    .formatted(text, suggestions(chat, RoomTitles.containing(text, titles))));
+                    .formatted(text, names.suggestions(RoomTitles.containing(text, titles))));
           }
-          String room = matches.isEmpty() ? name.get() : only(chat, matches);
-          chat.learnTitle(room, titles.getOrDefault(room, ""));
-          chat.resolve(choice, room);
+          String room = matches.isEmpty() ? name.get() : names.only(matches);
+          names.learnTitle(room, titles.getOrDefault(room, ""));
+          navigator.resolve(choice, room);
           action.accept(room);
         },
-        why -> chat.error(ConsoleTexts.failure(why)));
-  }
-
-  /// Returns the single element of `rooms`.
-  ///
-  /// @throws BadLineException if there are several; its message lists them
-  static String only(Chat chat, List<String> rooms) {
-    if (rooms.size() > 1) {
-      throw new BadLineException("Several rooms match. " + suggestions(chat, rooms));
-    }
-    return rooms.getFirst();
-  }
-
-  private static String suggestions(Chat chat, List<String> rooms) {
-    return rooms.isEmpty()
-        ? "/rooms lists all rooms."
-        : rooms.stream()
-            .limit(LISTED_MAX)
-            .map(chat::label)
-            .collect(Collectors.joining(", ", "Use one of these names: ", "."));
+        why -> requests.error(ConsoleTexts.failure(why)));
   }
 
   /// Loads the visible rooms whose names match `pattern`. Returns a map from room name to title.
-  static CompletableFuture<Map<String, String>> rooms(Chat chat, String pattern) {
-    return rooms(chat, pattern, Optional.empty(), new HashMap<>());
+  CompletableFuture<Map<String, String>> rooms(String pattern) {
+    return rooms(pattern, Optional.empty(), new HashMap<>());
   }
 
-  private static CompletableFuture<Map<String, String>> rooms(
-      Chat chat, String pattern, Optional<String> after, Map<String, String> titles) {
-    return chat.client
-        .ask(new ClientRequest.Rooms(PLAIN, pattern, after, Commands.ROWS), OkPayload.Rooms.class)
+  private CompletableFuture<Map<String, String>> rooms(
+      String pattern, Optional<String> after, Map<String, String> titles) {
+    return requests
+        .send(new ClientRequest.Rooms(PLAIN, pattern, after, Requests.ROWS), OkPayload.Rooms.class)
         .thenCompose(page -> {
-          chat.learn(page);
+          names.learn(page);
           page.rooms().forEach(room -> titles.put(room.room(), room.options().title().orElse("")));
           return page.more() && titles.size() < ROOMS_MAX
-              ? rooms(chat, pattern, Optional.of(page.rooms().getLast().room()), titles)
+              ? rooms(pattern, Optional.of(page.rooms().getLast().room()), titles)
               : CompletableFuture.completedFuture(titles);
         });
   }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /// Keeps output in order even if part of it must first be fetched from a server, such as the links
 /// to a message's files. Later output is queued behind the missing part, so no caller blocks.
-final class OrderedOutput implements Output {
+sealed class OrderedOutput implements Output permits UserInterface {
   private final Output target;
 
   /// Output that has not been printed yet. Invariant: the head of the queue, if any, is not ready.

@@ -1,12 +1,16 @@
 package holdfast.console;
 
+import static holdfast.api.RequestHeader.PLAIN;
+
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.OkPayload;
+import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RequestHeader;
 import holdfast.client.ChatException;
 import holdfast.client.FileSender;
+import holdfast.console.Arguments.BadLineException;
 import holdfast.console.SavedSessions.Unsent;
 import holdfast.util.Emoji;
 import holdfast.wire.ErrorMessages;
@@ -24,16 +28,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Holds outgoing messages until a server acknowledges them. The client library retries each
 /// message across failovers with the same `request_id`. Only a script's messages time out. The user
 /// can resend a message that was rejected, or that was still waiting when the console ended.
-///
-/// Guarded by the monitor of its [Chat].
 final class Outbox {
   /// Maximum number of unacknowledged messages. Further ones are rejected.
   private static final int IN_FLIGHT_MAX = 500;
@@ -47,7 +47,13 @@ final class Outbox {
   /// Maximum number of delivered messages whose seq is remembered.
   private static final int DELIVERED_MAX = 2 * IN_FLIGHT_MAX;
 
-  private final Chat chat;
+  private final UserInterface ui;
+  private final SessionLock lock;
+  private final Requests requests;
+  private final LookupQueue lookups;
+  private final Conversations conversations;
+  private final MessagePrinter printer;
+  private final LastSent lastSent;
 
   /// The messages in flight, by `request_id`.
   private final Map<String, Unsent> sending = new LinkedHashMap<>();
@@ -69,17 +75,23 @@ final class Outbox {
   /// user is asked about it.
   private final SequencedMap<String, Long> delivered = new LinkedHashMap<>();
 
-  /// The last message that the user sent or queued, in any conversation and on any device. Empty if
-  /// it is unknown, was deleted, or is still being prepared.
-  private Optional<TargetMessage> lastSent = Optional.empty();
-
-  /// The servers' time of the last message that they acknowledged to this outbox.
-  private long acknowledgedAt;
-
   private long lastNumber;
 
-  Outbox(Chat chat) {
-    this.chat = chat;
+  Outbox(
+      UserInterface ui,
+      SessionLock lock,
+      Requests requests,
+      LookupQueue lookups,
+      Conversations conversations,
+      MessagePrinter printer,
+      LastSent lastSent) {
+    this.ui = ui;
+    this.lock = lock;
+    this.requests = requests;
+    this.lookups = lookups;
+    this.conversations = conversations;
+    this.printer = printer;
+    this.lastSent = lastSent;
   }
 
   /// Sends a message without blocking.
@@ -88,60 +100,54 @@ final class Outbox {
   void send(String to, String text, long replyTo) {
     String expanded = sendable(text);
     if (sending() >= IN_FLIGHT_MAX) {
-      throw new Arguments.BadLineException(
+      throw new BadLineException(
           "Not sent: %d earlier messages are still waiting for a server, which is the limit. Press Up to restore the text."
               .formatted(IN_FLIGHT_MAX));
     }
-    chat.reportWaiting(Chat.quoted(expanded));
-    post(new Unsent(to, expanded, replyTo, chat.now(), "", ""));
+    requests.reportWaiting(ConsoleTexts.quoted(expanded));
+    post(new Unsent(to, expanded, replyTo, ui.now(), "", ""));
   }
 
   /// Uploads and sends a file on a separate thread. Messages typed in the meantime may overtake it.
   void sendFile(String to, Path file) {
     Upload upload = new Upload(to, file);
-    synchronized (chat) {
-      if (uploads.size() >= UPLOADS_MAX) {
-        throw new Arguments.BadLineException(
-            "Not sent: %d other files are still being sent. Try again when they have arrived."
-                .formatted(UPLOADS_MAX));
-      }
-      uploads.add(upload);
-      lastSent = Optional.empty();
-      chat.unread(to).keepBacklog();
+    if (uploads.size() >= UPLOADS_MAX) {
+      throw new BadLineException(
+          "Not sent: %d other files are still being sent. Try again when they have arrived."
+              .formatted(UPLOADS_MAX));
     }
-    chat.refresh();
+    uploads.add(upload);
+    lastSent.forgetIf(_ -> true);
+    conversations.unread(to).keepBacklog();
     Thread.ofVirtual().name("console-upload").start(() -> run(upload));
   }
 
   private void run(Upload upload) {
     String what = upload.file().getFileName() + " to " + upload.conversation();
     try {
-      chat.out.response("SEND", FileSender.send(chat.client, upload.conversation(), upload.file()));
-      if (!chat.isTerminal()) {
-        chat.out.info("Sent " + what + ".");
+      ui.response("SEND", FileSender.send(requests.client(), upload.conversation(), upload.file()));
+      if (!ui.isTerminal()) {
+        ui.info("Sent " + what + ".");
       }
     } catch (ChatException e) {
-      chat.error("Cannot send " + what + ". " + ConsoleTexts.failure(e));
+      requests.error("Cannot send " + what + ". " + ConsoleTexts.failure(e));
     } catch (InvalidRequestException e) {
-      chat.error("Cannot send " + what + ". " + ErrorMessages.of(e));
+      requests.error("Cannot send " + what + ". " + ErrorMessages.of(e));
     } catch (IOException e) {
-      chat.error("Cannot send " + what + ": " + e.getMessage());
+      requests.error("Cannot send " + what + ": " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      synchronized (chat) {
-        uploads.remove(upload);
-      }
-      chat.refresh();
+      lock.run(() -> uploads.remove(upload));
     }
   }
 
   /// Returns the text to send: at a terminal, emoji names are expanded.
   String sendable(String text) {
-    String expanded = chat.isTerminal() ? Emoji.expand(text) : text;
+    String expanded = ui.isTerminal() ? Emoji.expand(text) : text;
     int characters = expanded.codePointCount(0, expanded.length());
     if (characters > ClientRequest.TEXT_CHARACTERS_MAX) {
-      throw new Arguments.BadLineException(
+      throw new BadLineException(
           String.format(
               Locale.ROOT,
               "Not sent: the text has %,d characters, but the limit for a message is %,d.",
@@ -153,65 +159,109 @@ final class Outbox {
 
   /// Sends or resends a message.
   private void post(Unsent given) {
-    Unsent message;
-    synchronized (chat) {
-      message =
-          given.requestId().isEmpty()
-              ? given.withRequestId(
-                  chat.client.requestPrefix() + "c" + ++lastNumber,
-                  chat.client.applied().orElse(""))
-              : given;
-    }
+    Unsent message =
+        given.requestId().isEmpty()
+            ? given.withRequestId(
+                requests.client().requestPrefix() + "c" + ++lastNumber,
+                requests.client().applied().orElse(""))
+            : given;
     RequestHeader header =
         RequestHeader.of(
             message.requestId(), Optional.of(message.since()).filter(index -> !index.isEmpty()));
     Optional<Long> replyTo = Optional.of(message.replyTo()).filter(seq -> seq > 0);
     var request = new ClientRequest.Send(header, message.conversation(), message.text(), replyTo);
-    synchronized (chat) {
-      sending.put(message.requestId(), message);
-    }
-    chat.inOrder(() -> transmit(message.requestId(), request));
-    chat.refresh();
+    sending.put(message.requestId(), message);
+    lookups.inOrder(() -> transmit(message.requestId(), request));
   }
 
   /// Passes a message to the client library, unless it was withdrawn.
   private void transmit(String requestId, ClientRequest.Send request) {
-    synchronized (chat) {
-      if (sending.containsKey(requestId) && !chat.isFinished()) {
-        chat.unread(request.to()).keepBacklog();
-        var reply = chat.client.ask(request, OkPayload.Sent.class, chat.isScript());
-        replies.put(requestId, reply);
-        TargetMessage queued = TargetMessage.of(chat.me, sending.get(requestId));
-        lastSent = Optional.of(queued);
-        var _ =
-            reply.whenComplete((done, failure) -> {
-              synchronized (chat) {
-                if (failure != null && chat.isFinished()) {
+    if (sending.containsKey(requestId) && !requests.isClosed()) {
+      conversations.unread(request.to()).keepBacklog();
+      // Only the library's own future can cancel the retries.
+      var reply = requests.client().ask(request, OkPayload.Sent.class, ui.isScript());
+      replies.put(requestId, reply);
+      TargetMessage queued = TargetMessage.of(ui.me(), sending.get(requestId));
+      lastSent.onQueued(queued);
+      var _ =
+          reply.whenComplete((done, failure) ->
+              lock.run(() -> {
+                if (failure != null && requests.isClosed()) {
                   return; // `describeUnconfirmed` reports the message.
                 }
                 Unsent message = sending.remove(requestId);
                 replies.remove(requestId);
                 if (failure == null) {
-                  chat.onSent(message, done);
+                  onSent(message, done);
                   confirm(requestId, done.seq());
-                  acknowledgedAt = Math.max(acknowledgedAt, done.time());
-                  if (lastSent.equals(Optional.of(queued))) {
-                    lastSent = Optional.of(queued.deliveredAs(done.seq()));
-                  }
-                } else if (Chat.cause(failure) instanceof ChatException why) {
+                  lastSent.onAcknowledged(queued, done);
+                } else if (Requests.cause(failure) instanceof ChatException why) {
                   onNotSent(message, why);
                 }
-                chat.refresh();
-              }
-            });
+              }));
+    }
+  }
+
+  /// Handles the acknowledgement of a message sent from this console.
+  private void onSent(Unsent message, OkPayload.Sent done) {
+    ui.response("SEND", done);
+    // On a terminal, the message is not printed here, but when its event arrives. That puts it in
+    // the right place among the other messages of the conversation.
+    if (ui.terminal().isEmpty()) {
+      HistoryMessage text =
+          new HistoryMessage(
+              done.seq(),
+              ui.me(),
+              message.text(),
+              done.time(),
+              Optional.of(message.replyTo()),
+              Map.of(),
+              Optional.empty(),
+              false);
+      if (conversations.add(message.conversation(), text) && ui.isScript()) {
+        printer.print(message.conversation(), text, conversations.current(), false);
       }
     }
+    if (ui.isScript()) {
+      conversations.unread(message.conversation()).onRead(done.seq());
+    } else {
+      reportUnreached(message, done.seq());
+    }
+  }
+
+  /// Tells the user which recipients of a sent message were not notified. This requires a server of
+  /// release 1.2 or later.
+  private void reportUnreached(Unsent message, long seq) {
+    String name = message.conversation();
+    // Ask the server about notifications only when needed. For a room, ask if the message is a
+    // reply or may contain a mention. For several direct messages in a row, ask only about the last
+    // one.
+    boolean mayMiss =
+        name.startsWith("#")
+            ? message.replyTo() > 0 || message.text().contains("@")
+            : sending() == 0;
+    if (!mayMiss) {
+      return;
+    }
+    requests.handle(
+        requests.sendAsync(
+            new ClientRequest.Unreached(PLAIN, name, seq), OkPayload.Unreached.class),
+        found -> found.accounts().forEach(account -> ui.info(unreached(name, account))),
+        _ -> {});
+  }
+
+  private static String unreached(String conversation, OkPayload.UnreachedAccount account) {
+    String who = account.username();
+    return account.reason().equals("not_member")
+        ? "%s is not in %s and was not notified. A moderator can invite them there: /invite %s"
+            .formatted(who, conversation, who)
+        : "%s was not notified: the account is %s.".formatted(who, account.reason());
   }
 
   /// Records the `since` of the messages that were written without a server, for a retry after a
   /// restart.
   void onConnected() {
-    String since = chat.client.applied().orElse("");
+    String since = requests.client().applied().orElse("");
     sending.replaceAll((id, one) -> one.since().isEmpty() ? one.withRequestId(id, since) : one);
   }
 
@@ -221,62 +271,53 @@ final class Outbox {
     boolean unknown = why.outcomeUnknown() && !forgotten;
     String to = message.conversation();
     failed.add(unknown ? message : message.withRequestId("", ""));
-    boolean kept = to.equals(chat.current()) || !chat.forgetIfEmpty(to);
-    chat.error(
+    boolean kept = to.equals(conversations.current()) || !forgetIfEmpty(to);
+    requests.error(
         (unknown || forgotten ? "Maybe not sent to " : "Not sent to ")
             + to
             + ": "
-            + Chat.quoted(message.text())
+            + ConsoleTexts.quoted(message.text())
             + "\n"
             + ConsoleTexts.failure(why)
-            + (!chat.isScript() && kept ? "\n/retry sends it again, /delete removes it." : ""));
+            + (!ui.isScript() && kept ? "\n/retry sends it again, /delete removes it." : ""));
   }
 
   /// Resends the failed messages of the open conversation.
   void retry() {
-    List<Unsent> again;
-    synchronized (chat) {
-      again = failedIn(chat.current());
-      failed.removeAll(again);
-    }
+    List<Unsent> again = failedIn(conversations.current());
+    failed.removeAll(again);
     if (again.isEmpty()) {
-      chat.out.info("This conversation has no failed messages to resend.");
+      ui.info("This conversation has no failed messages to resend.");
     }
     again.forEach(this::post);
   }
 
   /// Returns the messages to `conversation` that were rejected or timed out.
   List<Unsent> failedIn(String conversation) {
-    synchronized (chat) {
-      return failed.stream().filter(one -> one.conversation().equals(conversation)).toList();
-    }
+    return failed.stream().filter(one -> one.conversation().equals(conversation)).toList();
   }
 
-  /// Records a message of the user's as the last one, if it is a file or comes from another device.
-  /// After a reconnect, it may be older than those that this outbox has sent.
+  /// Records a message of the user's as the last one, unless a later one is in flight.
   void onOwnMessage(String conversation, OkPayload.HistoryMessage message) {
     boolean wasWithdrawn = message.requestId().filter(withdrawn::contains).isPresent();
-    if (sending.isEmpty() && message.time() > acknowledgedAt && !wasWithdrawn) {
-      lastSent = Optional.of(TargetMessage.of(conversation, message));
+    if (sending.isEmpty() && !wasWithdrawn) {
+      lastSent.onOwnMessage(conversation, message);
     }
   }
 
   /// Returns the last message that the user sent, if it is known and went to `conversation`.
   Optional<TargetMessage> lastSentIn(String conversation) {
-    return lastSent.filter(last -> last.conversation().equals(conversation) && !chat.isLookingUp());
-  }
-
-  void forgetLastSent(Predicate<TargetMessage> condition) {
-    synchronized (chat) {
-      lastSent = lastSent.filter(condition.negate());
-    }
+    return lastSent.in(conversation).filter(_ -> !lookups.isWaiting());
   }
 
   /// Returns the newest message in flight to `conversation`, or else the newest failed one that was
   /// written at or after `time`.
   Optional<Unsent> newestUnsent(String conversation, long time) {
+    if (lookups.isWaiting()) {
+      throw new BadLineException("An earlier line still waits for a server. Try again later.");
+    }
     if (uploads.stream().anyMatch(upload -> upload.conversation().equals(conversation))) {
-      throw new Arguments.BadLineException(
+      throw new BadLineException(
           "A file is still being sent to this conversation. Try again when the file has arrived.");
     }
     Optional<Unsent> newestFailed =
@@ -294,23 +335,21 @@ final class Outbox {
       return Optional.of(target);
     }
     String requestId = target.unsent().get().requestId();
-    Optional<CompletableFuture<OkPayload.Sent>> reply;
-    synchronized (chat) {
-      if (delivered.containsKey(requestId)) {
-        return Optional.of(target.deliveredAs(delivered.get(requestId)));
-      }
-      if (!sending.containsKey(requestId)) {
-        failed.removeIf(target.unsent().get()::isSame);
-        return Optional.empty();
-      }
-      withdrawn.add(requestId);
-      if (withdrawn.size() > WITHDRAWN_MAX) {
-        withdrawn.remove();
-      }
-      reply = Optional.ofNullable(replies.get(requestId));
-      if (reply.isEmpty()) {
-        sending.remove(requestId);
-      }
+
+    if (delivered.containsKey(requestId)) {
+      return Optional.of(target.deliveredAs(delivered.get(requestId)));
+    }
+    if (!sending.containsKey(requestId)) {
+      failed.removeIf(target.unsent().get()::isSame);
+      return Optional.empty();
+    }
+    withdrawn.add(requestId);
+    if (withdrawn.size() > WITHDRAWN_MAX) {
+      withdrawn.remove();
+    }
+    var reply = Optional.ofNullable(replies.get(requestId));
+    if (reply.isEmpty()) {
+      sending.remove(requestId);
     }
     reply.ifPresent(one -> one.cancel(false));
     return Optional.empty();
@@ -318,9 +357,7 @@ final class Outbox {
 
   /// Returns true if the message with this request ID was withdrawn while it was in flight.
   boolean isWithdrawn(String requestId) {
-    synchronized (chat) {
-      return withdrawn.contains(requestId);
-    }
+    return withdrawn.contains(requestId);
   }
 
   /// Records that the message with this request ID was delivered, even if it seemed to have failed.
@@ -342,32 +379,40 @@ final class Outbox {
     return !waits;
   }
 
+  /// Removes a conversation if it has no history, no draft and no outgoing message that may still
+  /// be delivered. This cleans up after a message to a recipient that does not exist. Returns true
+  /// if the conversation was removed.
+  boolean forgetIfEmpty(String name) {
+    boolean isEmpty = conversations.get(name).isEmpty() && forget(name);
+    if (isEmpty) {
+      conversations.forget(name);
+    }
+    return isEmpty;
+  }
+
   /// Returns the messages whose outcome is unknown, oldest first.
   List<Unsent> all() {
-    synchronized (chat) {
-      return Stream.concat(failed.stream(), sending.values().stream())
-          .filter(message -> !message.requestId().isEmpty())
-          .sorted(Comparator.comparingLong(Unsent::time))
-          .toList();
-    }
+    return Stream.concat(failed.stream(), sending.values().stream())
+        .filter(message -> !message.requestId().isEmpty())
+        .sorted(Comparator.comparingLong(Unsent::time))
+        .toList();
   }
 
   /// Stops the retries when the console has ended. Signing out waits for a server, which would
   /// otherwise get the messages that were reported as not sent.
   void cancel() {
-    synchronized (chat) {
-      List.copyOf(replies.values()).forEach(reply -> reply.cancel(false));
-    }
+    List.copyOf(replies.values()).forEach(reply -> reply.cancel(false));
   }
 
   /// Returns lines that list the unconfirmed messages, so that the user does not assume they were
   /// sent.
   ///
   /// @param kept whether the messages are saved for the next start
-  List<String> describeUnconfirmed(boolean kept) {
+  List<String> describeUnconfirmed(Connection connection, boolean kept) {
     List<String> lines = new ArrayList<>();
     for (Unsent message : all()) {
-      boolean isUnsent = chat.isLostSince(message.time()) && chat.client.server().isEmpty();
+      boolean isUnsent =
+          connection.isLostSince(message.time()) && requests.client().server().isEmpty();
       lines.add(
           (isUnsent ? "Not sent to " : "Maybe not sent to ")
               + message.conversation()
@@ -377,17 +422,13 @@ final class Outbox {
     if (kept && !lines.isEmpty()) {
       lines.add("You can resend or delete these messages at the next start.");
     }
-    synchronized (chat) {
-      uploads.forEach(
-          one -> lines.add("Maybe not sent to " + one.conversation() + ": " + one.file()));
-    }
+    uploads.forEach(
+        one -> lines.add("Maybe not sent to " + one.conversation() + ": " + one.file()));
     return lines;
   }
 
   int sending() {
-    synchronized (chat) {
-      return sending.size() + uploads.size();
-    }
+    return sending.size() + uploads.size();
   }
 
   /// Restores messages that an earlier run may not have sent. They may be stale, so the user
@@ -396,15 +437,13 @@ final class Outbox {
     if (unsent.isEmpty()) {
       return;
     }
-    synchronized (chat) {
-      failed.addAll(unsent);
-    }
+    failed.addAll(unsent);
     Map<String, Long> counts =
         unsent.stream()
             .collect(
                 Collectors.groupingBy(
                     Unsent::conversation, LinkedHashMap::new, Collectors.counting()));
-    chat.out.info(
+    ui.info(
         TextTable.count(unsent.size(), "message")
             + " may not have been sent when you left: "
             + counts.entrySet().stream()
@@ -415,23 +454,13 @@ final class Outbox {
 
   /// Waits up to `timeoutMs` for all messages in flight to be acknowledged.
   void await(long timeoutMs) {
-    long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-    synchronized (chat) {
-      if (sending() > 0) {
-        chat.out.info(
-            "Waiting for a server to accept " + TextTable.count(sending(), "message") + " …");
-      }
-      try {
-        for (long left = 1; sending() > 0 && left > 0; ) {
-          left = TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime());
-          chat.wait(Math.max(1, left));
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-      if (sending() > 0) {
-        chat.out.error("Not every message was acknowledged.");
-      }
+
+    if (sending() > 0) {
+      ui.info("Waiting for a server to accept " + TextTable.count(sending(), "message") + " …");
+    }
+    lock.await(() -> sending() == 0, timeoutMs);
+    if (sending() > 0) {
+      ui.error("Not every message was acknowledged.");
     }
   }
 }

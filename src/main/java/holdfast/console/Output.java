@@ -2,6 +2,7 @@ package holdfast.console;
 
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
+import java.util.List;
 import org.jline.utils.AttributedString;
 
 /// The console's output. Implementations are thread-safe.
@@ -31,6 +32,10 @@ interface Output {
 
   default void error(String text) {
     note(Kind.ERROR, text);
+  }
+
+  default void rows(List<String> rows) {
+    rows.forEach(row -> note(Kind.ROW, row));
   }
 
   /// Reports an event before it is handled. Used for machine-readable output.

@@ -5,6 +5,7 @@ import static holdfast.api.RequestHeader.PLAIN;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
+import holdfast.console.Arguments.BadLineException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,8 +18,6 @@ import java.util.stream.Stream;
 /// The account's settings, which all its devices share. A change applies at once, because the next
 /// line does not wait for the response, and is undone if it fails. A script sees only its own
 /// changes, so that its output does not depend on other devices.
-///
-/// Guarded by the monitor of its [Chat].
 final class Preferences {
   /// The lists of ignored accounts and of highlight words.
   static final String IGNORE = "ignore";
@@ -37,7 +36,7 @@ final class Preferences {
   /// A change that has not been acknowledged. Its `edit` is idempotent.
   private record Change(String name, UnaryOperator<Optional<String>> edit) {}
 
-  private final Chat chat;
+  private final Requests requests;
   private final List<Change> pending = new ArrayList<>();
   private Map<String, Optional<String>> stored = new HashMap<>();
 
@@ -45,24 +44,34 @@ final class Preferences {
   /// meanwhile take precedence over the pages.
   private Map<String, Optional<String>> loaded = stored;
 
-  /// Completes when all changes of lists have ended. Used only by the input thread.
-  CompletableFuture<?> listChanges = CompletableFuture.completedFuture(null);
+  /// Completes when all changes of lists have ended.
+  private CompletableFuture<?> listChanges = CompletableFuture.completedFuture(null);
 
   /// Whether "do not disturb" is on. This applies only to this console.
-  volatile boolean quiet;
+  private boolean quiet;
 
-  Preferences(Chat chat) {
-    this.chat = chat;
+  Preferences(Requests requests) {
+    this.requests = requests;
+  }
+
+  boolean isQuiet() {
+    return quiet;
+  }
+
+  void setQuiet(boolean on) {
+    quiet = on;
+  }
+
+  CompletableFuture<?> listChanges() {
+    return listChanges;
   }
 
   Optional<String> value(String name) {
-    synchronized (chat) {
-      Optional<String> value = stored.getOrDefault(name, Optional.empty());
-      for (Change change : pending) {
-        value = change.name().equals(name) ? change.edit().apply(value) : value;
-      }
-      return value;
+    Optional<String> value = stored.getOrDefault(name, Optional.empty());
+    for (Change change : pending) {
+      value = change.name().equals(name) ? change.edit().apply(value) : value;
     }
+    return value;
   }
 
   static List<String> words(Optional<String> list) {
@@ -79,30 +88,25 @@ final class Preferences {
 
   /// Records the value that the servers now have.
   void onStored(String name, Optional<String> value) {
-    synchronized (chat) {
-      stored.put(name, value);
-      loaded.put(name, value);
-    }
+    stored.put(name, value);
+    loaded.put(name, value);
   }
 
   /// Loads all settings. This is necessary after reconnecting, because their events are not
   /// resumed.
   CompletableFuture<Void> load() {
-    synchronized (chat) {
-      loaded = new HashMap<>();
-      return load(loaded, Optional.empty());
-    }
+    loaded = new HashMap<>();
+    return load(loaded, Optional.empty());
   }
 
   private CompletableFuture<Void> load(Map<String, Optional<String>> into, Optional<String> after) {
     ClientRequest request = new ClientRequest.Preferences(PLAIN, after, Optional.empty());
-    return chat.askAsync(request, OkPayload.Preferences.class)
+    return requests
+        .sendAsync(request, OkPayload.Preferences.class)
         .thenCompose(page -> {
-          synchronized (chat) {
-            page.preferences().forEach((name, text) -> into.putIfAbsent(name, Optional.of(text)));
-            stored = page.next().isEmpty() ? into : stored;
-          }
-          return page.next().isEmpty() ? Chat.DONE : load(into, page.next());
+          page.preferences().forEach((name, text) -> into.putIfAbsent(name, Optional.of(text)));
+          stored = page.next().isEmpty() ? into : stored;
+          return page.next().isEmpty() ? Requests.DONE : load(into, page.next());
         });
   }
 
@@ -110,7 +114,8 @@ final class Preferences {
   CompletableFuture<Optional<String>> read(String name) {
     ClientRequest request =
         new ClientRequest.Preferences(LINEARIZABLE, Optional.empty(), Optional.of(name));
-    return chat.askAsync(request, OkPayload.Preferences.class)
+    return requests
+        .sendAsync(request, OkPayload.Preferences.class)
         .thenApply(page -> Optional.ofNullable(page.preferences().get(name)));
   }
 
@@ -136,29 +141,25 @@ final class Preferences {
 
   private CompletableFuture<OkPayload.Written> write(String name, Optional<String> value) {
     if (value.orElse("").length() > VALUE_MAX) {
-      throw new Arguments.BadLineException(
+      throw new BadLineException(
           "Your %s list is full. Remove an entry with /un%<s first.".formatted(name));
     }
     ClientRequest request = new ClientRequest.SetPreference(PLAIN, name, value);
     // An unread mark must wait as long as the message that it precedes.
-    return chat.client.ask(request, OkPayload.Written.class, !name.startsWith(UNREAD));
+    return requests.send(request, OkPayload.Written.class, !name.startsWith(UNREAD));
   }
 
   private CompletableFuture<?> track(Change change, CompletableFuture<?> written) {
     String name = change.name();
-    synchronized (chat) {
-      pending.add(change);
-    }
+    pending.add(change);
     return written.whenComplete((_, failure) -> {
-      synchronized (chat) {
-        // Responses are handled in any order, so this one also stands for earlier changes.
-        List<Change> done = pending.subList(0, failure == null ? pending.indexOf(change) + 1 : 0);
-        for (Change one : done.stream().filter(each -> each.name().equals(name)).toList()) {
-          onStored(name, one.edit().apply(stored.getOrDefault(name, Optional.empty())));
-          pending.remove(one);
-        }
-        pending.remove(change);
+      // Responses are handled in any order, so this one also stands for earlier changes.
+      List<Change> done = pending.subList(0, failure == null ? pending.indexOf(change) + 1 : 0);
+      for (Change one : done.stream().filter(each -> each.name().equals(name)).toList()) {
+        onStored(name, one.edit().apply(stored.getOrDefault(name, Optional.empty())));
+        pending.remove(one);
       }
+      pending.remove(change);
     });
   }
 }

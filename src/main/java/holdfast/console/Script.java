@@ -49,15 +49,10 @@ record Script(
       OkPayload.LoggedIn login = ChatClient.await(client.login(user, password));
       in.setLineNumber(0);
       ScriptOutput output = new ScriptOutput(in, out, err, json);
-      Chat chat =
-          new Chat(
-              client,
-              login.username(),
-              errors,
-              output,
-              SessionSaver.none(),
-              InstantSource.system(),
-              ZoneId.systemDefault());
+      var ui =
+          new UserInterface(
+              login.username(), errors, output, InstantSource.system(), ZoneId.systemDefault());
+      Chat chat = new Chat(client, ui, SessionSaver.none());
       events.setChat(chat);
       chat.read(follows);
       out.flush();

@@ -1,7 +1,10 @@
 package holdfast.console;
 
+import static holdfast.api.RequestHeader.PLAIN;
+
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
+import holdfast.console.Arguments.BadLineException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +15,7 @@ import java.util.function.Function;
 /// covered all messages.
 final class Search {
   /// Number of results shown by `/search` and by each following `/more`.
-  static final int RESULTS = 20;
+  private static final int RESULTS = 20;
 
   /// The number of messages that `/show` prints before a search result. On a terminal, about as
   /// many are printed after the result.
@@ -24,46 +27,71 @@ final class Search {
 
   private record Location(String conversation, long seq) {}
 
-  private final Chat chat;
-  private final Optional<String> conversation;
-  private final String query;
-  private final List<Location> locations = new ArrayList<>();
-  private volatile Optional<String> next = Optional.empty();
+  /// One search or list. A late response extends its own results, not those of a later search.
+  private static final class Results {
+    final Optional<String> conversation;
+    final String query;
+    final List<Location> locations = new ArrayList<>();
+    Optional<String> next = Optional.empty();
 
-  Search(Chat chat, Optional<String> conversation, String query) {
-    this.chat = chat;
-    this.conversation = conversation;
-    this.query = query;
+    Results(Optional<String> conversation, String query) {
+      this.conversation = conversation;
+      this.query = query;
+    }
+  }
+
+  private final UserInterface ui;
+  private final Requests requests;
+  private final MessagePrinter printer;
+  private final ReplyGuard replyGuard;
+  private Results latest = new Results(Optional.empty(), "");
+
+  Search(UserInterface ui, Requests requests, MessagePrinter printer, ReplyGuard replyGuard) {
+    this.ui = ui;
+    this.requests = requests;
+    this.printer = printer;
+    this.replyGuard = replyGuard;
+  }
+
+  /// Starts a search in one conversation, or in all.
+  void find(Optional<String> conversation, String query) {
+    latest = new Results(conversation, query);
+    more();
   }
 
   boolean hasMore() {
-    return next.isPresent();
+    return latest.next.isPresent();
   }
 
   /// Ends the search, so that `/more` goes back to printing the conversation's earlier messages.
   void leave() {
-    next = Optional.empty();
+    latest.next = Optional.empty();
   }
 
-  void more(int wanted) {
-    Optional<String> from = next;
-    chat.ask(
-        header -> new ClientRequest.Search(header, query, conversation, from, wanted),
+  void more() {
+    more(latest, RESULTS);
+  }
+
+  private void more(Results results, int wanted) {
+    Optional<String> from = results.next;
+    requests.ask(
+        header ->
+            new ClientRequest.Search(header, results.query, results.conversation, from, wanted),
         OkPayload.SearchResults.class,
         page -> {
-          chat.out.response("SEARCH", page);
-          rows(page.messages());
-          next = page.next();
+          ui.response("SEARCH", page);
+          rows(results, page.messages());
+          results.next = page.next();
           int missing = wanted - page.messages().size();
           if (page.unfinished() && missing > 0) {
             if (from.isEmpty()) {
-              chat.out.info("Searching older messages …");
+              ui.info("Searching older messages …");
             }
-            more(missing);
-          } else if (locations.isEmpty()) {
-            chat.out.info("No message has all of these words: " + query);
+            more(results, missing);
+          } else if (results.locations.isEmpty()) {
+            ui.info("No message has all of these words: " + results.query);
           } else {
-            chat.out.info(
+            ui.info(
                 (page.more() ? "/more shows older ones" : "No more results")
                     + "; /show 1 prints the first in context.");
           }
@@ -74,52 +102,85 @@ final class Search {
   ///
   /// @param request builds the request for the page at a cursor
   /// @param none the text to print if there are no messages
-  void list(Function<Optional<String>, ClientRequest> request, Optional<String> from, String none) {
-    chat.ask(
-        chat.client.ask(request.apply(from), OkPayload.SearchResults.class),
+  void list(Function<Optional<String>, ClientRequest> request, String none) {
+    latest = new Results(Optional.empty(), "");
+    list(latest, request, Optional.empty(), none);
+  }
+
+  private void list(
+      Results results,
+      Function<Optional<String>, ClientRequest> request,
+      Optional<String> from,
+      String none) {
+    requests.ask(
+        request.apply(from),
+        OkPayload.SearchResults.class,
         page -> {
-          rows(page.messages());
+          rows(results, page.messages());
           if (page.next().isPresent()) {
-            list(request, page.next(), none);
+            list(results, request, page.next(), none);
           } else {
-            chat.out.info(locations.isEmpty() ? none : "/show 1 prints the first in context.");
+            ui.info(results.locations.isEmpty() ? none : "/show 1 prints the first in context.");
+          }
+        });
+  }
+
+  /// Lists the mentions of the user as results.
+  void mentions(boolean onlyUnread) {
+    Results results = new Results(Optional.empty(), "");
+    latest = results;
+    requests.ask(
+        new ClientRequest.Mentions(PLAIN, onlyUnread, Optional.empty(), Requests.ROWS),
+        OkPayload.Mentions.class,
+        page -> {
+          ui.response("MENTIONS", page);
+          rows(
+              results,
+              page.messages().stream()
+                  .map(one -> new OkPayload.FoundMessage(one.conversation(), one.message()))
+                  .toList());
+          if (!page.messages().isEmpty()) {
+            ui.info("/show 1 prints the first in context.");
+          } else {
+            ui.info(
+                onlyUnread
+                    ? "No unread mentions. /mentions all lists earlier ones."
+                    : "No mentions.");
           }
         });
   }
 
   /// Prints further results, and numbers them.
-  synchronized void rows(List<OkPayload.FoundMessage> results) {
-    int before = locations.size();
-    for (OkPayload.FoundMessage one : results) {
-      locations.add(new Location(one.conversation(), one.message().seq()));
-      chat.onShown(one.conversation());
+  private void rows(Results results, List<OkPayload.FoundMessage> found) {
+    int before = results.locations.size();
+    for (OkPayload.FoundMessage one : found) {
+      results.locations.add(new Location(one.conversation(), one.message().seq()));
+      replyGuard.onShown(one.conversation());
     }
-    Commands.table(
-        chat,
-        results.stream().map(OkPayload.FoundMessage::message).toList(),
-        at ->
-            List.of(Integer.toString(before + at + 1), locations.get(before + at).conversation()));
+    printer.printTable(
+        found.stream().map(OkPayload.FoundMessage::message).toList(),
+        at -> List.of(Integer.toString(before + at + 1), found.get(at).conversation()));
   }
 
   /// Prints the messages around a result.
-  synchronized void show(int number) {
-    if (number < 1 || number > locations.size()) {
-      throw new Arguments.BadLineException(
+  void show(int number) {
+    if (number < 1 || number > latest.locations.size()) {
+      throw new BadLineException(
           "The last search has no result number " + number + ". /search WORDS starts a new one.");
     }
-    Location location = locations.get(number - 1);
-    chat.ask(
+    Location location = latest.locations.get(number - 1);
+    requests.ask(
         header ->
             new ClientRequest.History(
                 header,
                 location.conversation(),
                 Optional.empty(),
                 Optional.of(Math.max(0, location.seq() - BEFORE)),
-                chat.isTerminal() ? 2 * BEFORE : AROUND),
+                ui.isTerminal() ? 2 * BEFORE : AROUND),
         OkPayload.History.class,
         page -> {
-          chat.out.response("HISTORY", page);
-          chat.print(location.conversation(), page.messages());
+          ui.response("HISTORY", page);
+          printer.print(location.conversation(), page.messages());
         });
   }
 }

@@ -30,9 +30,9 @@ record TargetMessage(
   }
 
   /// Quotes the message, like `message 17 from bob in #town: "lunch?"`.
-  String quote(Chat chat) {
+  String quote(KnownNames names) {
     String which = unsent.isPresent() ? "the pending message" : "message " + seq;
     return "%s from %s in %s: \"%s\""
-        .formatted(which, sender, chat.label(conversation), Chat.quoted(text));
+        .formatted(which, sender, names.label(conversation), ConsoleTexts.quoted(text));
   }
 }

@@ -19,8 +19,6 @@ import java.util.concurrent.CompletableFuture;
 /// The read position advances only over messages that were printed without a gap. Sending moves the
 /// servers' position to the end, so a mark in the preferences then keeps the rest unread (PROTOCOL,
 /// Threads and mentions).
-///
-/// Guarded by the monitor of its [Chat].
 final class Unread {
   /// Maximum number of printed ranges, and of printed mentions. Further ones stay unread.
   private static final int PRINTED_MAX = 1_000;
@@ -28,7 +26,9 @@ final class Unread {
   /// Maximum number of messages in one MARK_SEEN (PROTOCOL, Requests).
   private static final int SEEN_MAX = 64;
 
-  private final Chat chat;
+  private final UserInterface ui;
+  private final Requests requests;
+  private final Preferences preferences;
   private final String name;
 
   /// The first and last seq of each range that was printed, but is not read yet. Ranges may
@@ -39,12 +39,12 @@ final class Unread {
   private final NavigableSet<Long> printedMentions = new TreeSet<>();
 
   /// Whether the servers' read position is known.
-  volatile boolean isListed;
+  boolean isListed;
 
   /// Whether the servers have listed this conversation as one of the user's.
-  volatile boolean isOwn;
+  boolean isOwn;
 
-  private volatile boolean isGroup;
+  private boolean isGroup;
 
   /// The seq of the newest message.
   long lastSeq;
@@ -57,10 +57,12 @@ final class Unread {
 
   private long mentionsSeq;
 
-  Unread(Chat chat, String name) {
-    this.chat = chat;
+  Unread(UserInterface ui, Requests requests, Preferences preferences, String name) {
+    this.ui = ui;
+    this.requests = requests;
+    this.preferences = preferences;
     this.name = name;
-    this.isListed = chat.isScript();
+    this.isListed = ui.isScript();
   }
 
   void onListed(OkPayload.Conversation listed) {
@@ -74,7 +76,7 @@ final class Unread {
   }
 
   void onMessage(long seq) {
-    if (chat.isScript() && lastSeq == 0) {
+    if (ui.isScript() && lastSeq == 0) {
       onRead(seq - 1);
     }
     lastSeq = Math.max(lastSeq, seq);
@@ -94,8 +96,8 @@ final class Unread {
   /// Records that a message was printed, or is hidden because its sender is ignored.
   void onPrinted(HistoryMessage message) {
     onPrinted(message.seq(), message.seq());
-    boolean notifies = message.all() || message.notifies().contains(chat.me);
-    if (notifies && !message.sender().equals(chat.me) && printedMentions.size() < PRINTED_MAX) {
+    boolean notifies = message.all() || message.notifies().contains(ui.me());
+    if (notifies && !message.sender().equals(ui.me()) && printedMentions.size() < PRINTED_MAX) {
       printedMentions.add(message.seq());
     }
   }
@@ -114,7 +116,7 @@ final class Unread {
   }
 
   private Optional<Long> mark() {
-    Optional<String> value = chat.preferences.value(Preferences.UNREAD + name);
+    Optional<String> value = preferences.value(Preferences.UNREAD + name);
     return value.filter(seq -> seq.matches("[1-9]\\d{0,14}")).map(Long::valueOf);
   }
 
@@ -139,7 +141,7 @@ final class Unread {
   /// Returns the number of messages from the first unread one that was not printed. A script has
   /// none.
   long backlog() {
-    return isListed && !chat.isScript() ? Math.max(0, lastSeq - printedSeq()) : 0;
+    return isListed && !ui.isScript() ? Math.max(0, lastSeq - printedSeq()) : 0;
   }
 
   /// Formats the backlog and the number of mentions, like `14` or `14 (2 for you)`.
@@ -149,7 +151,7 @@ final class Unread {
 
   /// Returns true if every message in the main view notifies, not only mentions.
   boolean notifiesAll() {
-    Optional<String> level = chat.preferences.value(Preferences.NOTIFY + name);
+    Optional<String> level = preferences.value(Preferences.NOTIFY + name);
     return name.startsWith("@") || level.map("all"::equals).orElse(isGroup);
   }
 
@@ -160,33 +162,33 @@ final class Unread {
 
   /// Ranks mentions highest, then direct messages and groups, rooms, and muted conversations.
   int urgency() {
-    return chat.preferences.isMuted(name) ? 0 : mentions > 0 ? 3 : notifiesAll() ? 2 : 1;
+    return preferences.isMuted(name) ? 0 : mentions > 0 ? 3 : notifiesAll() ? 2 : 1;
   }
 
   /// Keeps the backlog unread although the user sends a message.
   void keepBacklog() {
     if (backlog() > 0 && mark().isEmpty()) {
-      chat.ask(
+      requests.handle(
           setMark(printedSeq() + 1),
           _ -> {},
-          why -> chat.error(name + " could not be kept unread. " + ConsoleTexts.failure(why)));
+          why -> requests.error(name + " could not be kept unread. " + ConsoleTexts.failure(why)));
     }
   }
 
   private CompletableFuture<?> setMark(long seq) {
     Optional<String> value = Optional.of(Long.toString(seq)).filter(_ -> seq <= lastSeq);
-    return chat.preferences.set(Preferences.UNREAD + name, value);
+    return preferences.set(Preferences.UNREAD + name, value);
   }
 
   /// Marks the messages up to `seq` as read.
   CompletableFuture<?> markRead(long seq) {
     if (seq <= position()) {
-      return Chat.DONE;
+      return Requests.DONE;
     }
-    CompletableFuture<?> moved = mark().isPresent() ? setMark(seq + 1) : Chat.DONE;
+    CompletableFuture<?> moved = mark().isPresent() ? setMark(seq + 1) : Requests.DONE;
     onRead(seq);
     ClientRequest request = new ClientRequest.MarkRead(PLAIN, name, seq);
-    return CompletableFuture.allOf(moved, chat.client.ask(request, OkPayload.Written.class));
+    return CompletableFuture.allOf(moved, requests.send(request, OkPayload.Written.class));
   }
 
   /// Reports the printed mentions as seen.
@@ -194,7 +196,7 @@ final class Unread {
     List<Long> seqs = printedMentions.stream().limit(SEEN_MAX).toList();
     seqs.forEach(printedMentions::remove);
     return seqs.isEmpty()
-        ? Chat.DONE
-        : chat.client.ask(new ClientRequest.MarkSeen(PLAIN, name, seqs), OkPayload.Written.class);
+        ? Requests.DONE
+        : requests.send(new ClientRequest.MarkSeen(PLAIN, name, seqs), OkPayload.Written.class);
   }
 }

@@ -1,0 +1,66 @@
+package holdfast.console;
+
+import holdfast.client.ChatException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/// Keeps input lines in order while some of them wait for a server to look up a name.
+final class LookupQueue {
+  private final UserInterface ui;
+  private final Requests requests;
+  private final Thread inputThread = Thread.currentThread();
+
+  /// Completes when the last input line with a lookup has been executed.
+  private CompletableFuture<Void> lastLookup = Requests.DONE;
+
+  LookupQueue(UserInterface ui, Requests requests) {
+    this.ui = ui;
+    this.requests = requests;
+  }
+
+  /// Passes the result of a name lookup to `done`. Results are handled in the order of the input
+  /// lines that started the lookups.
+  ///
+  /// Except in a script, this method waits briefly until the result has been handled.
+  ///
+  /// @param what the text to quote when telling the user that the line is delayed
+  <T> void add(
+      CompletableFuture<T> lookup,
+      String what,
+      Consumer<? super T> done,
+      Consumer<ChatException> failed) {
+    CompletableFuture<Void> handled = new CompletableFuture<>();
+    CompletableFuture<T> inOrder = lastLookup.thenCompose(_ -> lookup);
+    lastLookup = handled;
+    Consumer<T> unlessFinished =
+        found -> Optional.of(found).filter(_ -> !requests.isClosed()).ifPresent(done);
+    var _ =
+        requests
+            .whenHandled(inOrder, unlessFinished, failed)
+            .whenComplete((_, _) -> handled.complete(null));
+    if (!ui.isScript() && !requests.awaitBriefly(handled)) {
+      ui.info("Waiting for a server to check the name: " + ConsoleTexts.quoted(what));
+    }
+  }
+
+  /// Runs `action` after the earlier lines that wait for a lookup. On any thread but the input
+  /// thread, the caller is the oldest of those lines.
+  void inOrder(Runnable action) {
+    if (Thread.currentThread().equals(inputThread)) {
+      lastLookup = lastLookup.thenRun(action);
+    } else {
+      action.run();
+    }
+  }
+
+  /// Returns true if a line that the user typed, perhaps their newest message, waits for a lookup.
+  boolean isWaiting() {
+    return !ui.isScript() && !lastLookup.isDone();
+  }
+
+  /// Returns a future that completes when all lines so far have been executed.
+  CompletableFuture<Void> drained() {
+    return lastLookup;
+  }
+}
