@@ -2,7 +2,6 @@ package holdfast.console;
 
 import static holdfast.api.RequestHeader.PLAIN;
 import static holdfast.console.Arguments.account;
-import static holdfast.console.Arguments.check;
 import static holdfast.console.Arguments.pattern;
 
 import holdfast.api.ClientRequest;
@@ -78,7 +77,6 @@ record AccountCommands(
           OkPayload.Sessions.class,
           response -> ui.rows(TextTable.sessions(response, none, ui.dates()::dayAndTime)));
     } else {
-      check(rest.matches("end\\s+\\d{1,15}"));
       long session = Long.parseLong(rest.replaceAll("\\D", ""));
       requests.change(new ClientRequest.EndSession(PLAIN, session), "That session was signed out.");
     }

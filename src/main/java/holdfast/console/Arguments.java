@@ -1,7 +1,6 @@
 package holdfast.console;
 
 import holdfast.api.NameSyntax;
-import java.util.List;
 
 /// Parses input lines and command arguments.
 final class Arguments {
@@ -28,11 +27,6 @@ final class Arguments {
     if (!fits) {
       throw new UsageException();
     }
-  }
-
-  static String required(String rest) {
-    check(!rest.isEmpty());
-    return rest;
   }
 
   static BadLineException notAName(String word) {
@@ -64,33 +58,8 @@ final class Arguments {
   }
 
   static String account(String word) {
-    return NameSyntax.account(required(word).startsWith("@") ? word.substring(1) : word)
+    return NameSyntax.account(word.startsWith("@") ? word.substring(1) : word)
         .orElseThrow(() -> notAName(word));
-  }
-
-  static boolean isOn(String rest) {
-    check(rest.equals("on") || rest.equals("off"));
-    return rest.equals("on");
-  }
-
-  static boolean isNumber(String word) {
-    return word.matches("[0-9]{1,9}");
-  }
-
-  /// Parses a message number. Shows the command's usage if `word` is not a number.
-  static long number(String word) {
-    check(isNumber(word));
-    return Long.parseLong(word);
-  }
-
-  /// Adds the leading numbers of `rest` to `seqs`, and returns the remaining text.
-  static String numbers(String rest, List<Long> seqs) {
-    Words words = Words.of(rest);
-    if (!isNumber(words.first())) {
-      return rest;
-    }
-    seqs.add(number(words.first()));
-    return numbers(words.rest(), seqs);
   }
 
   /// Returns the name pattern in `word` without its optional `sign` prefix, or `*` if there is

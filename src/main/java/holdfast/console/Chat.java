@@ -90,6 +90,7 @@ final class Chat {
             new RoomCommands(ui, requests, names, conversations, nameLookups, questions),
             new AccountCommands(ui, requests, names, conversations),
             new PreferenceCommands(ui, requests, conversations, preferences),
+            search,
             navigator,
             input,
             ui);

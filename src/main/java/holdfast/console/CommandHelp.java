@@ -3,11 +3,15 @@ package holdfast.console;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ResourceBundle;
 
 /// The texts of `/help`, and suggestions for mistyped commands.
 final class CommandHelp {
+  private static final String TEXTS = "holdfast.console.help";
+
   /// Maximum edit distance of a suggested command.
   private static final int DISTANCE_MAX = 2;
 
@@ -49,6 +53,11 @@ final class CommandHelp {
           "Other keys: as in Emacs, or as set in ~/.inputrc.");
 
   private CommandHelp() {}
+
+  /// Returns a command's summary, followed by further lines such as examples.
+  static List<String> describe(Commands.Entry entry) {
+    return ResourceBundle.getBundle(TEXTS, Locale.ROOT).getString(entry.name()).lines().toList();
+  }
 
   /// Returns the command that is most similar to the mistyped `word`.
   static Optional<Commands.Entry> closest(String word) {
@@ -100,9 +109,8 @@ final class CommandHelp {
     if (entry.isEmpty()) {
       return List.of(unknown(name));
     }
-    List<String> lines = new ArrayList<>();
-    lines.add(entry.get().usage() + "  " + entry.get().summary());
-    lines.addAll(entry.get().details());
+    List<String> lines = new ArrayList<>(describe(entry.get()));
+    lines.set(0, entry.get().usage() + "  " + lines.getFirst());
     if (!entry.get().aliases().isEmpty()) {
       lines.add("Also: /" + String.join(", /", entry.get().aliases()));
     }

@@ -29,8 +29,6 @@ record Completion(
     Collection<String> rooms,
     Map<String, String> titles)
     implements Completer {
-  static final List<String> ROLES = List.of("owner", "moderator", "member");
-
   /// Maximum number of candidates.
   private static final int CANDIDATES_MAX = 24;
 
@@ -60,11 +58,14 @@ record Completion(
     if (word.startsWith(":") && word.length() > 1) {
       return emoji(word);
     }
-    if (first.matches("/role\\s+\\S+")) {
-      return choices(ROLES.stream(), word);
-    }
-    if (!isFirst && first.matches("/\\S+")) {
-      return arguments(first.substring(1), word);
+    if (!isFirst && first.matches("(?s)/\\S.*")) {
+      String[] before = first.substring(1).split("\\s+", -1);
+      Optional<Parameter> parameter =
+          Commands.find(before[0])
+              .flatMap(entry -> entry.parameters().stream().skip(before.length - 1L).findFirst());
+      if (before.length == 1 || parameter.filter(one -> !one.choices().isEmpty()).isPresent()) {
+        return parameter.map(one -> arguments(one, word)).orElse(List.of());
+      }
     }
     // Complete any other word as an account name, even though it does not start with `@`.
     return word.isEmpty() ? List.of() : accounts("@", sought);
@@ -75,7 +76,10 @@ record Completion(
         Commands.ALL.stream().filter(entry -> ("/" + entry.name()).startsWith(word)).toList();
     boolean described = fitting.size() <= DESCRIBED_MAX;
     return fitting.stream()
-        .map(entry -> candidate("/" + entry.name(), described ? entry.summary() : null))
+        .map(entry -> {
+          String summary = CommandHelp.describe(entry).getFirst();
+          return candidate("/" + entry.name(), described ? summary : null);
+        })
         .toList();
   }
 
@@ -95,16 +99,12 @@ record Completion(
         .toList();
   }
 
-  private List<Candidate> arguments(String command, String word) {
-    Optional<Commands.Entry> entry = Commands.find(command);
-    return switch (entry.map(Commands.Entry::name).orElse("")) {
-      case "help" -> choices(Commands.ALL.stream().map(Commands.Entry::name), word);
-      case "dnd", "private" -> choices(Stream.of("on", "off"), word);
-      case "room", "join" -> rooms(NameSyntax.foldForSearch(word));
-      default ->
-          entry.filter(Commands.Entry::takesAccount).isPresent()
-              ? accounts("", NameSyntax.foldForSearch(word))
-              : List.of();
+  private List<Candidate> arguments(Parameter parameter, String word) {
+    return switch (parameter.names()) {
+      case NONE -> choices(parameter.choices().stream(), word);
+      case ACCOUNTS -> accounts("", NameSyntax.foldForSearch(word));
+      case ROOMS -> rooms(NameSyntax.foldForSearch(word));
+      case COMMANDS -> choices(Commands.ALL.stream().map(Commands.Entry::name), word);
     };
   }
 

@@ -1,11 +1,8 @@
 package holdfast.console;
 
 import static holdfast.api.RequestHeader.PLAIN;
-import static holdfast.console.Arguments.check;
 import static holdfast.console.Arguments.notAName;
-import static holdfast.console.Arguments.number;
 import static holdfast.console.Arguments.prefixed;
-import static holdfast.console.Arguments.required;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.NameSyntax;
@@ -51,20 +48,15 @@ record HistoryCommands(
     requests.change(unread.markRead(unread.lastSeq), name + " is marked as read.");
   }
 
-  void history(String rest) {
-    Words words = Words.of(rest);
-    boolean countOnly = words.first().matches("[0-9]{1,4}") && words.rest().isEmpty();
-    String count = countOnly ? words.first() : words.rest();
-    check(count.isEmpty() || count.matches("[0-9]{1,4}"));
-    int limit = count.isEmpty() ? HISTORY_DEFAULT : Integer.parseInt(count);
+  void history(String named, Optional<Long> count) {
+    int limit = count.map(Math::toIntExact).orElse(HISTORY_DEFAULT);
     if (limit < 1 || limit > HISTORY_MAX) {
       throw new BadLineException("COUNT must be 1 to " + HISTORY_MAX + ".");
     }
     String name =
-        countOnly || words.first().isEmpty()
+        named.isEmpty()
             ? conversations.requireOpen()
-            : NameSyntax.conversation(prefixed(words.first(), '@'))
-                .orElseThrow(() -> notAName(words.first()));
+            : NameSyntax.conversation(prefixed(named, '@')).orElseThrow(() -> notAName(named));
     search.leave();
     pager.history(name, limit);
   }
@@ -78,19 +70,10 @@ record HistoryCommands(
   }
 
   void find(String rest) {
-    Words words = Words.of(required(rest));
+    Words words = Words.of(rest);
     Optional<String> in =
         NameSyntax.conversation(words.first()).filter(_ -> !words.rest().isEmpty());
     search.find(in, in.isPresent() ? words.rest() : rest);
-  }
-
-  void show(String rest) {
-    search.show(Math.toIntExact(number(rest)));
-  }
-
-  void mentions(String rest) {
-    check(rest.isEmpty() || rest.equals("all"));
-    search.mentions(rest.isEmpty());
   }
 
   void pins(String rest) {

@@ -1,7 +1,7 @@
 package holdfast.console;
 
 import static holdfast.api.RequestHeader.PLAIN;
-import static holdfast.console.Arguments.required;
+import static holdfast.console.Arguments.check;
 import static holdfast.console.Arguments.room;
 
 import holdfast.api.ClientRequest;
@@ -26,7 +26,8 @@ record JoinCommands(
     String withoutOption = rest.replaceAll("(^|\\s)--private(?=\\s|$)", "");
     boolean isPrivate = !withoutOption.equals(rest);
     Words named = Words.of(withoutOption);
-    String room = room(required(named.first()));
+    check(!named.first().isEmpty());
+    String room = room(named.first());
     // Lines that are entered before the rejection arrives would go to the existing room.
     if (conversations.unread(room).isOwn) {
       throw new BadLineException(
@@ -84,7 +85,7 @@ record JoinCommands(
   /// line can be half typed.
   void accept(String rest) {
     long choice = navigator.open("");
-    var lookup = new ClientRequest.Invitation(PLAIN, required(rest));
+    var lookup = new ClientRequest.Invitation(PLAIN, rest);
     var use = new ClientRequest.UseInviteCode(PLAIN, rest);
     requests.handle(
         requests

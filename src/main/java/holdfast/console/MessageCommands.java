@@ -2,17 +2,11 @@ package holdfast.console;
 
 import static holdfast.api.RequestHeader.PLAIN;
 import static holdfast.console.Arguments.check;
-import static holdfast.console.Arguments.isNumber;
-import static holdfast.console.Arguments.number;
-import static holdfast.console.Arguments.numbers;
-import static holdfast.console.Arguments.required;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.console.Arguments.BadLineException;
-import holdfast.console.Arguments.Words;
 import holdfast.util.Emoji;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,14 +26,12 @@ record MessageCommands(
     Outbox outbox,
     LastSent lastSent,
     Questions questions) {
-  void edit(String rest) {
-    Words words = Words.of(required(rest));
-    boolean numbered = isNumber(words.first());
-    String text = outbox.sendable(required(numbered ? words.rest() : rest));
+  void edit(List<Long> seqs, String typed) {
+    String text = outbox.sendable(typed);
     String name = conversations.requireOpen();
     withTargets(
         name,
-        numbered ? List.of(number(words.first())) : List.of(),
+        seqs,
         "Replace the text of this message with \"" + ConsoleTexts.quoted(text) + "\"?",
         targets ->
             outbox
@@ -50,9 +42,8 @@ record MessageCommands(
                     () -> outbox.send(name, text, 0)));
   }
 
-  void delete(String rest) {
-    List<Long> seqs = new ArrayList<>();
-    Optional<String> reason = Optional.of(numbers(rest, seqs)).filter(text -> !text.isEmpty());
+  void delete(List<Long> seqs, String why) {
+    Optional<String> reason = Optional.of(why).filter(text -> !text.isEmpty());
     check(reason.isEmpty() || !seqs.isEmpty());
     String name = reason.isEmpty() ? conversations.requireOpen() : conversations.roomOr("");
     Consumer<List<TargetMessage>> delete =
@@ -70,9 +61,7 @@ record MessageCommands(
     withTargets(name, seqs, "Delete for everyone? This cannot be undone.", delete);
   }
 
-  void hide(String rest) {
-    List<Long> seqs = new ArrayList<>();
-    check(numbers(required(rest), seqs).isEmpty());
+  void hide(List<Long> seqs) {
     var request = new ClientRequest.Delete(PLAIN, conversations.requireOpen(), seqs, true);
     fetchAndAsk(
         request.conversation(),
@@ -104,7 +93,6 @@ record MessageCommands(
 
   /// Returns the user's newest message in the open conversation, whether or not it was delivered.
   private TargetMessage newestOwn(String name) {
-
     Optional<HistoryMessage> shown = conversations.newest(false);
     // On a terminal, an acknowledged message is not stored until its event arrives.
     Optional<TargetMessage> acknowledged =
@@ -167,10 +155,7 @@ record MessageCommands(
         : targets.stream().map(one -> prefix + one.quote(names)).collect(Collectors.joining("\n"));
   }
 
-  void react(String rest, boolean remove) {
-    Words words = Words.of(rest);
-    boolean numbered = isNumber(words.first());
-    String typed = required(numbered ? words.rest() : rest);
+  void react(Optional<Long> number, String typed, boolean remove) {
     String known = typed.replace(":", "");
     String emoji = Emoji.expand(":" + known + ":");
     boolean isKnown = !emoji.startsWith(":");
@@ -183,19 +168,18 @@ record MessageCommands(
                   .orElse(". To see emoji names, type a colon and a few letters, then press Tab."));
     }
     String name = conversations.requireOpen();
-    long seq = numbered ? number(words.first()) : conversations.newestSeq();
+    long seq = number.orElseGet(conversations::newestSeq);
     requests.change(new ClientRequest.React(PLAIN, name, seq, isKnown ? emoji : typed, remove), "");
   }
 
-  void pin(String rest) {
+  void pin(Optional<Long> number) {
     String in = roomWithPins();
-    long seq = rest.isEmpty() ? conversations.newestSeq() : number(rest);
+    long seq = number.orElseGet(conversations::newestSeq);
     requests.change(new ClientRequest.Pin(PLAIN, in, seq), "");
   }
 
-  void unpin(String rest) {
-    check(isNumber(rest));
-    requests.change(new ClientRequest.Unpin(PLAIN, roomWithPins(), number(rest)), "");
+  void unpin(long seq) {
+    requests.change(new ClientRequest.Unpin(PLAIN, roomWithPins(), seq), "");
   }
 
   private String roomWithPins() {
@@ -205,8 +189,8 @@ record MessageCommands(
     return conversations.current();
   }
 
-  void save(String rest, boolean remove) {
-    long seq = rest.isEmpty() ? conversations.newestSeq() : number(rest);
+  void save(Optional<Long> number, boolean remove) {
+    long seq = number.orElseGet(conversations::newestSeq);
     requests.change(
         new ClientRequest.Save(PLAIN, conversations.requireOpen(), seq, remove),
         remove ? "Removed." : "Saved. /saved lists it.");

@@ -2,9 +2,7 @@ package holdfast.console;
 
 import static holdfast.console.Arguments.account;
 import static holdfast.console.Arguments.conversation;
-import static holdfast.console.Arguments.isOn;
 import static holdfast.console.Arguments.prefixed;
-import static holdfast.console.Arguments.required;
 import static holdfast.console.Preferences.HIGHLIGHT;
 import static holdfast.console.Preferences.IGNORE;
 
@@ -25,7 +23,7 @@ record PreferenceCommands(
   }
 
   void dnd(String rest) {
-    preferences.setQuiet(rest.isEmpty() ? !preferences.isQuiet() : isOn(rest));
+    preferences.setQuiet(rest.isEmpty() ? !preferences.isQuiet() : rest.equals("on"));
     ui.info(
         preferences.isQuiet()
             ? "Do not disturb is on: no bell, no notifications. Others cannot see this."
@@ -56,7 +54,7 @@ record PreferenceCommands(
   }
 
   void unhighlight(String rest) {
-    String word = required(rest).toLowerCase(Locale.ROOT);
+    String word = rest.toLowerCase(Locale.ROOT);
     updateWordList(HIGHLIGHT, word, false, "\"%s\" is no longer a highlight word.");
   }
 

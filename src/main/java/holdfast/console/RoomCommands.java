@@ -2,7 +2,6 @@ package holdfast.console;
 
 import static holdfast.api.RequestHeader.PLAIN;
 import static holdfast.console.Arguments.account;
-import static holdfast.console.Arguments.check;
 import static holdfast.console.Arguments.pattern;
 
 import holdfast.api.ClientRequest;
@@ -13,7 +12,6 @@ import holdfast.chat.model.InviteCode;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.Words;
 import holdfast.util.SpokenSecret;
-import java.util.Locale;
 import java.util.Optional;
 
 /// The commands that list rooms, and manage a room's settings, members and invite codes.
@@ -37,11 +35,8 @@ record RoomCommands(
         request, OkPayload.Members.class, page -> TextTable.members(conversations.learn(in, page)));
   }
 
-  void topic(String rest) {
-    Words words = Words.of(rest);
-    boolean named = words.first().startsWith("#");
-    String in = conversations.roomOr(named ? words.first() : "");
-    String text = named ? words.rest() : rest;
+  void topic(String room, String text) {
+    String in = conversations.roomOr(room);
     if (text.isEmpty()) {
       rooms(in);
     } else {
@@ -49,8 +44,7 @@ record RoomCommands(
     }
   }
 
-  void setPrivate(String rest) {
-    boolean on = Arguments.isOn(rest);
+  void setPrivate(boolean on) {
     String room = conversations.roomOr("");
     String done = on ? " is private: only invited users can join." : " is public: anyone can join.";
     Runnable set =
@@ -73,7 +67,7 @@ record RoomCommands(
           "That invite code is no longer valid.");
       return;
     }
-    long uses = rest.isEmpty() ? 1 : Arguments.isNumber(rest) ? Arguments.number(rest) : 0;
+    long uses = rest.isEmpty() ? 1 : rest.matches("[0-9]{1,9}") ? Long.parseLong(rest) : 0;
     if (uses < 1 || uses > InviteCode.USES_MAX) {
       throw new BadLineException("USES must be 1 to " + InviteCode.USES_MAX + ".");
     }
@@ -116,28 +110,25 @@ record RoomCommands(
         response -> ui.rows(TextTable.bans(response, none, ui.dates()::dayAndTime)));
   }
 
-  void role(String rest) {
-    Words words = Words.of(rest);
-    String role = words.rest().toLowerCase(Locale.ROOT);
-    check(Completion.ROLES.contains(role));
-    String who = account(words.first());
+  void role(String name, String role) {
+    String who = account(name);
     String in = conversations.roomOr("");
     requests.change(
         new ClientRequest.SetRole(PLAIN, in, who, role),
         who + " is now " + role + " of " + in + ".");
   }
 
-  void invite(String rest) {
-    changeMember(rest, ClientRequest.Invite::new, "%s was invited to %s.");
+  void invite(String name, String room) {
+    changeMember(name, room, ClientRequest.Invite::new, "%s was invited to %s.");
   }
 
-  void ban(String rest) {
+  void ban(String name, String room) {
     changeMember(
-        rest, ClientRequest.Ban::new, "%1$s is banned from %2$s. /unban %1$s lifts the ban.");
+        name, room, ClientRequest.Ban::new, "%1$s is banned from %2$s. /unban %1$s lifts the ban.");
   }
 
-  void unban(String rest) {
-    changeMember(rest, ClientRequest.Unban::new, "%s may join %s again.");
+  void unban(String name, String room) {
+    changeMember(name, room, ClientRequest.Unban::new, "%s may join %s again.");
   }
 
   private interface MemberRequestFactory {
@@ -147,11 +138,9 @@ record RoomCommands(
   /// Sends a request about an account in a room.
   ///
   /// @param done the confirmation, a format string that takes the account name and the room
-  private void changeMember(String rest, MemberRequestFactory request, String done) {
-    Words words = Words.of(rest);
-    check(words.rest().isEmpty() || words.rest().startsWith("#"));
-    String who = account(words.first());
-    String in = conversations.roomOr(words.rest());
+  private void changeMember(String name, String room, MemberRequestFactory request, String done) {
+    String who = account(name);
+    String in = conversations.roomOr(room);
     requests.change(request.of(PLAIN, in, who), done.formatted(who, in));
   }
 }

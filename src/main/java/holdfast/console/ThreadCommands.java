@@ -1,16 +1,11 @@
 package holdfast.console;
 
 import static holdfast.api.RequestHeader.PLAIN;
-import static holdfast.console.Arguments.check;
-import static holdfast.console.Arguments.isNumber;
-import static holdfast.console.Arguments.number;
-import static holdfast.console.Arguments.required;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.console.Arguments.BadLineException;
-import holdfast.console.Arguments.Words;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,12 +19,9 @@ record ThreadCommands(
     Outbox outbox,
     Questions questions,
     ReplyGuard replyGuard) {
-  void reply(String rest) {
-    Words words = Words.of(required(rest));
-    boolean numbered = isNumber(words.first());
-    String text = required(numbered ? words.rest() : rest);
+  void reply(Optional<Long> number, String text) {
     String name = conversations.requireOpen();
-    long seq = numbered ? number(words.first()) : conversations.newestSeq();
+    long seq = number.orElseGet(conversations::newestSeq);
     if (ui.isScript() || !replyGuard.mustAsk()) {
       outbox.send(name, text, seq);
       return;
@@ -61,13 +53,9 @@ record ThreadCommands(
                 page.messages(), at -> List.of(Long.toString(page.messages().get(at).seq()))));
   }
 
-  void thread(String rest) {
-    Words words = Words.of(rest);
-    boolean numbered = isNumber(words.first());
-    String action = numbered ? words.rest() : rest;
-    check(action.matches("|mute|unmute"));
+  void thread(Optional<Long> number, String action) {
     String name = conversations.requireOpen();
-    long seq = numbered ? number(words.first()) : newestThread();
+    long seq = number.orElseGet(this::newestThread);
     if (action.isEmpty()) {
       requests.ask(
           new ClientRequest.Replies(
