@@ -55,10 +55,10 @@ final class Chat {
     this.ui = ui;
     this.saver = saver;
     connection = new Connection(ui, client);
-    requests = new Requests(ui, lock, client, connection);
+    requests = new Requests(ui, lock, client, connection, lastSent::onLineFailed);
     lookups = new LookupQueue(ui, requests);
     preferences = new Preferences(requests);
-    questions = new Questions(ui);
+    questions = new Questions(ui, lastSent);
     conversations =
         new Conversations(ui, requests, preferences, names, selection, this::onDiscarded);
     var printer = new MessagePrinter(ui, requests, preferences, names, conversations, replyGuard);
@@ -83,7 +83,8 @@ final class Chat {
             new HistoryCommands(ui, requests, conversations, pager, search, replyGuard),
             new ThreadCommands(
                 ui, requests, names, conversations, printer, outbox, questions, replyGuard),
-            new MessageCommands(ui, requests, names, conversations, outbox, lastSent, questions),
+            new MessageCommands(
+                ui, requests, names, conversations, lookups, outbox, lastSent, questions),
             new JoinCommands(
                 ui, requests, selection, conversations, navigator, pager, nameLookups, input),
             new LeaveCommand(ui, requests, selection, conversations, outbox, questions),
@@ -111,6 +112,7 @@ final class Chat {
 
   /// Forgets all that refers to a conversation's seqs, which may now belong to other messages.
   private void onDiscarded(String name) {
+    replyGuard.forget(name);
     lastSent.forgetIf(last -> last.seq() > 0 && last.conversation().equals(name));
     if (name.equals(selection.name())) {
       questions.line().abandon();
@@ -200,11 +202,15 @@ final class Chat {
 
   private void execute(String line) {
     activity.onInput();
+    // A script must not depend on whether a tick has already marked its history as read.
+    var _ = requests.awaitBriefly(ui.isScript() ? activity.markRead() : Requests.DONE);
     requests.attempt(questions.onLine(line).orElse(() -> commands.run(line)));
   }
 
   /// Waits briefly for pending messages and read marks to be acknowledged, and saves the session.
   private void finish() {
+    var _ = lock.call(() -> questions.onLine("")); // Abandons an open question.
+
     var _ = lock.succeeds(lock.call(lookups::drained), MARKS_TIMEOUT_MS);
     lock.run(() -> outbox.await(saver.keeps() ? QUIT_TIMEOUT_SAVED_MS : QUIT_TIMEOUT_MS));
     save();

@@ -38,19 +38,13 @@ record Commands(
 
   /// Maps shortcut keys to commands.
   static final Map<String, String> KEYS =
-      Map.of(
-          "\u001ba",
-          "/next",
-          KeyMap.ctrl('N'),
-          "/next",
-          "\u001b/",
-          "/last",
-          KeyMap.ctrl('P'),
-          "/last",
-          "\u001bn",
-          "/numbers",
-          "\u001b[5~",
-          "/more");
+      Map.ofEntries(
+          Map.entry("\u001ba", "/next"),
+          Map.entry(KeyMap.ctrl('N'), "/next"),
+          Map.entry("\u001b/", "/last"),
+          Map.entry(KeyMap.ctrl('P'), "/last"),
+          Map.entry("\u001bn", "/numbers"),
+          Map.entry("\u001b[5~", "/more"));
 
   /// What a command does with its arguments.
   interface Action {

@@ -48,6 +48,11 @@ final class Conversation {
     return !loaded && !loading && messages.isEmpty() && draft.isEmpty();
   }
 
+  /// Returns true if none of the messages `seqs` is stored, except as deleted.
+  boolean lacksAll(List<Long> seqs) {
+    return seqs.stream().allMatch(seq -> !messages.containsKey(seq) || messages.get(seq).deleted());
+  }
+
   /// Discards the messages, because their seqs may now belong to other messages.
   void discardHistory() {
     messages.clear();

@@ -8,6 +8,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.RoomTitles;
 import holdfast.console.Arguments.BadLineException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,6 +35,9 @@ final class Conversations {
   private final Map<String, Conversation> conversations = new LinkedHashMap<>();
 
   private final Map<String, Unread> unread = new LinkedHashMap<>();
+
+  /// One entry for each `/leave` of a script whose event has not arrived.
+  private final List<String> leaving = new ArrayList<>();
 
   /// The user's newest message in the open conversation, which the Up key offers for editing.
   private volatile Optional<HistoryMessage> newestOwn = Optional.empty();
@@ -221,10 +225,21 @@ final class Conversations {
     Optional.ofNullable(unread.get(name)).ifPresent(one -> one.onRead(seq));
   }
 
-  void onJoined(String room) {
-    selection.onJoined(room);
-    unread(room).isListed = ui.isScript();
-    var _ = list(room);
+  /// Handles the event that the user has joined or left a room. A script that is leaving the room
+  /// relies on the response instead: a late event would undo its next lines, such as `/join`.
+  void onMembership(String room, boolean isMember) {
+    if (isMember && !leaving.contains(room)) {
+      selection.onJoined(room);
+      unread(room).isListed = ui.isScript();
+      var _ = list(room);
+    } else if (!isMember && !leaving.remove(room)) {
+      onLeft(room);
+    }
+  }
+
+  /// Records that a script is leaving a room, and will call `onLeft` itself.
+  void onLeaving(String room) {
+    leaving.add(room);
   }
 
   /// Forgets a room that the user has left. The servers delete its settings without an event.

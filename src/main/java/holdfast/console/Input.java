@@ -64,6 +64,9 @@ final class Input {
     if (line.isEmpty() && entered.isPresent()) {
       return Optional.of(held);
     }
+    if (!held.isEmpty()) {
+      lock.run(() -> questions.onPasteAbandoned(held));
+    }
     int characters = line.codePointCount(0, line.length());
     if (characters > CHARACTERS_MAX || line.lines().count() > LINES_MAX) {
       pasted = line;

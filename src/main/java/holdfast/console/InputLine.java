@@ -26,6 +26,10 @@ final class InputLine {
     suggested = text.strip();
   }
 
+  synchronized String text() {
+    return suggested;
+  }
+
   /// Returns the line for a hint, or a description if it is too long to quote.
   synchronized String label() {
     return ConsoleTexts.quoted(suggested).equals(suggested) ? suggested : "the command";
@@ -38,8 +42,8 @@ final class InputLine {
 
   /// Stores the action. Returns false if this line was abandoned.
   synchronized boolean awaitConfirmation(Runnable confirmed) {
-    action = Optional.of(confirmed);
-    return !spellings.isEmpty();
+    action = Optional.of(confirmed).filter(_ -> !spellings.isEmpty());
+    return action.isPresent();
   }
 
   synchronized boolean awaitsConfirmation() {

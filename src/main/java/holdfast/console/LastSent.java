@@ -6,13 +6,31 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /// The last message that the user sent or queued, in any conversation and on any device. Only this
-/// message can be edited or deleted without a question.
+/// message can be edited or deleted without a question, and only while no later line has failed.
 final class LastSent {
   /// Empty if the message is unknown, was deleted, or is still being prepared.
   private Optional<TargetMessage> last = Optional.empty();
 
   /// The servers' time of the last message that they acknowledged to this console.
   private long acknowledgedAt;
+
+  /// Whether a line was held, rejected or unknown since the user entered their last message. An
+  /// `/edit` may be meant for that line. Uploads set this without the lock.
+  private volatile boolean hasFailedLine;
+
+  void onLineFailed() {
+    hasFailedLine = true;
+  }
+
+  boolean hasFailedLine() {
+    return hasFailedLine;
+  }
+
+  /// Records that the user has entered a message. A lookup or an upload may precede `onQueued`.
+  void onEntered() {
+    last = Optional.empty();
+    hasFailedLine = false;
+  }
 
   void onQueued(TargetMessage message) {
     last = Optional.of(message);

@@ -44,12 +44,15 @@ record LeaveCommand(
                 header -> new ClientRequest.LeaveRoom(header, room),
                 OkPayload.Written.class,
                 _ -> {
-                  if (!selection.isChosenSince(choice, room)) {
+                  if (ui.isScript()) {
+                    conversations.onLeft(room);
+                  } else if (!selection.isChosenSince(choice, room)) {
                     conversations.remove(room);
                   }
                   ui.info("You left " + room + ".");
                 });
     if (ui.isScript()) {
+      conversations.onLeaving(room);
       leaves.run();
       return;
     }

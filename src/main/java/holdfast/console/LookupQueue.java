@@ -44,10 +44,14 @@ final class LookupQueue {
     }
   }
 
-  /// Runs `action` after the earlier lines that wait for a lookup. On any thread but the input
-  /// thread, the caller is the oldest of those lines.
+  /// Returns true on the input thread. On any other, the caller is the oldest waiting line.
+  boolean isNewestLine() {
+    return Thread.currentThread().equals(inputThread);
+  }
+
+  /// Runs `action` after the earlier lines that wait for a lookup.
   void inOrder(Runnable action) {
-    if (Thread.currentThread().equals(inputThread)) {
+    if (isNewestLine()) {
       lastLookup = lastLookup.thenRun(action);
     } else {
       action.run();

@@ -4,12 +4,14 @@ import static holdfast.api.RequestHeader.PLAIN;
 import static holdfast.console.Arguments.check;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.util.Emoji;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -23,23 +25,25 @@ record MessageCommands(
     Requests requests,
     KnownNames names,
     Conversations conversations,
+    LookupQueue lookups,
     Outbox outbox,
     LastSent lastSent,
     Questions questions) {
   void edit(List<Long> seqs, String typed) {
     String text = outbox.sendable(typed);
     String name = conversations.requireOpen();
-    withTargets(
-        name,
-        seqs,
-        "Replace the text of this message with \"" + ConsoleTexts.quoted(text) + "\"?",
-        targets ->
-            outbox
-                .withdraw(targets.getFirst())
-                .ifPresentOrElse(
-                    sent ->
-                        requests.change(new ClientRequest.Edit(PLAIN, name, sent.seq(), text), ""),
-                    () -> outbox.send(name, text, 0)));
+    String question =
+        "Replace the text of this message with \"" + ConsoleTexts.quoted(text) + "\"?";
+    withTargets(name, seqs, question, targets -> replace(targets.getFirst(), text));
+  }
+
+  /// Edits a delivered message, or replaces a queued one, which stays in its thread.
+  private void replace(TargetMessage target, String text) {
+    String name = target.conversation();
+    Optional<TargetMessage> delivered = outbox.withdraw(target);
+    delivered.ifPresentOrElse(
+        sent -> requests.change(new ClientRequest.Edit(PLAIN, name, sent.seq(), text), ""),
+        () -> outbox.send(name, text, target.unsent().orElseThrow().replyTo()));
   }
 
   void delete(List<Long> seqs, String why) {
@@ -52,7 +56,7 @@ record MessageCommands(
           if (!sent.isEmpty()) {
             List<Long> numbers = sent.stream().map(TargetMessage::seq).toList();
             var request = new ClientRequest.Delete(PLAIN, name, numbers, false, reason);
-            requests.change(request, quotes("Deleted ", sent));
+            remove(request, quotes("Deleted ", sent));
           } else if (!ui.isScript()) {
             ui.info(quotes("Deleted ", targets));
           }
@@ -67,16 +71,25 @@ record MessageCommands(
         request.conversation(),
         seqs,
         "Hide from you, on all your devices? This cannot be undone.",
-        targets -> requests.change(request, quotes("Hid ", targets)));
+        targets -> remove(request, quotes("Hid ", targets)));
+  }
+
+  private void remove(ClientRequest.Delete request, String done) {
+    BooleanSupplier isApplied =
+        () -> conversations.get(request.conversation()).lacksAll(request.seqs());
+    var written = requests.send(request, OkPayload.Written.class);
+    requests.change(written.thenRun(() -> requests.awaitEventInScript(isApplied)), done);
   }
 
   /// Passes the messages `seqs`, or else the user's newest one, to `action`. Asks first, unless the
-  /// only target is the last message that the user sent. That case needs no server.
+  /// only target is the last message that the user sent, and no line has failed since. That case
+  /// needs no server.
   private void withTargets(
       String name, List<Long> seqs, String question, Consumer<List<TargetMessage>> action) {
     Optional<TargetMessage> newest =
         seqs.isEmpty() ? Optional.of(newestOwn(name)) : Optional.empty();
-    Optional<TargetMessage> last = outbox.lastSentIn(name);
+    Optional<TargetMessage> last =
+        lastSent.in(name).filter(_ -> !lastSent.hasFailedLine() && !lookups.isWaiting());
     if (newest.isEmpty()) {
       last.filter(one -> one.unsent().isEmpty() && seqs.equals(List.of(one.seq())))
           .ifPresentOrElse(
@@ -96,8 +109,8 @@ record MessageCommands(
     Optional<HistoryMessage> shown = conversations.newest(false);
     // On a terminal, an acknowledged message is not stored until its event arrives.
     Optional<TargetMessage> acknowledged =
-        outbox
-            .lastSentIn(name)
+        lastSent
+            .in(name)
             .filter(one -> one.seq() > 0)
             .filter(one -> conversations.get(name).messages.ceilingKey(one.seq()) == null);
     return outbox
@@ -121,6 +134,8 @@ record MessageCommands(
     // Validates the numbers, which bounds the requests below.
     var _ = new ClientRequest.Delete(PLAIN, name, seqs, true);
     InputLine line = questions.line();
+    lastSent.onLineFailed(); // The line is held from now on.
+
     requests.reportWaiting("the message to confirm, for up to a minute");
     var fetches = seqs.stream().distinct().map(seq -> fetch(name, seq)).toList();
     requests.handle(

@@ -69,6 +69,8 @@ record MessagePrinter(
     Function<String, PrintedMessage> printed =
         text -> new PrintedMessage(name, message.sender(), text, message.time());
     if (ui.isTerminal()) {
+      // A thread's root is printed with its number.
+      message.thread().ifPresent(_ -> replyGuard.onNumbersShown(name));
       CompletableFuture<Optional<HistoryMessage>> parent =
           Conversation.quotedSeq(message, inThread)
               .map(seq -> parent(name, seq))

@@ -117,7 +117,7 @@ final class Outbox {
               .formatted(UPLOADS_MAX));
     }
     uploads.add(upload);
-    lastSent.forgetIf(_ -> true);
+    lastSent.onEntered();
     conversations.unread(to).keepBacklog();
     Thread.ofVirtual().name("console-upload").start(() -> run(upload));
   }
@@ -125,7 +125,9 @@ final class Outbox {
   private void run(Upload upload) {
     String what = upload.file().getFileName() + " to " + upload.conversation();
     try {
-      ui.response("SEND", FileSender.send(requests.client(), upload.conversation(), upload.file()));
+      var done = FileSender.send(requests.client(), upload.conversation(), upload.file());
+      ui.response("SEND", done);
+      lock.run(() -> awaitEventInScript(upload.conversation(), done.seq()));
       if (!ui.isTerminal()) {
         ui.info("Sent " + what + ".");
       }
@@ -140,6 +142,10 @@ final class Outbox {
     } finally {
       lock.run(() -> uploads.remove(upload));
     }
+  }
+
+  private void awaitEventInScript(String to, long seq) {
+    requests.awaitEventInScript(() -> conversations.unread(to).lastSeq >= seq);
   }
 
   /// Returns the text to send: at a terminal, emoji names are expanded.
@@ -171,6 +177,9 @@ final class Outbox {
     Optional<Long> replyTo = Optional.of(message.replyTo()).filter(seq -> seq > 0);
     var request = new ClientRequest.Send(header, message.conversation(), message.text(), replyTo);
     sending.put(message.requestId(), message);
+    if (lookups.isNewestLine()) {
+      lastSent.onEntered();
+    }
     lookups.inOrder(() -> transmit(message.requestId(), request));
   }
 
@@ -205,6 +214,10 @@ final class Outbox {
   /// Handles the acknowledgement of a message sent from this console.
   private void onSent(Unsent message, OkPayload.Sent done) {
     ui.response("SEND", done);
+    if (message.replyTo() > 0) {
+      // Only the event names the thread of a reply.
+      awaitEventInScript(message.conversation(), done.seq());
+    }
     // On a terminal, the message is not printed here, but when its event arrives. That puts it in
     // the right place among the other messages of the conversation.
     if (ui.terminal().isEmpty()) {
@@ -272,7 +285,8 @@ final class Outbox {
     String to = message.conversation();
     failed.add(unknown ? message : message.withRequestId("", ""));
     boolean kept = to.equals(conversations.current()) || !forgetIfEmpty(to);
-    requests.error(
+    // This is not a failed later line (see `LastSent`): `/edit` and `/delete` act on this message.
+    ui.error(
         (unknown || forgotten ? "Maybe not sent to " : "Not sent to ")
             + to
             + ": "
@@ -303,11 +317,6 @@ final class Outbox {
     if (sending.isEmpty() && !wasWithdrawn) {
       lastSent.onOwnMessage(conversation, message);
     }
-  }
-
-  /// Returns the last message that the user sent, if it is known and went to `conversation`.
-  Optional<TargetMessage> lastSentIn(String conversation) {
-    return lastSent.in(conversation).filter(_ -> !lookups.isWaiting());
   }
 
   /// Returns the newest message in flight to `conversation`, or else the newest failed one that was

@@ -89,7 +89,7 @@ final class Pager {
     gone.loading = false;
     boolean unsent = !outbox.failedIn(name).isEmpty();
     if (gone.loaded || !unsent) {
-      ui.error(why);
+      requests.error(why);
     } // Otherwise the error is shown with the message that failed to send.
     boolean isEmpty = !gone.loaded && gone.messages.isEmpty() && !unsent;
     if (isEmpty && !selection.isChosenSince(choice, name) && outbox.forget(name)) {

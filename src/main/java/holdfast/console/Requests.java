@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -32,12 +33,16 @@ final class Requests {
   /// Maximum time for which an input line or an event waits for a lookup.
   private static final long LOOKUP_TIMEOUT_MS = 5_000;
 
+  /// How long a script waits for the event of an acknowledged write, which a failover may delay.
+  private static final long EVENT_TIMEOUT_MS = 60_000;
+
   private static final Executor NEW_THREAD = Thread::startVirtualThread;
 
   private final UserInterface ui;
   private final SessionLock lock;
   private final ChatClient client;
   private final Connection connection;
+  private final Runnable onError;
 
   /// Limits `sendAsync`, so that a burst of events cannot make a command's `send` block.
   private final Semaphore asyncReads = new Semaphore(ChatClient.READS_MAX / 2, true);
@@ -47,11 +52,18 @@ final class Requests {
 
   private volatile boolean isClosed;
 
-  Requests(UserInterface ui, SessionLock lock, ChatClient client, Connection connection) {
+  /// @param onError runs whenever a line is reported to have failed
+  Requests(
+      UserInterface ui,
+      SessionLock lock,
+      ChatClient client,
+      Connection connection,
+      Runnable onError) {
     this.ui = ui;
     this.lock = lock;
     this.client = client;
     this.connection = connection;
+    this.onError = onError;
   }
 
   /// Returns the client library. Its own futures complete without the lock.
@@ -157,9 +169,9 @@ final class Requests {
           } else if (cause(failure) instanceof ChatException known) {
             onFailure.accept(known);
           } else if (cause(failure) instanceof BadLineException bad) {
-            ui.error(bad.getMessage());
+            error(bad.getMessage());
           } else {
-            ui.error(failure.toString());
+            error(failure.toString());
           }
         }));
   }
@@ -169,9 +181,9 @@ final class Requests {
     try {
       action.run();
     } catch (BadLineException e) {
-      ui.error(e.getMessage());
+      error(e.getMessage());
     } catch (InvalidRequestException e) {
-      ui.error(ErrorMessages.of(e));
+      error(ErrorMessages.of(e));
     }
   }
 
@@ -182,6 +194,7 @@ final class Requests {
   /// Prints the error of a user's request, unless the console has ended.
   void error(String text) {
     if (!isClosed) {
+      onError.run();
       ui.error(text);
     }
   }
@@ -198,6 +211,19 @@ final class Requests {
   boolean awaitBriefly(CompletableFuture<?> lookup) {
     boolean isLost = connection.isLostSince(ui.now() - LOOKUP_TIMEOUT_MS);
     return lock.succeeds(lookup, isLost ? 0 : LOOKUP_TIMEOUT_MS);
+  }
+
+  /// In a script, holds the next line back until the event of an acknowledged write has made
+  /// `isApplied` true. That line may refer to the newest message. Releases the lock meanwhile.
+  void awaitEventInScript(BooleanSupplier isApplied) {
+    if (ui.isScript()) {
+      inFlight++;
+      lock.await(isApplied, EVENT_TIMEOUT_MS);
+      inFlight--;
+      if (!isApplied.getAsBoolean()) {
+        error("The line was executed, but later lines may not see its effect. Check /history.");
+      }
+    }
   }
 
   boolean isIdle() {

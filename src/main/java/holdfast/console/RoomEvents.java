@@ -14,10 +14,8 @@ record RoomEvents(
     String room = event.room();
     boolean aboutMe = event.username().equals(ui.me());
     boolean isGone = aboutMe && (event.change().equals("left") || event.change().equals("kicked"));
-    if (isGone) {
-      conversations.onLeft(room);
-    } else if (aboutMe && List.of("joined", "created").contains(event.change())) {
-      conversations.onJoined(room);
+    if (isGone || (aboutMe && List.of("joined", "created").contains(event.change()))) {
+      conversations.onMembership(room, !isGone);
     }
     event.title().ifPresent(title -> names.learnTitle(room, title));
     if (ui.isTerminal() && aboutMe && event.change().equals("invited")) {

@@ -139,14 +139,9 @@ final class Search {
               page.messages().stream()
                   .map(one -> new OkPayload.FoundMessage(one.conversation(), one.message()))
                   .toList());
-          if (!page.messages().isEmpty()) {
-            ui.info("/show 1 prints the first in context.");
-          } else {
-            ui.info(
-                onlyUnread
-                    ? "No unread mentions. /mentions all lists earlier ones."
-                    : "No mentions.");
-          }
+          String none =
+              onlyUnread ? "No unread mentions. /mentions all lists earlier ones." : "No mentions.";
+          ui.info(page.messages().isEmpty() ? none : "/show 1 prints the first in context.");
         });
   }
 
@@ -156,6 +151,7 @@ final class Search {
     for (OkPayload.FoundMessage one : found) {
       results.locations.add(new Location(one.conversation(), one.message().seq()));
       replyGuard.onShown(one.conversation());
+      replyGuard.onNumbersShown(one.conversation());
     }
     printer.printTable(
         found.stream().map(OkPayload.FoundMessage::message).toList(),
@@ -169,14 +165,10 @@ final class Search {
           "The last search has no result number " + number + ". /search WORDS starts a new one.");
     }
     Location location = latest.locations.get(number - 1);
+    Optional<Long> after = Optional.of(Math.max(0, location.seq() - BEFORE));
+    int limit = ui.isTerminal() ? 2 * BEFORE : AROUND;
     requests.ask(
-        header ->
-            new ClientRequest.History(
-                header,
-                location.conversation(),
-                Optional.empty(),
-                Optional.of(Math.max(0, location.seq() - BEFORE)),
-                ui.isTerminal() ? 2 * BEFORE : AROUND),
+        new ClientRequest.History(PLAIN, location.conversation(), Optional.empty(), after, limit),
         OkPayload.History.class,
         page -> {
           ui.response("HISTORY", page);

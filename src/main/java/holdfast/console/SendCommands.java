@@ -64,8 +64,6 @@ record SendCommands(
     if (words.rest().isEmpty()) {
       navigator.opening(() -> navigator.enter(Arguments.soleConversation(prefixed(text, '@'))));
     } else {
-      // Even if this line is rejected, an `/edit` that follows may be meant for it.
-      lastSent.forgetIf(_ -> true);
       String to = conversation(prefixed(words.first(), '@'));
       sendTo(to, text, pager::showUnread);
     }
@@ -80,13 +78,8 @@ record SendCommands(
       sendTo(name, text, navigator::open);
     } else {
       long choice = navigator.open("");
-      sendTo(
-          name,
-          text,
-          _ -> {
-            navigator.resolve(choice, name);
-            pager.show(name, false);
-          });
+      Consumer<String> resolve = to -> navigator.resolve(choice, to);
+      sendTo(name, text, resolve.andThen(to -> pager.show(to, false)));
     }
   }
 
@@ -94,6 +87,7 @@ record SendCommands(
   private void sendTo(String to, String line, Consumer<String> first) {
     String text = Words.of(line).rest();
     var _ = outbox.sendable(text);
+    lastSent.onEntered();
     Runnable send =
         () -> {
           first.accept(to);

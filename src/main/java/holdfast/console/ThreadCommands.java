@@ -22,8 +22,8 @@ record ThreadCommands(
   void reply(Optional<Long> number, String text) {
     String name = conversations.requireOpen();
     long seq = number.orElseGet(conversations::newestSeq);
-    if (ui.isScript() || !replyGuard.mustAsk()) {
-      outbox.send(name, text, seq);
+    if (ui.isScript() || !replyGuard.mustAsk(number)) {
+      send(name, text, seq);
       return;
     }
     String target =
@@ -38,8 +38,13 @@ record ThreadCommands(
             + "\nTo answer elsewhere, first open that conversation with /query NAME or /room #ROOM.",
         () -> {
           replyGuard.onConfirmed();
-          outbox.send(name, text, seq);
+          send(name, text, seq);
         });
+  }
+
+  private void send(String name, String text, long seq) {
+    outbox.send(name, text, seq);
+    replyGuard.learn(name, seq);
   }
 
   void listNumbers() {
@@ -48,9 +53,11 @@ record ThreadCommands(
     requests.ask(
         new ClientRequest.History(PLAIN, name, Optional.empty(), Optional.empty(), limit),
         OkPayload.History.class,
-        page ->
-            printer.printTable(
-                page.messages(), at -> List.of(Long.toString(page.messages().get(at).seq()))));
+        page -> {
+          replyGuard.onNumbersShown(name);
+          page.messages().forEach(one -> replyGuard.learn(name, one.seq()));
+          printer.printTable(page.messages(), at -> List.of("" + page.messages().get(at).seq()));
+        });
   }
 
   void thread(Optional<Long> number, String action) {
@@ -81,6 +88,8 @@ record ThreadCommands(
   private void print(String name, long seq, OkPayload.Replies thread) {
     ui.response("REPLIES", thread);
     long root = thread.first().map(HistoryMessage::seq).orElse(seq);
+    replyGuard.onNumbersShown(name);
+    List.of(root, seq).forEach(number -> replyGuard.learn(name, number));
     ui.info("-- thread %d in %s%s --".formatted(root, name, thread.muted() ? ", muted" : ""));
     thread.first().ifPresent(first -> printer.print(name, first, name, true, true));
     if (thread.more()) {

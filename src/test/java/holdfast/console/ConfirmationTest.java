@@ -123,21 +123,84 @@ final class ConfirmationTest {
   void onlyTheLastSentMessageNeedsNoConfirmation(Mode mode) throws Exception {
     start(mode);
     say("one");
-    assertMentions(enter("/edit 2 more guests", QUESTION), "morning");
     enter("/edit two", "two (edited)");
     enter("/edit 3 three", "three (edited)");
-    assertMentions(enter("/delete 3", "(deleted)"), "Deleted", "three");
+    enter("/delete 3", "(deleted)");
+    assertMentions(console.await("Deleted"), "three");
     say("four");
-    assertMentions(enter("/delete", "(deleted)"), "Deleted", "four");
+    enter("/delete", "(deleted)");
+    assertMentions(console.await("Deleted"), "four");
     assertMentions(enter("/delete", QUESTION), "morning");
 
     say("five");
+    assertMentions(enter("/edit 2 more guests", QUESTION), "morning");
+    say("again");
     enter("/msg b!b secert", "not a name");
     enter("/edit secret", QUESTION);
     say("six");
     send(ann, other, "by phone");
     arrive(room, "marker");
     enter("/delete", QUESTION);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void editAndDeleteAskAfterALineThatWasHeldRejectedOrUnknown(Mode mode) throws Exception {
+    start(mode);
+    arrive("@" + annName, "salary?");
+    int round = 0;
+    for (List<String> failed :
+        List.of(
+            List.of("/reply 80k", QUESTION),
+            List.of("/mgs bob 80k", "no /mgs"),
+            List.of("/reply 80", "Usage"),
+            List.of("/pin 999", "not exist"))) {
+      for (String command : List.of("/edit 90k", "/delete")) {
+        String text = "public" + round++;
+        say(text);
+        enter(failed.get(0), failed.get(1));
+        assertMentions(enter(command, QUESTION), text);
+      }
+    }
+    say("tpyo");
+    enter("/edit typo", "typo (edited)");
+    assertFalse(texts(bob).contains("90k") || texts(bob).contains(""));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void replyToAKnownNumberAsksOnlyAfterNumbersOfAnotherConversation(Mode mode) throws Exception {
+    start(mode);
+    enter("/thread 1", "writes in this thread");
+    arrive("@" + annName, "when?");
+    console.type("/reply 1 a");
+    enter("/reply 2 pm", QUESTION);
+    enter("/reply soon", "\"rules\"");
+    enter("/numbers", "morning");
+    console.type("/reply 2 b");
+    enter("/search when", "/show");
+    enter("/reply 1 c", QUESTION);
+    console.type("/reply 1 c");
+    awaitTexts("rules", "morning", "a", "b", "c");
+    arrive("@" + annName, "where?");
+    console.type("/reply 1 d");
+    awaitTexts("rules", "morning", "a", "b", "c", "d");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void abandonedLineIsReportedAndCanBeRecovered(Mode mode) throws Exception {
+    start(mode);
+    arrive("@" + annName, "when?");
+    enter("/reply 1 in the fridge", QUESTION);
+    assertMentions(enter("/server", "Connected to"), "Not done", "/reply 1 in the fridge");
+    if (mode == Mode.TERMINAL) {
+      enter("\u001b[A\u001b[A", QUESTION);
+      console.type("\u001b[A");
+      awaitTexts("rules", "morning", "in the fridge");
+      enter("\u001b[200~" + "pasted\n".repeat(30) + "\u001b[201~", "Enter sends");
+      assertMentions(enter("/server", "Connected to"), "Not sent", "Up", "pasted");
+    }
   }
 
   @Test

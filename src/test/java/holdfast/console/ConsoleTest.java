@@ -583,6 +583,11 @@ class ConsoleTest {
   }
 
   @Test
+  void everyCommandHasAHelpText() {
+    Commands.ALL.forEach(entry -> assertFalse(CommandHelp.describe(entry).isEmpty()));
+  }
+
+  @Test
   void overviewHasEveryCommandOnce() {
     assertEquals(
         Commands.ALL.stream().map(Commands.Entry::name).sorted().toList(),

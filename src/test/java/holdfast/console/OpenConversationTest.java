@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -212,6 +213,15 @@ final class OpenConversationTest {
     delay(true);
     typeAhead("/create --private #team");
     assertLineGoesTo();
+  }
+
+  @Test
+  void lateEventOfItsOwnLeavingDoesNotCloseTheRoomThatAPipeRejoined() throws Exception {
+    start(Mode.PIPE);
+    typeAhead("/leave", "/join #team");
+    console.await("You are in #team");
+    push("#team", "left");
+    assertLineGoesTo("#team");
   }
 
   /// Enters `commands`, and half a line. A user's line starts with a mention, which must not become

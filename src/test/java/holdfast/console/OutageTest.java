@@ -181,6 +181,23 @@ final class OutageTest {
   }
 
   @Test
+  void queuedReplyStaysInItsThreadWhenItIsEdited() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
+        console.type("/room #plans");
+        console.await("No messages");
+        server.script((peer, request) ->
+            request instanceof ClientRequest.Send send && send.text().equals("tow"));
+        console.type("/unknown", "/reply 7 tow", "/edit two");
+        Awaitility.await().until(world::texts, List.of("two")::equals);
+        assertEquals(Optional.of(7L), server.all(ClientRequest.Send.class).getLast().replyTo());
+      }
+    }
+  }
+
+  @Test
   void lineThatPrecedesTheQuestionConfirmsNothing() throws Exception {
     try (FakeCluster world = new FakeCluster()) {
       FakeServer server = world.server("1");

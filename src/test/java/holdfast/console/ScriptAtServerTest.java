@@ -20,6 +20,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -111,6 +112,25 @@ final class ScriptAtServerTest {
     }
     assertMentions(run(Console.SUCCESS, eve, "/join отдел 2", "/conversations"), "#r1");
     assertMentions(run(Console.LINES_FAILED, eve, "/join plans"), "#r2", "#r3");
+  }
+
+  /// Each round is a race between a response and its event.
+  @Test
+  void eachLineSeesTheEffectsOfEarlierLines() throws Exception {
+    String fay = servers.newUser("fay").name();
+    Path file = Files.writeString(directory.resolve("gone.txt"), "a plan");
+    List<String> lines = new ArrayList<>();
+    int rounds = 5;
+    for (int i = 0; i < rounds; i++) {
+      lines.addAll(List.of("/create #race" + i, "keep", "/send " + file, "/delete"));
+      lines.addAll(List.of("gone", "gone", "/delete 4", "/delete"));
+      lines.addAll(List.of("gone", "gone", "/hide 6", "/delete"));
+      lines.addAll(List.of("/reply 1 gone", "/thread mute", "/delete", "/history"));
+    }
+    String shown = run(Console.SUCCESS, fay, lines.toArray(String[]::new));
+    assertEquals(rounds, shown.lines().filter(line -> line.endsWith(": keep")).count(), shown);
+    assertEquals(
+        5L * rounds, shown.lines().filter(line -> line.endsWith("(deleted)")).count(), shown);
   }
 
   @Test

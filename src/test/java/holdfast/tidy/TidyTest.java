@@ -150,6 +150,18 @@ class TidyTest {
             .accessField(System.class, "err"));
   }
 
+  /// The parts of a console session receive what they use, not the whole session.
+  @Test
+  void noPartOfTheConsoleReachesBackIntoChat() {
+    check(
+        noClasses()
+            .that()
+            .haveNameNotMatching("holdfast.console.(Chat|Console|Script|Events)(\\$.*)?")
+            .should()
+            .dependOnClassesThat()
+            .haveFullyQualifiedName("holdfast.console.Chat"));
+  }
+
   @Test
   void packagesAreDocumented() throws IOException {
     Set<String> faults = new TreeSet<>();
