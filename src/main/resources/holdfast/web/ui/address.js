@@ -4,7 +4,6 @@
 
 import { randomId } from '../core/environment.js';
 import { useEffect, useState } from '/lib/preact.js';
-import { focusMessageBox, hasMouse, REPLY_BOX } from './viewport.js';
 
 const PANELS = ['about', 'pins']; // Panels that can be shown beside a conversation.
 const PLACES_MAX = 100;
@@ -78,13 +77,19 @@ export function beginNavigation() {
   return () => choice === choices && dialog === document.querySelector('dialog[open]');
 }
 
+/**
+ * Shows an address, or shows the current one again. Assigning `location.hash` would take effect only in a later task,
+ * and keys pressed before that would go to the previous conversation.
+ */
 export function go(address, { replace = false } = {}) {
-  if (location.hash === address && hasMouse()) focusMessageBox(parseAddress(address).root ? REPLY_BOX : undefined);
-  else if (!replace) location.hash = address;
-  else {
-    history.replaceState(null, '', address);
-    dispatchEvent(new HashChangeEvent('hashchange'));
-  }
+  const oldURL = location.href;
+  const newURL = new URL(address, oldURL).href;
+  const isNewEntry = newURL !== oldURL && !replace;
+  if (isNewEntry) {
+    choices++;
+    history.pushState(null, '', address);
+  } else if (newURL !== oldURL) history.replaceState(null, '', address);
+  dispatchEvent(new HashChangeEvent('hashchange', isNewEntry ? { oldURL, newURL } : {}));
 }
 
 /**

@@ -17,21 +17,23 @@ import { followMessages, Offer, usePush } from './notifications.js';
 import { openPeople, openRooms } from './open.js';
 import { badge } from './parts.js';
 import { Sidebar } from './sidebar.js';
+import { followTyping } from './typing.js';
 import { UpdateOffer } from './update.js';
 
 const LAST_OPEN = 'last-open'; // Storage key: the conversation to open at startup.
 
 /**
- * Opens a clicked link in this tab if it points to any server of this cluster. Following the link normally could lead
+ * Opens a clicked link with `go` if it points to any server of this cluster. Following the link normally could lead
  * to another server's origin, where the user is not signed in.
  */
 function followLink(event) {
-  const link = event.target.closest?.('a[target="_blank"]');
+  const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey || event.altKey);
+  const link = event.target.closest?.(isPlain ? 'a[target="_blank"], a[href^="#/"]' : 'a[target="_blank"]');
   const isOurs =
     link?.pathname === '/' &&
     link.hash.startsWith('#/') &&
     [location.origin, linkOrigin(), ...client.state.servers.map(server => server.web)].includes(link.origin);
-  if (!isOurs) return;
+  if (!isOurs || event.defaultPrevented) return;
   event.preventDefault();
   go(link.hash);
 }
@@ -54,6 +56,7 @@ export function Chat({ address }) {
   const heading = useChat(() => name && title(name));
   const showsOnlyList = page === 'list' && !WIDE.matches;
   usePush();
+  useLayoutEffect(followTyping, []);
 
   useEffect(() => {
     if (page === 'join') followInvitation();

@@ -102,7 +102,7 @@ function emoji(word) {
 export function complete(before) {
   const [, sign, word] = BEGUN.exec(before) ?? [];
   if (!sign || (sign === ':' && word.length < 2)) return null;
-  if (sign === '@') loadMembers();
+  if (sign === '@' && client.state.open) loadMembers();
   const small = folded(word);
   const { items, pending = null } = sign === ':' ? emoji(small) : named(sign, small);
   return items.length > 0 ? choicesAt(items.slice(0, CHOICES_MAX), 0, word.length + 1, pending) : null;

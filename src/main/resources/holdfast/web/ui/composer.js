@@ -108,7 +108,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
   const write = value => {
     setText(value);
     keep(value);
-    if (value) client.typing();
+    if (value && client.state.open?.name === name) client.typing();
   };
   const onInput = ({ target }) => {
     const { value } = target;

@@ -2,9 +2,9 @@
 
 import { conversationOf } from '../core/state.js';
 import { unreadOf } from '../core/unread.js';
-import { html, useEffect } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect } from '/lib/preact.js';
 import { client, isRoom, errorMessage, title, useChat } from './client.js';
-import { beginNavigation, conversationAddress, go, messageAddress, WIDE } from './address.js';
+import { beginNavigation, conversationAddress, go, hidesConversation, messageAddress, WIDE } from './address.js';
 import { Composer, useWriting } from './composer.js';
 import { About, ThreadPanel } from './deferred.js';
 import { Head } from './header.js';
@@ -14,21 +14,22 @@ import { attempt } from './message.js';
 import { count } from './parts.js';
 import { Pins } from './pins.js';
 import { ConnectionStatus } from './status.js';
-import { focusMessageBox, hasMouse } from './viewport.js';
+import { focusMessageBox, hasMouse, MESSAGE_BOX } from './viewport.js';
 
 export function Conversation({ name, address }) {
   const { panel } = address;
   const open = useChat(state => (state.open?.name === name ? state.open : null));
   const peerReadSeq = useChat(state => state.conversations.find(one => one.name === name)?.peerReadSeq ?? 0);
   const ignored = useChat(state => state.preferences.ignore ?? '');
-  const { replyTo, endReply, editing, editLast, actions } = useWriting(open?.messages ?? [], 'message-box', name);
+  const { replyTo, endReply, editing, editLast, actions } = useWriting(open?.messages ?? [], MESSAGE_BOX, name);
   const isReady = open?.status === 'ready';
-  // An open thread keeps its place while the main view is loaded again.
-  const hasThread = panel === 'thread' && (isReady || (open?.status === 'loading' && open.thread !== null));
+  const isRejected = open?.status === 'rejected';
+  const hasThread = panel === 'thread' && open !== null && !isRejected;
 
-  useEffect(() => {
-    if (isReady && !hasThread && hasMouse()) focusMessageBox();
-  }, [isReady, hasThread]);
+  const wantsFocus = panel !== 'thread' && !isRejected;
+  useLayoutEffect(() => {
+    if (wantsFocus && hasMouse() && !hidesConversation(panel)) focusMessageBox();
+  }, [wantsFocus]);
 
   // An invitation, or joining in another way, makes a rejection obsolete.
   const access = useChat(state => (conversationOf(state, name) ? 'member' : unreadOf(state, name).isInvited));
@@ -39,13 +40,13 @@ export function Conversation({ name, address }) {
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">
       <${Head} name=${name} open=${open} panel=${panel} />
-      ${open?.status === 'rejected' ? html`<${Rejected} name=${name} error=${open.error} />` : html`
+      ${isRejected ? html`<${Rejected} name=${name} error=${open.error} />` : html`
         ${isReady && html`<${Missed} name=${name} openRoot=${address.root} />`}
         ${open && html`<${Log} key=${isReady} open=${open} address=${address} peerReadSeq=${peerReadSeq} ignored=${ignored}
           editing=${editing} actions=${actions} />`}
         <div class="phone-only"><${ConnectionStatus} /></div>
-        ${open && html`<${Composer} id="message-box" name=${name} typing=${open.typing} replyTo=${replyTo}
-          endReply=${endReply} editLast=${editLast} />`}`}
+        <${Composer} id=${MESSAGE_BOX} name=${name} typing=${open?.typing ?? []} replyTo=${replyTo}
+          endReply=${endReply} editLast=${editLast} />`}
     </main>
     ${isReady && panel === 'pins' && html`<${Pins} open=${open} />`}
     ${isReady && panel === 'about' && html`<${About} open=${open} />`}
@@ -61,8 +62,7 @@ function Missed({ name, openRoot }) {
   const missed = mentions.filter(({ message }) => !mainView.includes(message.seq) && message.root !== openRoot);
   if (missed.length === 0) return null;
   const address = messageAddress(name, missed[0].message);
-  const refollow = () => location.hash === address && dispatchEvent(new HashChangeEvent('hashchange'));
-  return html`<a class="missed" href=${address} onClick=${refollow}>${count(missed.length, 'unread message')} for you<b>Show</b></a>`;
+  return html`<a class="missed" href=${address}>${count(missed.length, 'unread message')} for you<b>Show</b></a>`;
 }
 
 /** Loads a rejected conversation again, unless the user has opened another one. */

@@ -290,12 +290,10 @@ export function useAttached(name, box) {
     };
     const onDrop = event =>
       isMine(event) && hasFiles(event) && !document.querySelector('dialog[open]') && add(event.dataTransfer.files);
-    // Office programs put an image of copied text on the clipboard too. Paste only the text.
     const onPaste = event => {
-      const { files, types } = event.clipboardData;
-      if (!isMine(event) || files.length === 0 || (types.includes('text/plain') && types.includes('text/html'))) return;
+      if (!isMine(event) || !pastesFiles(event)) return;
       event.preventDefault();
-      add(files);
+      add(event.clipboardData.files);
     };
     addEventListener('drop', onDrop);
     addEventListener('paste', onPaste);
@@ -313,6 +311,10 @@ export function useAttached(name, box) {
   };
   return { items, add, remove, take, wantsOriginals, setWantsOriginals };
 }
+
+/** Returns whether a paste attaches files. Office programs add an image of the copied text, which does not count. */
+export const pastesFiles = ({ clipboardData: { files, types } }) =>
+  files.length > 0 && !(types.includes('text/plain') && types.includes('text/html'));
 
 const hasOriginal = prepared => prepared?.original?.blob.size <= BYTES_MAX;
 

@@ -13,7 +13,7 @@ import { canModerate, client, isRoom, senderName, title, useChat } from './clien
 import { conversationAddress, go, hidesConversation, rememberPlace } from './address.js';
 import { badge, Icon } from './parts.js';
 import { Message, replyCount } from './message.js';
-import { isTouchScreen } from './viewport.js';
+import { isInField } from './viewport.js';
 import { day, sameDay, since } from './time.js';
 
 const GROUP_MS = 5 * 60 * 1000; // Messages from one sender within this time are grouped.
@@ -176,8 +176,7 @@ export class Log extends Component {
     if (left) this.box.scrollTop = left.offsetTop - address.place.offset;
     else if (target) {
       this.box.scrollTop = target.offsetTop - (this.box.clientHeight - target.offsetHeight) / 2;
-      // On a desktop, a thread's reply box has the focus.
-      if (!root || isTouchScreen()) target.focus({ preventScroll: true });
+      if (!isInField()) target.focus({ preventScroll: true });
     } else if (open.firstUnread) {
       const line = this.list.querySelector('.new-line');
       if (line && line.offsetTop < this.box.scrollTop) this.box.scrollTop = line.offsetTop - AT_END;

@@ -4,7 +4,7 @@
 import { namesOf } from '../core/files.js';
 import { isFor, own } from '../core/messages.js';
 import { isIgnored, unreadReplies } from '../core/unread.js';
-import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
+import { Component, h, html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, ownRoomTitle, senderName, errorMessage, title, useChat } from './client.js';
 import { conversationAddress, go, messageAddress, threadAddress } from './address.js';
 import { askToConfirm, singleClick } from './confirm.js';
@@ -339,9 +339,8 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
   const address = root
     ? threadAddress(conversation, root, seq === root ? null : seq)
     : conversationAddress(conversation, seq);
-  const refollow = () => location.hash === address && dispatchEvent(new HashChangeEvent('hashchange'));
   return html`
-    <a class="quote" href=${address} onClick=${refollow}>
+    <a class="quote" href=${address}>
       <${Icon} name="reply" size=${14} /><span class="visually-hidden">In reply to </span>
         ${message ? html`<bdi class="sender">${senderName(message.sender)}</bdi> <span class="quote-text" dir="auto">
           ${isHidden ? 'Hidden message' : message.text === null ? 'Deleted message' : plain(message.text)}</span>` : `message ${seq}`}
@@ -356,10 +355,9 @@ function EditBox({ conversation, message, actions: { endEdit, keepEdit, keptEdit
     const focused = document.activeElement;
     endEdit(message.seq, box.current && (focused === document.body || box.current.form.contains(focused)));
   };
-  useEffect(() => {
+  useLayoutEffect(() => {
     autoResize(box.current);
     if (kept !== null) return; // The user may be writing a new message by now.
-    if (document.activeElement === box.current) return; // The user has placed the cursor before this effect ran.
     box.current.focus();
     box.current.setSelectionRange(message.text.length, message.text.length);
   }, []);

@@ -8,6 +8,7 @@ import { Avatar, Icon, Name } from './parts.js';
 import { TITLE_MAX } from './rooms.js';
 import { folded } from './folding.js';
 import { relativeTime } from './time.js';
+import { beginTypeAhead } from './typing.js';
 
 const TYPED_MS = 150;
 const SUGGESTIONS_MAX = 5;
@@ -149,12 +150,14 @@ export function People() {
     event.preventDefault();
     const word = searchTerm(text);
     const isWanted = beginNavigation();
+    const moveText = beginTypeAhead();
     try {
       const matches = word ? (await find(word)).users.filter(user => !group || user.username !== me) : [];
       if (!group && !isWanted()) return;
       const chosen = matches.find(one => one.username === word) ?? (matches.length === 1 && matches[0]);
       if (chosen) choose(chosen.username);
       else if (matches.length > 1) toast('Choose the person from the list.');
+      if (chosen && !group) moveText();
     } catch (failure) {
       toast(errorMessage(failure));
     }

@@ -7,6 +7,7 @@ import { closeDialog, openDialog, toast } from './layers.js';
 import { count, Icon } from './parts.js';
 import { folded } from './folding.js';
 import { bestRoom, literalName, nameForTitle, roomsCalled, roomsMatching } from './titles.js';
+import { beginTypeAhead } from './typing.js';
 
 const ROOMS_PAGE = 200;
 const ROOMS_MAX = 20_000; // Maximum number of rooms to load for matching titles.
@@ -68,10 +69,12 @@ export function RoomSummary({ room }) {
 /** Opens the room that `action` resolves to, if any, unless the user has moved on. */
 async function enter(action) {
   const isWanted = beginNavigation();
+  const moveText = beginTypeAhead();
   const room = await action();
   if (!room || !isWanted()) return;
   closeDialog();
   go(conversationAddress(room));
+  moveText();
 }
 
 export function Rooms() {

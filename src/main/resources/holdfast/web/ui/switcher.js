@@ -11,6 +11,7 @@ import { usePeople } from './people.js';
 import { folded } from './folding.js';
 import { invitations } from './sections.js';
 import { hasInTitle } from './titles.js';
+import { beginTypeAhead } from './typing.js';
 
 const SHOWN_MAX = 8;
 const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;
@@ -127,11 +128,14 @@ export function Switcher() {
     } else if (event.key === 'Enter') {
       event.preventDefault();
       const isWanted = beginNavigation();
+      const moveText = beginTypeAhead();
       if (at > 0) open(items[at]);
       else
-        exactName(word, found).then(
-          name => isWanted() && open(name ? { address: conversationAddress(name) } : items[0]),
-        );
+        exactName(word, found).then(name => {
+          if (!isWanted()) return;
+          open(name ? { address: conversationAddress(name) } : items[0]);
+          moveText();
+        });
     }
   };
   return html`

@@ -22,17 +22,18 @@ export function ThreadPanel({ open, address, ignored }) {
   const isReady = thread?.status === 'ready';
   const heading = useRef();
 
+  const isDue = !thread && open.status === 'ready';
   useEffect(() => {
-    if (!thread) client.openThread(root, reply);
-  }, [!thread]);
+    if (isDue) client.openThread(root, reply);
+  }, [isDue]);
   useEffect(() => {
     if (thread && !(isReady && thread.messages.some(message => message.seq === reply))) client.openThread(root, reply);
   }, [reply]);
   useLayoutEffect(() => {
     if (!isTouchScreen()) focusMessageBox(REPLY_BOX);
-  }, [reply]);
+  }, [address]);
   useEffect(() => {
-    if (isTouchScreen()) heading.current.focus();
+    if (isTouchScreen() && document.activeElement.id !== REPLY_BOX) heading.current.focus();
     return () => client.closeThread(root);
   }, []);
 

@@ -22,10 +22,15 @@ export function trackInput() {
   addEventListener('pointerdown', () => (isLastInputKey = false), true);
 }
 
-/** The id of the message box in a thread's panel. */
+/** The ids of the message boxes in the main view and in a thread's panel. */
+export const MESSAGE_BOX = 'message-box';
 export const REPLY_BOX = 'reply-box';
 
-export const focusMessageBox = (id = 'message-box') => document.getElementById(id)?.focus();
+export const focusMessageBox = (id = MESSAGE_BOX) => document.getElementById(id)?.focus();
+
+/** Returns whether the focus is in a control that takes text. */
+export const isInField = () =>
+  document.activeElement?.matches('textarea, select, input:not([type=checkbox], [type=radio], [type=file])');
 
 /**
  * Fits the chat and its overlays above the keyboard on iOS, where the keyboard covers the page instead of making it

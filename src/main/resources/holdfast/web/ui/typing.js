@@ -1,0 +1,95 @@
+// Directs text that is typed or pasted outside any field to a message box of the open conversation.
+//
+// Nothing is buffered: `go` renders a conversation before the next key event, and its boxes exist while it loads.
+
+import { hidesConversation, parseAddress } from './address.js';
+import { pastesFiles } from './files.js';
+import { isPopupOpen } from './layers.js';
+import { isInField, MESSAGE_BOX, REPLY_BOX } from './viewport.js';
+
+const CHARACTER = /^(\S\p{M}*|Dead|Process)$/u; // The last two keys begin a composed character.
+const MIDDLE_BUTTON = 1;
+
+/** Whether the user has used the main view since the thread was last opened or used. */
+let prefersMainView = false;
+
+/** Focuses and returns the box that takes the user's text. Returns null if a field or overlay does, or there is none. */
+function claimBox() {
+  if (isInField() || isPopupOpen() || document.querySelector('dialog[open]')) return null;
+  const box = visibleBox();
+  box?.focus();
+  box?.setSelectionRange(box.selectionEnd, box.selectionEnd); // Do not overwrite a forgotten selection.
+  return box;
+}
+
+function visibleBox() {
+  const { panel } = parseAddress(location.hash);
+  const isForThread = hidesConversation(panel) || (panel === 'thread' && !prefersMainView);
+  return /** @type {HTMLTextAreaElement} */ (document.getElementById(isForThread ? REPLY_BOX : MESSAGE_BOX));
+}
+
+/** Returns whether a key writes a character other than a space, and is no shortcut. */
+function isPrintable(event) {
+  const { key, altKey, ctrlKey, metaKey } = event;
+  if (metaKey || !CHARACTER.test(key)) return false;
+  if (event.getModifierState('AltGraph') || (!altKey && !ctrlKey)) return true;
+  // Ctrl+Alt stands for AltGr on Windows, and Option does on Apple's devices.
+  return altKey && ctrlKey !== /^(Mac|iP)/.test(navigator.platform) && !/^[a-z\d]$/i.test(key);
+}
+
+function insert(box, text) {
+  box.setRangeText(text, box.selectionEnd, box.selectionEnd, 'end');
+  box.dispatchEvent(new Event('input', { bubbles: true }));
+}
+
+/**
+ * Call this when the user has chosen a conversation in a dialog, which stays open until a server responds. Call the
+ * returned function after `go`: it moves what was typed meanwhile from the dialog's field to the message box.
+ */
+export function beginTypeAhead() {
+  const field = /** @type {HTMLInputElement} */ (document.querySelector('dialog input:focus'));
+  const chosen = field?.value;
+  return () => {
+    const text = field?.value.startsWith(chosen) && field.value.slice(chosen.length);
+    if (!text) return;
+    // Runs after the rendering that `go` has queued.
+    queueMicrotask(() => {
+      const box = visibleBox();
+      box?.focus();
+      if (box) insert(box, text);
+    });
+  };
+}
+
+/** Starts directing text to the message boxes. Returns a function that stops this. */
+export function followTyping() {
+  let isMiddleClick = false; // On Linux, that pastes the selection, even outside a field.
+  const onUse = ({ target }) => {
+    const pane = target.closest?.('.conversation, .thread');
+    if (pane) prefersMainView = pane.matches('.conversation');
+  };
+  const onPointerDown = event => {
+    isMiddleClick = event.button === MIDDLE_BUTTON;
+    onUse(event);
+  };
+  // The browser writes the character wherever the focus is after this event, so composing works as usual.
+  const onKeyDown = event => {
+    isMiddleClick = false;
+    if (isPrintable(event)) claimBox();
+  };
+  const onPaste = event => {
+    const text = event.clipboardData.getData('text/plain');
+    const box = text && !isMiddleClick && !pastesFiles(event) && claimBox();
+    if (!box) return;
+    event.preventDefault();
+    insert(box, text);
+  };
+  const stopped = new AbortController();
+  const options = { capture: true, signal: stopped.signal };
+  addEventListener('hashchange', () => (prefersMainView = false), options);
+  addEventListener('focusin', onUse, options);
+  addEventListener('pointerdown', onPointerDown, options);
+  addEventListener('keydown', onKeyDown, options);
+  addEventListener('paste', onPaste, options);
+  return () => stopped.abort();
+}
