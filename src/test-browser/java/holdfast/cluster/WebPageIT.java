@@ -445,7 +445,7 @@ final class WebPageIT {
       ChatPage alice = enter(visitor, address(servers, 1), "alice");
       alice.enterRoom("#town");
       alice.say("hello");
-      alice.sees("HELLO");
+      alice.seesConfirmed("HELLO");
       alice.textbox("Message").press("ArrowUp");
       alice.textbox("Edited text").fill("good morning");
       alice.textbox("Edited text").press("Enter");
@@ -495,7 +495,7 @@ final class WebPageIT {
       alice.enterRoom("#town");
       // Saving an unchanged text does not count as an edit.
       alice.say("  indented");
-      alice.sees("indented");
+      alice.seesConfirmed("indented");
       alice.textbox("Message").press("ArrowUp");
       alice.textbox("Edited text").press("Enter");
       assertThat(alice.textbox("Message")).isFocused();

@@ -3,6 +3,8 @@ package holdfast.cluster;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.gson.JsonParser;
+import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Locator;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
@@ -11,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Tests leaving rooms, invitations, and responses that arrive after the user has moved on.
+/// Tests leaving rooms, invitations, and where typed text goes, also while responses are late.
 @Tag("browser")
 final class WebPageRoomsIT {
   /// Holds back the requests of the type `window.heldType` until `release()` is called.
@@ -26,6 +28,22 @@ final class WebPageRoomsIT {
       window.release = () => { window.heldType = null; held.splice(0).forEach(run => run()); };
       """;
 
+  /// Keeps the text of the visible notification in `window.notified`. Polling `getNotifications()`
+  /// would make Chromium drop a notification that it has not displayed yet.
+  private static final String WATCH_NOTIFICATIONS =
+      """
+      async () => {
+        const worker = Object.getPrototypeOf(await navigator.serviceWorker.ready);
+        const show = worker.showNotification;
+        worker.showNotification = async function (title, options) {
+          await show.call(this, title, options);
+          window.notified = options.body;
+        };
+        const close = Notification.prototype.close;
+        Notification.prototype.close = function () { close.call(this); window.notified = ''; };
+      }\
+      """;
+
   private ChatPage ann;
   private RawClient bob;
 
@@ -35,6 +53,7 @@ final class WebPageRoomsIT {
         Browsers browsers = Browsers.start()) {
       var visitor = browsers.visitor();
       visitor.addInitScript(DELAY);
+      visitor.grantPermissions(List.of("notifications"));
       ann = new ChatPage(browsers.open(visitor, WebPageIT.address(servers, 1)));
       ann.createAccount("ann");
       try (RawClient other = RawClient.connect(servers.clientPort(1))) {
@@ -46,6 +65,15 @@ final class WebPageRoomsIT {
         anInvitationToAClosedRoomCanBeDeclined();
         lateResponsesKeepTheOpenConversation();
         anUnfinishedEditIsKept();
+        typingAndPastingReachTheBox();
+        onlyCharactersMoveTheFocus();
+        typingReachesAConversationThatIsLoading();
+        typingGoesToThePaneThatWasUsedLast();
+        upDoesNotSkipAPendingMessage();
+        aSmileyIsNotCompleted();
+        invitingToAPrivateRoomAsks();
+        aNotificationFollowsItsMessage();
+        theListShowsARejectedMessage();
       }
       assertEquals(List.of(), browsers.problems());
       servers.passed();
@@ -123,15 +151,175 @@ final class WebPageRoomsIT {
     assertThat(ann.textbox("Edited text")).hasValue("second thoughts");
     hold("EDIT", ann.button("Save"));
     link("town").focus();
-    ann.page().evaluate("() => release()");
+    release();
     ann.log().locator(".edited").waitFor();
     assertThat(link("town")).isFocused();
   }
 
-  private void hold(String type, Locator button) {
+  private void typingAndPastingReachTheBox() throws IOException {
+    bob.ok("SEND", "{'to':'#town','text':'cake'}");
+    link("town").click();
+    ann.log().getByText("cake").hover();
+    ann.page().getByLabel("React with").first().click();
+    type("I like ");
+    ann.log().getByText("cake").selectText();
+    link("town").focus();
+    press("Control+c", "Control+v");
+    link("town").click();
+    type(", too\n");
+    ann.seesConfirmed("I like cake, too");
+  }
+
+  private void onlyCharactersMoveTheFocus() {
+    link("town").focus();
+    press("Space", "Enter", "Control+b", "Alt+b", "Control+Alt+b", "Meta+b", "F2");
+    assertThat(link("town")).isFocused();
+    CDPSession tools = ann.page().context().newCDPSession(ann.page());
+    for (String key :
+        List.of("'@','modifiers':3", "'Dead'", "'Process','windowsVirtualKeyCode':229")) {
+      link("town").focus();
+      String event = "{'type':'rawKeyDown','key':%s}".formatted(key);
+      tools.send("Input.dispatchKeyEvent", JsonParser.parseString(event).getAsJsonObject());
+      assertThat(ann.textbox("Message")).isFocused();
+    }
+    ann.log().getByText("I like").hover();
+    ann.button("More").click();
+    press("x", "Escape");
+    text("Mentions and replies").click();
+    press("x");
+    link("town").click();
+    assertThat(ann.textbox("Message")).hasValue("");
+  }
+
+  private void typingReachesAConversationThatIsLoading() {
+    ann.page().reload(); // Forgets the loaded conversations.
+    ann.sees("cake");
+    link("general").waitFor();
+    hold("HISTORY");
+    press("Control+k");
+    type("general\nbefore it");
+    release();
+    text("including people who join later").waitFor();
+    type(" has loaded\n");
+    ann.seesConfirmed("before it has loaded");
+
+    // The dialog stays open until it knows that no account is named "tow".
+    hold("USERS");
+    press("Control+k");
+    type("tow\nahead");
+    release();
+    assertThat(ann.page().getByPlaceholder("Write to #town")).hasValue("ahead");
+    type(" of time\n");
+    ann.seesConfirmed("ahead of time");
+  }
+
+  private void typingGoesToThePaneThatWasUsedLast() throws IOException {
+    bob.ok("SEND", "{'to':'@ann','text':'a reply','reply_to':1}");
+    hold("HISTORY");
+    go("@bob/thread/1");
+    ann.textbox("Reply").waitFor();
+    type("a");
+    release();
+    ann.log().getByText("second thoughts").click();
+    type("main");
+    ann.page().locator(".thread").getByText("a reply").click();
+    type("b");
+    ann.log().locator(".replies").click();
+    type("c");
+    assertThat(ann.textbox("Reply")).hasValue("abc");
+    assertThat(ann.textbox("Message")).hasValue("main");
+  }
+
+  private void upDoesNotSkipAPendingMessage() {
+    link("town").click();
+    ann.sees("ahead of time");
+    hold("SEND");
+    type("pending\n");
+    press("ArrowUp");
+    text("once it has been sent").waitFor();
+    assertThat(ann.textbox("Edited text")).hasCount(0);
+    release();
+    ann.seesConfirmed("pending");
+    press("ArrowUp");
+    assertThat(ann.textbox("Edited text")).hasValue("pending");
+    press("Escape");
+  }
+
+  private void aSmileyIsNotCompleted() {
+    // Only the complete list has this name.
+    ann.textbox("Message").fill(":man-pout");
+    ann.page().locator("#choices").waitFor();
+    for (String smiley : List.of(":-P", ":-o", ":DD")) {
+      ann.say(smiley);
+      ann.seesConfirmed(smiley);
+    }
+  }
+
+  private void invitingToAPrivateRoomAsks() throws IOException {
+    go("general/about");
+    ann.page().getByLabel("Only people who are invited").check();
+    ann.page().getByTitle("Private").waitFor();
+    ann.button("Close").click();
+    ann.say("do not tell @bob");
+    for (String answer : List.of("Cancel", "Invite")) {
+      ann.button("Invite bob").click();
+      text("read its whole history").and(ann.page().locator("dialog p")).waitFor();
+      bob.error("NO_SUCH_ROOM", "JOIN_ROOM", "{'room':'#general'}");
+      ann.button(answer).click();
+    }
+    text("Invited.").waitFor();
+  }
+
+  private void aNotificationFollowsItsMessage() throws IOException {
+    ann.page().evaluate(WATCH_NOTIFICATIONS);
+    ann.button("Settings of ann").click();
+    ann.page().getByLabel("On this device").click();
+    ann.page()
+        .waitForFunction(
+            "() => Object.keys(localStorage).some(key => key.endsWith('notifications'))");
+    press("Escape");
+    bob.ok("SEND", "{'to':'@ann','text':'hello'}");
+    long seq = bob.ok("SEND", "{'to':'@ann','text':'4711'}").path("seq").asLong();
+    awaitNotification("4711");
+    bob.ok("EDIT", "{'conversation':'@ann','seq':%s,'text':'0815'}".formatted(seq));
+    awaitNotification("0815");
+    bob.ok("DELETE", "{'conversation':'@ann','seq':%s}".formatted(seq));
+    awaitNotification("");
+  }
+
+  private void awaitNotification(String text) {
+    ann.page().waitForFunction("text => window.notified === text", text);
+  }
+
+  private void theListShowsARejectedMessage() throws IOException {
+    bob.ok("BLOCK", "{'username':'ann'}");
+    link("@bob").click();
+    ann.say("are you coming?");
+    ann.page().getByLabel("not sent").and(link("@bob")).waitFor();
+    ann.button("Discard").click();
+    assertThat(text("Not sent")).hasCount(0);
+  }
+
+  private void type(String text) {
+    ann.page().keyboard().type(text);
+  }
+
+  private void press(String... keys) {
+    List.of(keys).forEach(ann.page().keyboard()::press);
+  }
+
+  private void hold(String type) {
     ann.page().evaluate("type => window.heldType = type", type);
+  }
+
+  private void hold(String type, Locator button) {
+    hold(type);
     button.click();
     ann.page().waitForFunction("() => held.length > 0");
+  }
+
+  private void release() {
+    ann.page().evaluate("() => release()");
   }
 
   /// Types a message, lets the held request take effect, and then sends the message.
@@ -139,7 +327,7 @@ final class WebPageRoomsIT {
     go("@bob");
     Locator box = ann.page().getByPlaceholder("Write to bob");
     box.fill(message);
-    ann.page().evaluate("() => release()");
+    release();
     awaitEffect.run();
     assertThat(box).isFocused();
     box.press("Enter");

@@ -18,6 +18,7 @@ export class Alerts {
   /** @type {{ name: string, message: Message, until: number }[]} Oldest first. */
   #pending = [];
   #listeners = new Set();
+  #revisionListeners = new Set();
 
   /** @param {Environment} env @param {Store} store */
   constructor(env, store) {
@@ -32,11 +33,19 @@ export class Alerts {
     return () => this.#listeners.delete(listener);
   }
 
+  // Registers listener(name, seqs, text). Returns a function that unsubscribes it.
+  subscribeToRevisions(listener) {
+    this.#revisionListeners.add(listener);
+    return () => this.#revisionListeners.delete(listener);
+  }
+
   clear() {
     this.#pending = [];
   }
 
   onEvent(type, event) {
+    if (type === 'MESSAGE_DELETED') this.#revise(event.conversation, event.seqs, null);
+    if (type === 'MESSAGE_EDITED') this.#revise(event.conversation, [event.seq], event.text);
     if (type !== 'MESSAGE') return;
     const { me, preferences } = this.#store.state;
     const { conversation: name, sender } = event;
@@ -47,6 +56,14 @@ export class Alerts {
     if (known && !isFor(message, me) && !wantsAll(preferences, known)) return;
     const until = this.#env.monotonic() + PENDING_MS;
     this.#pending = [...this.#pending, { name, message, until }].slice(-PENDING_MAX);
+  }
+
+  #revise(name, seqs, text) {
+    this.#pending = this.#pending.flatMap(one => {
+      if (one.name !== name || !seqs.includes(one.message.seq)) return [one];
+      return text === null ? [] : [{ ...one, message: { ...one.message, text } }];
+    });
+    this.#revisionListeners.forEach(listener => listener(name, seqs, text));
   }
 
   // Reports only the newest message of each conversation, because each notification replaces the previous one.

@@ -165,6 +165,12 @@ class Client {
     return this.#alerts.subscribe(listener);
   }
 
+  // Calls listener(name, seqs, text) when messages are edited, or deleted (`text` is null). Returns a function that
+  // unsubscribes it.
+  onRevision(listener) {
+    return this.#alerts.subscribeToRevisions(listener);
+  }
+
   // Sends any request in PROTOCOL.md. A write is retried across failovers and takes effect only once.
   async request(type, payload = {}, { write = false, read = undefined } = {}) {
     const options = write

@@ -51,7 +51,7 @@ export const INITIAL = {
   /** @type {Record<string, string>} */
   titles: {},
   // The text of the user's last unconfirmed message in each conversation.
-  /** @type {Record<string, string>} */
+  /** @type {Record<string, Message>} Each conversation's last failed message, or else its last pending one. */
   unsent: {},
   // Upload progress by message key: bytes uploaded, and the number of servers that have a copy.
   /** @type {Record<string, { held: number, size: number, copies: number, needed: number }>} */

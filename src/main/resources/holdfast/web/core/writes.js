@@ -102,7 +102,9 @@ export class Writes {
 
   show() {
     const messages = this.#outbox.records.filter(record => record.type === 'SEND' && !record.isUnwanted);
-    this.#store.change({ unsent: Object.fromEntries(messages.map(({ payload: { to, text } }) => [to, text])) });
+    const failedLast = [...messages, ...messages.filter(record => record.error)];
+    const entries = failedLast.map(record => [record.payload.to, fromOutbox(record, this.#store.state.me)]);
+    this.#store.change({ unsent: Object.fromEntries(entries) });
     const { open } = this.#store.state;
     if (!open) return;
     this.#store.set(

@@ -13,6 +13,7 @@ const CHOICES_MAX = 6;
 const PROFILES_MAX = 200; // Maximum number of room members that can be found by real name.
 const ALL = ['all', 'channel', 'here', 'everyone']; // These mention a whole room.
 const BEGUN = /(?:^|[\s(])([@#:])([\p{L}\p{M}\p{N}_.+-]*)$/u;
+const SMILEY = /^(-(?!1).*|(.)\2*)?$/iu; // What follows the colon in :-P, :D or :DD. But :-1 begins a shortcode.
 
 /** Returns the candidates for a mention: recent senders, loaded room members, and direct message partners. */
 function people() {
@@ -101,7 +102,7 @@ function emoji(word) {
 /** Returns the completions for the word before the cursor, or null if there are none. */
 export function complete(before) {
   const [, sign, word] = BEGUN.exec(before) ?? [];
-  if (!sign || (sign === ':' && word.length < 2)) return null;
+  if (!sign || (sign === ':' && SMILEY.test(word))) return null;
   if (sign === '@' && client.state.open) loadMembers();
   const small = folded(word);
   const { items, pending = null } = sign === ':' ? emoji(small) : named(sign, small);

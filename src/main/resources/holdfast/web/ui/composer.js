@@ -1,7 +1,8 @@
 // The message input box.
 
 /** @import { Message } from '../core/messages.js' */
-import { conversationOf } from '../core/state.js';
+import { isInMainView } from '../core/messages.js';
+import { belongsTo, conversationOf } from '../core/state.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { Completion, complete } from './completion.js';
@@ -9,11 +10,11 @@ import { askToConfirm } from './confirm.js';
 import { EmojiPicker } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { AttachButton, Tray, useAttached } from './files.js';
-import { closePopup, openPopup } from './layers.js';
+import { closePopup, openPopup, toast } from './layers.js';
 import { autoResize, isSendKey } from './message.js';
 import { Icon, IconButton } from './parts.js';
 import { plain } from './text.js';
-import { focusMessageBox } from './viewport.js';
+import { focusMessageBox, REPLY_BOX } from './viewport.js';
 
 const DRAFT_MS = 250; // The draft is saved after this pause in typing.
 const LENGTH_MAX = 8192; // Characters per message.
@@ -53,8 +54,15 @@ export function useWriting(messages, box, place) {
     [],
   );
   const editLast = () => {
-    const last = messages.findLast(one => one.seq && one.sender === client.state.me && !one.deleted);
-    if (last) setEditing(last.seq);
+    // `messages` can be a frame behind, and lack a message that was just written.
+    const { me, open } = client.state;
+    const isHere = one => (box === REPLY_BOX ? open.thread && belongsTo(open.thread, one) : isInMainView(place, one));
+    const unsent = open?.messages.filter(one => one.seq === null) ?? [];
+    const last = [...messages, ...unsent].findLast(
+      one => one.sender === me && !one.deleted && (one.seq || isHere(one)),
+    );
+    if (last?.seq) setEditing(last.seq);
+    else if (last) toast('You can edit your last message once it has been sent.');
   };
   // The message may have been edited or deleted since the user chose to reply to it.
   const current = replyTo && (messages.find(one => one.seq === replyTo.seq) ?? replyTo);
@@ -64,10 +72,11 @@ export function useWriting(messages, box, place) {
 /** The message box, or the reason why the user cannot post in the room. */
 export function Composer(props) {
   const posting = useChat(state => conversationOf(state, props.name)?.posting);
-  const moderates = useChat(state => canModerate(state.open?.room));
+  // The box is shown until the role is known, or a moderator's first words would be lost.
+  const mayModerate = useChat(({ open }) => open?.name !== props.name || !open.room || canModerate(open.room));
   if (posting === 'nobody')
     return html`<p class="no-posting">This room is archived. You can still read and search it.</p>`;
-  if (posting === 'moderators' && !moderates)
+  if (posting === 'moderators' && !mayModerate)
     return html`<p class="no-posting">Only moderators can post here. You can react.</p>`;
   return html`<${MessageBox} ...${props} />`;
 }

@@ -6,7 +6,7 @@ import { isInMainView } from '../core/messages.js';
 import { unreadOf } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, realName, senderName, errorMessage, title, useChat } from './client.js';
-import { messageAddress } from './address.js';
+import { messageAddress, parseAddress } from './address.js';
 import { IconButton } from './parts.js';
 import { activeWorker } from './service-worker.js';
 import { plain } from './text.js';
@@ -183,7 +183,7 @@ function publishViewed() {
   const places = !open ? [] : open.thread ? [open.name, `${open.name}/${open.thread.root}`] : [open.name];
   if (places.join() === held.join()) return;
   held = places;
-  if (open) closeNotifications(open.name).catch(() => {});
+  if (open) enqueue(() => closeNotifications(open.name));
   release();
   const left = new Promise(resolve => {
     release = resolve;
@@ -191,9 +191,25 @@ function publishViewed() {
   places.forEach(place => navigator.locks?.request(lockName(place), { mode: 'shared' }, () => left));
 }
 
+let lastChange = Promise.resolve();
+
+/** Changes the notifications in order, so that a deletion cannot overtake the message that it deletes. */
+function enqueue(change) {
+  lastChange = lastChange.then(change).catch(() => {});
+}
+
+/** @type {Map<string, Notification>} The notifications that are shown without a service worker, by conversation. */
+const ofPage = new Map();
+
+async function allNotifications() {
+  const worker = await navigator.serviceWorker?.getRegistration();
+  return [...ofPage.values(), ...((await worker?.getNotifications()) ?? [])];
+}
+
 /** Closes a conversation's notification, and sets the app badge to the number of notifications that remain. */
 async function closeNotifications(name) {
-  const all = (await (await navigator.serviceWorker.getRegistration())?.getNotifications()) ?? [];
+  const all = await allNotifications();
+  ofPage.delete(name);
   all.filter(({ tag }) => tag === name).forEach(one => one.close());
   await navigator.setAppBadge?.(all.filter(({ tag }) => tag !== name).length);
 }
@@ -246,21 +262,39 @@ async function notify(name, message) {
   // Put the username before the real name, because a lock screen cuts off the end of a long heading.
   const who = realName(sender) ? `@${sender} (${realName(sender)})` : senderName(sender);
   const heading = isRoom(name) ? `${who} in ${title(name)}` : who;
+  await show(name, heading, text, address, { renotify: true });
+}
+
+/** Closes the notification of a deleted message, and silently updates that of an edited one. */
+async function revise(name, seqs, text) {
+  if (!notifies()) return;
+  const shown = (await allNotifications()).find(({ tag }) => tag === name);
+  if (!shown) return;
+  const address = shown.data.address.slice(1);
+  const { seq, reply } = parseAddress(address);
+  if (!seqs.includes(reply ?? seq)) return;
+  await (text === null ? closeNotifications(name) : show(name, shown.title, text, address, { silent: true }));
+}
+
+/** Shows a conversation's notification, which replaces its previous one. */
+async function show(name, heading, text, address, sound) {
   const body = showsText(client.state.preferences) ? plain(text).slice(0, TEXT_MAX) : 'New message';
   const options = {
     body,
     tag: name,
-    renotify: true,
+    ...sound,
     icon: '/icon.png',
     data: { address: '/' + address },
   };
   const worker = await navigator.serviceWorker?.getRegistration();
   if (worker?.active) {
-    worker.showNotification(heading, options);
+    await worker.showNotification(heading, options);
     return;
   }
   try {
     const shown = new Notification(heading, options);
+    ofPage.set(name, shown);
+    shown.onclose = () => ofPage.get(name) === shown && ofPage.delete(name);
     shown.onclick = () => {
       window.focus();
       location.hash = address;
@@ -269,7 +303,7 @@ async function notify(name, message) {
   } catch {
     // Android does not support the Notification constructor, so use the service worker. Wait until the worker is
     // active, because it may still be installing.
-    (await activeWorker())?.showNotification(heading, options);
+    await (await activeWorker())?.showNotification(heading, options);
   }
 }
 
@@ -283,17 +317,19 @@ export function followMessages() {
     const { state } = client;
     const hasAlerts = name => unreadOf(state, name).alerts.length > 0;
     publishViewed();
-    alerting.filter(name => !hasAlerts(name)).forEach(name => closeNotifications(name).catch(() => {}));
+    alerting.filter(name => !hasAlerts(name)).forEach(name => enqueue(() => closeNotifications(name)));
     alerting = state.conversations.map(one => one.name).filter(hasAlerts);
   };
   const stop = client.subscribe(onChange);
-  const stopAlerts = client.onAlert(notify);
+  const stopAlerts = client.onAlert((name, message) => enqueue(() => notify(name, message)));
+  const stopRevisions = client.onRevision((name, seqs, text) => enqueue(() => revise(name, seqs, text)));
   const onWorker = ({ data }) => data.address && location.assign(data.address);
   navigator.serviceWorker?.addEventListener('message', onWorker);
   const stopAttention = client.attention.subscribe(publishViewed);
   return () => {
     stop();
     stopAlerts();
+    stopRevisions();
     navigator.serviceWorker?.removeEventListener('message', onWorker);
     stopAttention();
   };

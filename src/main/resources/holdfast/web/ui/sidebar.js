@@ -19,6 +19,7 @@ import { needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
 
 const INVITATIONS_MAX = 50; // Servers list no more than this with the conversations.
+const FAILURES = { rejected: 'Not sent', unknown: 'Possibly not sent' }; // By a message's status.
 
 /**
  * Keeps the order of the conversations fixed while `isHeld` is true, so that a row does not move just before it is
@@ -221,6 +222,7 @@ function RowContent({ conversation, isCurrent, me }) {
   const alerts = useChat(state => unreadOf(state, name).forYou);
   const hasNews = useChat(state => unreadOf(state, name).hasNews);
   const isArchived = conversation.posting === 'nobody';
+  const failure = FAILURES[unsent?.status];
   const hasDraft = draft && !isCurrent;
   const shown = name === '@' + me ? `${me} (you)` : title(name);
   // Load the last sender's profile in advance, so that a notification can show the real name.
@@ -233,7 +235,7 @@ function RowContent({ conversation, isCurrent, me }) {
     unread > 0 && `${badge(unread)} unread`,
     mentions > 0 && `${mentions} mentioning you`,
     hasDraft && 'draft',
-    unsent && 'waiting to be sent',
+    unsent && (failure?.toLowerCase() ?? 'waiting to be sent'),
     muted && 'muted',
     online && 'online',
     !isRoom(name) && name,
@@ -252,10 +254,12 @@ function RowContent({ conversation, isCurrent, me }) {
         onClick=${() => isCurrent && client.state.open?.keepsMark && client.clearUnreadMark(name)}>
         ${isRoom(name) ? html`<${RoomName} name=${name} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && shortTime(last.time)}</span>
-      <span class="row-last" aria-hidden="true" dir="auto">${unsent ? preview({ sender: me, text: unsent }, name, me) : last ? preview(last, name, me) : conversation.lastSeq === 0 && 'Nothing written yet'}</span>
+      <span class="row-last" aria-hidden="true" dir="auto">${failure ? html`<b class="row-failure">${failure}:</b> ${plain(unsent.text)}`
+        : unsent ? preview(unsent, name, me) : last ? preview(last, name, me) : conversation.lastSeq === 0 && 'Nothing written yet'}</span>
+      ${failure && html`<span class="row-failure wide" aria-hidden="true">${failure}</span>`}
       ${unread > 0 ? html`<span class="count ${alerts > 0 ? 'urgent' : ''}" aria-hidden="true">
         ${mentions > 0 ? '@' + badge(mentions) : badge(unread)}</span>`
-        : unsent ? html`<span class="row-mark waiting"><${Icon} name="send" size=${14} /></span>` : hasDraft && html`<span class="row-mark"><${Icon} name="edit" size=${14} /></span>`}
+        : unsent && !failure ? html`<span class="row-mark waiting"><${Icon} name="send" size=${14} /></span>` : hasDraft && html`<span class="row-mark"><${Icon} name="edit" size=${14} /></span>`}
     </li>`;
 }
 

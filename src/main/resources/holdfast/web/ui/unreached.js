@@ -4,6 +4,7 @@ import { own } from '../core/messages.js';
 import { html, useState } from '/lib/preact.js';
 import { canModerate, client, errorMessage, title, useChat } from './client.js';
 import { conversationAddress } from './address.js';
+import { askToConfirm } from './confirm.js';
 import { linkTo } from './links.js';
 import { toast } from './layers.js';
 import { Name } from './parts.js';
@@ -22,11 +23,14 @@ export function Unreached({ conversation, seq }) {
 function NonMember({ room, seq, username }) {
   const details = useChat(state => state.open?.room);
   const [done, setDone] = useState(null);
-  const invite = () =>
+  const invite = async () => {
+    const warning = html`<p><bdi>${title(room)}</bdi> is private. If you invite ${username}, they can join it and read its whole history.</p>`;
+    if (details.private && !(await askToConfirm(`Invite ${username}?`, warning, 'Invite'))) return;
     client.request('INVITE', { room, username }, { write: true }).then(
       () => setDone('Invited.'),
       error => toast(errorMessage(error)),
     );
+  };
   const sendLink = () => {
     const text = `Please join ${title(room)}: ${linkTo(conversationAddress(room, seq))}`;
     return client.request('SEND', { to: `@${username}`, text }, { write: true }).then(
