@@ -253,9 +253,9 @@ final class OperatorsIT {
       String output = Files.readString(log);
       assertTrue(output.contains("server 3 stayed down and was replaced by server 4"), output);
 
-      // Servers 1 and 4 are a quorum only together.
+      // The old numbers select the successors, and `health --wait` needs all three servers.
       Process restarted =
-          Commands.start(servers, "supervise", "1", "3", "--replace-after", "10s")
+          Commands.start(servers, "supervise", "1", "2", "3", "--replace-after", "10s")
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
               .start();
       try {
