@@ -74,6 +74,7 @@ final class WebPageRoomsIT {
         invitingToAPrivateRoomAsks();
         aNotificationFollowsItsMessage();
         theListShowsARejectedMessage();
+        typingReachesARoomThatIsJoinedByMouse();
       }
       assertEquals(List.of(), browsers.problems());
       servers.passed();
@@ -206,11 +207,16 @@ final class WebPageRoomsIT {
     // The dialog stays open until it knows that no account is named "tow".
     hold("USERS");
     press("Control+k");
-    type("tow\nahead");
+    type("tow\nahead\n");
     release();
-    assertThat(ann.page().getByPlaceholder("Write to #town")).hasValue("ahead");
-    type(" of time\n");
+    assertThat(ann.page().getByPlaceholder("Write to #town")).hasValue("ahead ");
+    type("of time\n");
     ann.seesConfirmed("ahead of time");
+
+    link("town").focus();
+    press("Control+k");
+    type("town\n");
+    assertThat(ann.textbox("Message")).isFocused();
   }
 
   private void typingGoesToThePaneThatWasUsedLast() throws IOException {
@@ -296,8 +302,23 @@ final class WebPageRoomsIT {
     link("@bob").click();
     ann.say("are you coming?");
     ann.page().getByLabel("not sent").and(link("@bob")).waitFor();
+    bob.ok("UNBLOCK", "{'username':'ann'}");
+    ann.say("now it works");
+    ann.seesConfirmed("now it works");
+    press("ArrowUp");
+    assertThat(ann.textbox("Edited text")).hasValue("now it works");
+    press("Escape");
     ann.button("Discard").click();
     assertThat(text("Not sent")).hasCount(0);
+  }
+
+  private void typingReachesARoomThatIsJoinedByMouse() throws IOException {
+    bob.ok("CREATE_ROOM", "{'room':'#quay'}");
+    ann.button("Join a room").click();
+    hold("JOIN_ROOM", ann.page().locator("dialog").getByText("#quay"));
+    type("hi all\n");
+    release();
+    assertThat(ann.page().getByPlaceholder("Write to #quay")).hasValue("hi all ");
   }
 
   private void type(String text) {

@@ -21,6 +21,7 @@ export function fromServer(message) {
     sender: message.sender,
     text: message.text ?? null,
     time: message.time,
+    afterSeq: null, // For a failed message, the last seq when it was written.
     edited: message.edited ?? null,
     deleted: message.deleted === true,
     replyTo: message.reply_to ?? null,
@@ -53,6 +54,7 @@ export function fromOutbox(record, me) {
     sender: me,
     text: record.payload.text,
     time: record.time,
+    afterSeq: record.error ? record.afterSeq : null,
     edited: null,
     deleted: false,
     replyTo: record.payload.reply_to ?? null,

@@ -58,11 +58,12 @@ export function useWriting(messages, box, place) {
     const { me, open } = client.state;
     const isHere = one => (box === REPLY_BOX ? open.thread && belongsTo(open.thread, one) : isInMainView(place, one));
     const unsent = open?.messages.filter(one => one.seq === null) ?? [];
-    const last = [...messages, ...unsent].findLast(
-      one => one.sender === me && !one.deleted && (one.seq || isHere(one)),
-    );
-    if (last?.seq) setEditing(last.seq);
-    else if (last) toast('You can edit your last message once it has been sent.');
+    const last = messages.findLast(one => one.sender === me && !one.deleted && one.seq);
+    // A failed message stays in the list, also after later ones were sent.
+    const isNewer = one => isHere(one) && !(one.error && one.afterSeq < last?.seq);
+    const isWaiting = [...messages, ...unsent].some(one => !one.seq && isNewer(one));
+    if (isWaiting) toast('You can edit your last message once it has been sent.');
+    else if (last) setEditing(last.seq);
   };
   // The message may have been edited or deleted since the user chose to reply to it.
   const current = replyTo && (messages.find(one => one.seq === replyTo.seq) ?? replyTo);

@@ -8,7 +8,7 @@ import { Avatar, Icon, Name } from './parts.js';
 import { TITLE_MAX } from './rooms.js';
 import { folded } from './folding.js';
 import { relativeTime } from './time.js';
-import { beginTypeAhead } from './typing.js';
+import { withTypeAhead } from './typing.js';
 
 const TYPED_MS = 150;
 const SUGGESTIONS_MAX = 5;
@@ -146,11 +146,9 @@ export function People() {
   };
   const shown = users?.filter(user => !group || user.username !== me);
   // On Enter, search again for the current text. The displayed list may still show the results for earlier text.
-  const submit = async event => {
-    event.preventDefault();
+  const chooseTyped = async moveText => {
     const word = searchTerm(text);
     const isWanted = beginNavigation();
-    const moveText = beginTypeAhead();
     try {
       const matches = word ? (await find(word)).users.filter(user => !group || user.username !== me) : [];
       if (!group && !isWanted()) return;
@@ -162,12 +160,21 @@ export function People() {
       toast(errorMessage(failure));
     }
   };
+  const submit = event => {
+    event.preventDefault();
+    if (group) chooseTyped(() => {});
+    else withTypeAhead(chooseTyped);
+  };
   const write = async () => {
     setBusy(true);
     const isWanted = beginNavigation();
     try {
-      const conversation = group.length === 1 ? '@' + group[0] : await groupWith(group);
-      if (isWanted()) open(conversation);
+      await withTypeAhead(async moveText => {
+        const conversation = group.length === 1 ? '@' + group[0] : await groupWith(group);
+        if (!isWanted()) return;
+        open(conversation);
+        moveText();
+      });
     } catch (failure) {
       toast(errorMessage(failure));
     }

@@ -7,7 +7,7 @@ import { closeDialog, openDialog, toast } from './layers.js';
 import { count, Icon } from './parts.js';
 import { folded } from './folding.js';
 import { bestRoom, literalName, nameForTitle, roomsCalled, roomsMatching } from './titles.js';
-import { beginTypeAhead } from './typing.js';
+import { withTypeAhead } from './typing.js';
 
 const ROOMS_PAGE = 200;
 const ROOMS_MAX = 20_000; // Maximum number of rooms to load for matching titles.
@@ -67,14 +67,15 @@ export function RoomSummary({ room }) {
 }
 
 /** Opens the room that `action` resolves to, if any, unless the user has moved on. */
-async function enter(action) {
+function enter(action) {
   const isWanted = beginNavigation();
-  const moveText = beginTypeAhead();
-  const room = await action();
-  if (!room || !isWanted()) return;
-  closeDialog();
-  go(conversationAddress(room));
-  moveText();
+  return withTypeAhead(async moveText => {
+    const room = await action();
+    if (!room || !isWanted()) return;
+    closeDialog();
+    go(conversationAddress(room));
+    moveText();
+  });
 }
 
 export function Rooms() {

@@ -11,7 +11,8 @@ import { usePeople } from './people.js';
 import { folded } from './folding.js';
 import { invitations } from './sections.js';
 import { hasInTitle } from './titles.js';
-import { beginTypeAhead } from './typing.js';
+import { withTypeAhead } from './typing.js';
+import { focusMessageBox, hasMouse } from './viewport.js';
 
 const SHOWN_MAX = 8;
 const NAME = /^[@#]?[a-z0-9][a-z0-9_.-]{0,31}$/;
@@ -118,6 +119,8 @@ export function Switcher() {
   ];
   const open = item => {
     closeDialog();
+    // No view takes the focus if the address stays the same.
+    if (item?.address === location.hash && hasMouse()) focusMessageBox();
     if (item) go(item.address);
   };
   const onKeyDown = event => {
@@ -128,10 +131,10 @@ export function Switcher() {
     } else if (event.key === 'Enter') {
       event.preventDefault();
       const isWanted = beginNavigation();
-      const moveText = beginTypeAhead();
       if (at > 0) open(items[at]);
       else
-        exactName(word, found).then(name => {
+        withTypeAhead(async moveText => {
+          const name = await exactName(word, found);
           if (!isWanted()) return;
           open(name ? { address: conversationAddress(name) } : items[0]);
           moveText();

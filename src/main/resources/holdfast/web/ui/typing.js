@@ -5,7 +5,7 @@
 import { hidesConversation, parseAddress } from './address.js';
 import { pastesFiles } from './files.js';
 import { isPopupOpen } from './layers.js';
-import { isInField, MESSAGE_BOX, REPLY_BOX } from './viewport.js';
+import { hasMouse, isInField, MESSAGE_BOX, REPLY_BOX } from './viewport.js';
 
 const CHARACTER = /^(\S\p{M}*|Dead|Process)$/u; // The last two keys begin a composed character.
 const MIDDLE_BUTTON = 1;
@@ -43,22 +43,38 @@ function insert(box, text) {
 }
 
 /**
- * Call this when the user has chosen a conversation in a dialog, which stays open until a server responds. Call the
- * returned function after `go`: it moves what was typed meanwhile from the dialog's field to the message box.
+ * Runs `navigate` when the user has chosen a conversation in a dialog, which stays open until a server responds. What
+ * is typed meanwhile collects in the dialog's field. It moves to the message box if `navigate` calls its argument after
+ * `go`.
  */
-export function beginTypeAhead() {
-  const field = /** @type {HTMLInputElement} */ (document.querySelector('dialog input:focus'));
+export async function withTypeAhead(navigate) {
+  const selector = hasMouse() && !isInField() ? 'dialog input.input' : 'dialog input:focus';
+  const field = /** @type {HTMLInputElement} */ (document.querySelector(selector));
   const chosen = field?.value;
-  return () => {
-    const text = field?.value.startsWith(chosen) && field.value.slice(chosen.length);
-    if (!text) return;
-    // Runs after the rendering that `go` has queued.
-    queueMicrotask(() => {
-      const box = visibleBox();
-      box?.focus();
-      if (box) insert(box, text);
-    });
+  const typed = () => (field?.value.startsWith(chosen) ? field.value.slice(chosen.length) : '');
+  // Enter would submit the message as part of a name.
+  const onKeyDown = event => {
+    if (event.key !== 'Enter' || event.isComposing || event.target !== field || !typed()) return;
+    event.preventDefault();
+    event.stopPropagation();
+    insert(field, ' ');
   };
+  field?.focus({ preventScroll: true });
+  addEventListener('keydown', onKeyDown, true);
+  try {
+    await navigate(() => {
+      const text = typed();
+      if (!text) return;
+      // Runs after the rendering that `go` has queued.
+      queueMicrotask(() => {
+        const box = visibleBox();
+        box?.focus();
+        if (box) insert(box, text);
+      });
+    });
+  } finally {
+    removeEventListener('keydown', onKeyDown, true);
+  }
 }
 
 /** Starts directing text to the message boxes. Returns a function that stops this. */
