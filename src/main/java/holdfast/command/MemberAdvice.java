@@ -55,7 +55,7 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
       return Optional.empty();
     }
     String safeOrder =
-        "\nIt is still running. To replace it safely, run `add %s` (M is an unused number), start the new server, wait until `status` shows it as BACKUP and reports no missing files, and then run `remove %s`."
+        "\nIt is still running. Unless it has a successor already, the safe order is to run `add %s` (M is an unused number), start the new server, wait until `status` shows it as BACKUP and reports no missing files, and then run `remove %s`."
             .formatted(newServer(), leaving.serverId());
     return Optional.of(
         "without server %s, %s.%s"
@@ -102,9 +102,9 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
       return lines;
     }
     for (ServerStatus down : rows(isDown)) {
-      if (!down.voter() && down.version().isEmpty()) {
+      if (!down.voter() && down.version().isEmpty() && onlyCopy(down).isEmpty()) {
         lines.add(
-            "if server %s has never run, `add %s %s` shows again how to start it"
+            "if server %s has never run, `add %s %s` shows again how to start it, and `move` corrects its address"
                 .formatted(down.serverId(), down.serverId(), MemberReader.text(down.member())));
       }
       lines.add(ifGone(down, learners));
@@ -119,13 +119,13 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
       return onlyCopy.get()
           + ": bring it back with its disk. If that is impossible, see \"A disk is lost\" in REFERENCE.md";
     }
+    boolean blocks = !learners.isEmpty() && blockingVoters().contains(down);
     // An odd number of members needs no successor: one more would add no fault tolerance.
     int remaining = view.servers().size() - 1;
     String command =
-        remaining >= TOLERANT_MEMBERS_MIN && remaining % 2 == 1
+        remaining >= TOLERANT_MEMBERS_MIN && (blocks || remaining % 2 == 1)
             ? "`remove %s`".formatted(id)
             : "`replace %s --by %s` (M is an unused number)".formatted(id, newServer());
-    boolean blocks = !learners.isEmpty() && blockingVoters().contains(down);
     return "if server %s or its disk is gone for good, run %s%s"
         .formatted(
             id, command, blocks ? "; then %s can get a vote".formatted(names(learners)) : "");

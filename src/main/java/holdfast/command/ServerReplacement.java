@@ -72,15 +72,21 @@ record ServerReplacement(ServerConfig config, List<String> sets, Member old) {
     return config.directory(id).resolve("successor");
   }
 
-  /// Returns the latest successor of `id`, or `id` itself if it was not replaced.
-  static ServerId current(ServerConfig config, ServerId id) throws IOException {
-    if (config.servers().stream().anyMatch(one -> one.id().equals(id))
-        || !Files.exists(marker(config, id))) {
-      return id;
+  /// Returns the latest successor of `id`, or `id` itself if it was not replaced. If the marker is
+  /// gone with the old disk, returns all servers that may be the successor.
+  static List<ServerId> current(ServerConfig config, ServerId id, boolean mayBeReplaced)
+      throws IOException {
+    List<ServerId> later =
+        config.servers().stream().map(Member::id).filter(one -> one.compareTo(id) >= 0).toList();
+    if (later.isEmpty() || later.contains(id)) {
+      return List.of(id);
     }
-    String text = Files.readString(marker(config, id));
+    String text = Files.exists(marker(config, id)) ? Files.readString(marker(config, id)) : "";
     int next = text.matches("\\d{1,4}") ? Integer.parseInt(text) : 0;
-    return next > id.value() && next <= ServerId.MAX ? current(config, new ServerId(next)) : id;
+    if (next > id.value() && next <= ServerId.MAX) {
+      return current(config, new ServerId(next), true);
+    }
+    return mayBeReplaced ? later : List.of(id);
   }
 
   /// Performs the remaining steps, and returns the successor. Returns empty if an operator has
@@ -147,7 +153,7 @@ record ServerReplacement(ServerConfig config, List<String> sets, Member old) {
         .toList();
   }
 
-  /// Requests the replacement. Tries the next of `ids` only after a definite rejection.
+  /// Requests the replacement. Tries the next of `ids` only if the cluster rejects the id.
   private Member commit(List<ServerId> ids)
       throws ConfigException, IOException, InterruptedException {
     Path marker = marker(config, old.id());
@@ -168,6 +174,9 @@ record ServerReplacement(ServerConfig config, List<String> sets, Member old) {
           throw e;
         }
         why = e.getMessage();
+        if (!why.contains("former member") && !why.contains("already a member")) {
+          break;
+        }
       }
     }
     if (old.isIn(members())) {

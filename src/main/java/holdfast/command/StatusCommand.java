@@ -5,6 +5,7 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.Systemd;
 import holdfast.operate.UnreachableServers;
 import holdfast.replication.log.Member;
+import holdfast.replication.log.Timeline;
 import holdfast.util.StandardOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -38,6 +39,11 @@ final class StatusCommand extends ConfiguredCommand {
   private static final Pattern REMOVAL_ADVICE =
       Pattern.compile(
           "\\. If [a-z ]*the disk is lost, [a-z ]*`replace [^`]*`(, where M is an unused id)?|, or remove (it|them) and add (a new server|new servers)");
+
+  /// Matches advice that was given without knowing of the primary, and could now discard data.
+  private static final Pattern OUTDATED_ADVICE =
+      Pattern.compile(
+          "\\. If the cluster was restored from a backup, server .*? and restart it(?!\\. Otherwise)|\\. If a majority of the servers is running, replace this server .*?`restore`");
 
   /// Matches a server's offer to continue alone, which it makes without knowing the others' state.
   private static final Pattern SURVIVOR_ADVICE =
@@ -112,12 +118,18 @@ final class StatusCommand extends ConfiguredCommand {
     sentences.replaceAll(one -> REMOVAL_ADVICE.matcher(one).replaceAll(""));
     if (status.primary().isPresent()) {
       sentences.replaceAll(one -> SURVIVOR_ADVICE.matcher(one).replaceAll(""));
+      sentences.replaceAll(one -> OUTDATED_ADVICE.matcher(one).replaceAll(""));
     } else if (causes.stream().anyMatch(UnreachableServers.Cause::runs)) {
       String wait =
           "; a running server that does not answer may have more data: wait for it, or stop it, before you let another continue alone";
       sentences.replaceAll(one -> SURVIVOR_ADVICE.matcher(one).replaceAll(wait));
     }
-    if (status.acceptsWrites()) {
+    var primaries = status.responses().stream().filter(ClusterStatus.Response::isPrimary).toList();
+    if (primaries.stream().map(one -> Timeline.of(one.status().term())).distinct().count() > 1) {
+      sentences.add(
+          "warning: split brain: servers %s are each primary, and accept different writes. If that lasts although they reach each other, see \"Known limitations\" in OPERATING.md"
+              .formatted(primaries.stream().map(one -> one.member().id()).toList()));
+    } else if (status.acceptsWrites()) {
       MemberAdvice advice = new MemberAdvice(config, status.view().orElseThrow().status());
       sentences.addAll(advice.steps(row -> !StatusTable.runs(row, status, causes)));
     }

@@ -48,12 +48,13 @@ final class SuperviseCommand extends ConfiguredCommand {
     if (replaceAfter.isPresent()) {
       ServerReplacement.check(config, options.sets());
     }
-    for (int i = 0; i < ids.size(); i++) {
-      ids.set(i, ServerReplacement.current(config, ids.get(i)));
+    List<ServerId> current = new ArrayList<>();
+    for (ServerId id : ids) {
+      current.addAll(ServerReplacement.current(config, id, replaceAfter.isPresent()));
     }
     Supervisor supervisor = new Supervisor(config, options, replaceAfter);
     try (ShutdownOnSignal _ = new ShutdownOnSignal(() -> stop(supervisor))) {
-      return supervisor.run(LocalAddresses.selected(config, ids)) ? 0 : ExitStatus.FAILED;
+      return supervisor.run(LocalAddresses.selected(config, current)) ? 0 : ExitStatus.FAILED;
     } finally {
       LogQueue.flush();
     }

@@ -99,7 +99,7 @@ final class MemberAdviceTest {
               "127.0.0.1",
               listeners.get(id - 1).getLocalPort(),
               id,
-              id == 1 ? "PRIMARY" : "BACKUP",
+              id <= 2 ? "PRIMARY" : "BACKUP",
               TERM,
               Character.isUpperCase(kind),
               lastIndex,
@@ -186,6 +186,7 @@ final class MemberAdviceTest {
     "VL, '', false",
     "VVv, replace 3, false",
     "VVvL, remove 3, true",
+    "VVvLL, remove 3, true",
     "VVVv, remove 4, false",
     "VVVl, remove 4, false",
     "VVVVvL, remove 5, false",
@@ -224,6 +225,33 @@ final class MemberAdviceTest {
     String earlier =
         "server 3 was rejected. If the disk is lost, replace the server with `replace 3 --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an unused id";
     withoutPrimary(TERM, 9, new Condition.ExternalProblem(ONE, earlier));
+    assertEquals("", advised(""));
+  }
+
+  @Test
+  void adviceFromBeforeTheElectionIsNotRepeated() {
+    String earlier =
+        "server 3 was rejected. If the cluster was restored from a backup, server 1 still has the old data: stop it, rename its data directory, and restart it. If nothing was restored and the disk is lost, see `replace --help`";
+    primary("VVv", TERM, new Condition.ExternalProblem(ONE, earlier));
+    assertFalse(run("status").contains("rename"));
+    assertEquals("replace 3", advised(""));
+  }
+
+  @Test
+  void primariesOfTwoTimelinesAreReported() {
+    primary("VVv", LATER_TIMELINE);
+    responses.put(
+        2,
+        TestPayloads.status(
+            rows("VVv", 9),
+            Optional.of("2"),
+            TERM,
+            2,
+            0,
+            false,
+            Optional.empty(),
+            Optional.empty()));
+    assertMentions(run("status"), "split brain", "[1, 2]");
     assertEquals("", advised(""));
   }
 

@@ -67,7 +67,9 @@ final class ServerReplacementTest {
       // A crash between the removal and the addition. The number 4 is retired by now.
       Files.writeString(original.file(), text);
       assertEquals(Optional.of(5), replace(lost));
-      assertEquals(new ServerId(5), ServerReplacement.current(config(), old.id()));
+      assertEquals(List.of(new ServerId(5)), ServerReplacement.current(config(), old.id(), false));
+      DataDirectory.deleteRecursively(original.directory(old.id()));
+      assertTrue(ServerReplacement.current(config(), old.id(), true).contains(new ServerId(5)));
       List<Member> members = ClusterStatus.queryCluster(config()).members(original);
       assertEquals(3, config().servers().size());
       assertTrue(config().servers().stream().allMatch(line -> line.isIn(members)));
