@@ -55,8 +55,10 @@ final class RevocationIT {
 
   @Test
   void anotherClientCannotTakeOverAPasswordChange() throws Exception {
+    // Two cold servers hash two passwords each at once, which can take over 5 s on a busy machine.
     try (ServerProcesses servers =
-        ServerProcesses.createWithProxies(3, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+        ServerProcesses.createWithProxies(
+            3, ServerProcesses.LONG_ELECTION_TIMEOUT, "request.timeout=20s")) {
       servers.startAll();
       for (Thief thief : Thief.values()) {
         attemptTakeover(thief, servers);
