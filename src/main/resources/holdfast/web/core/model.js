@@ -50,7 +50,6 @@ export const INITIAL = {
   // The titles of rooms that are not in `conversations`, by room name. The value is '' if a room has no title.
   /** @type {Record<string, string>} */
   titles: {},
-  // The text of the user's last unconfirmed message in each conversation.
   /** @type {Record<string, Message>} Each conversation's last failed message, or else its last pending one. */
   unsent: {},
   // Upload progress by message key: bytes uploaded, and the number of servers that have a copy.
