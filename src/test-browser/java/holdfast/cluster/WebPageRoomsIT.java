@@ -75,6 +75,7 @@ final class WebPageRoomsIT {
         aNotificationFollowsItsMessage();
         theListShowsARejectedMessage();
         typingReachesARoomThatIsJoinedByMouse();
+        aLinkedMessageTakesTheFocusUnlessTheUserIsTyping();
       }
       assertEquals(List.of(), browsers.problems());
       servers.passed();
@@ -319,6 +320,27 @@ final class WebPageRoomsIT {
     type("hi all\n");
     release();
     assertThat(ann.page().getByPlaceholder("Write to #quay")).hasValue("hi all ");
+  }
+
+  private void aLinkedMessageTakesTheFocusUnlessTheUserIsTyping() throws IOException {
+    long seq = bob.ok("SEND", "{'to':'#town','text':'a needle'}").path("seq").asLong();
+    Locator linked = ann.log().locator(".message.target");
+    go("town/" + seq);
+    assertThat(linked).isFocused();
+    type("found it\n");
+    ann.seesConfirmed("found it");
+
+    link("quay").click();
+    ann.page().reload(); // Forgets the loaded conversations.
+    link("town").waitFor();
+    hold("HISTORY");
+    go("town/" + seq);
+    ann.page().getByPlaceholder("Write to #town").waitFor();
+    type("once");
+    release();
+    linked.waitFor();
+    type(" more\n");
+    ann.seesConfirmed("once more");
   }
 
   private void type(String text) {

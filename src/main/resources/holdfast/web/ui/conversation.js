@@ -28,7 +28,8 @@ export function Conversation({ name, address }) {
 
   const wantsFocus = panel !== 'thread' && !isRejected;
   useLayoutEffect(() => {
-    if (wantsFocus && hasMouse() && !hidesConversation(panel)) focusMessageBox();
+    // A linked message takes the focus instead, so that the keyboard scrolls from there.
+    if (wantsFocus && !address.seq && hasMouse() && !hidesConversation(panel)) focusMessageBox();
   }, [wantsFocus]);
 
   // An invitation, or joining in another way, makes a rejection obsolete.
