@@ -67,6 +67,7 @@ final class WebPageRoomsIT {
         anUnfinishedEditIsKept();
         typingAndPastingReachTheBox();
         onlyCharactersMoveTheFocus();
+        typingContinuesAtTheCaretAfterADialog();
         typingReachesAConversationThatIsLoading();
         typingGoesToThePaneThatWasUsedLast();
         upDoesNotSkipAPendingMessage();
@@ -191,6 +192,28 @@ final class WebPageRoomsIT {
     press("x");
     link("town").click();
     assertThat(ann.textbox("Message")).hasValue("");
+  }
+
+  private void typingContinuesAtTheCaretAfterADialog() {
+    Locator box = ann.textbox("Message");
+    Locator dialog = ann.page().locator("dialog");
+    List<Runnable> waysToClose =
+        List.of(
+            () -> press("Escape"),
+            () -> type("town\n"),
+            () -> dialog.getByLabel("Close").click(),
+            () -> ann.page().mouse().click(1, 1));
+    for (Runnable close : waysToClose) {
+      box.click();
+      type("ad");
+      press("ArrowLeft", "Control+k");
+      dialog.waitFor();
+      close.run();
+      assertThat(dialog).hasCount(0);
+      type("bc");
+      assertThat(box).hasValue("abcd");
+      box.clear();
+    }
   }
 
   private void typingReachesAConversationThatIsLoading() {

@@ -2,7 +2,7 @@
 
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { IconButton, Icon } from './parts.js';
-import { hasMouse } from './viewport.js';
+import { hasMouse, isInField } from './viewport.js';
 
 const TOAST_MS = 6000;
 const EDGE = 8; // A popup's margin from the window's edges and from its anchor, in px.
@@ -63,9 +63,16 @@ addEventListener('popstate', ({ state }) => {
 
 /** Shows a dialog. Escape or a click outside it closes it. */
 export const openDialog = (title, content, { wide = false } = {}) => set('dialog', { title, content, wide });
-/** Closes the dialog and restores the previous focus. */
+/** Closes the dialog and restores the previous focus and caret. */
 export function closeDialog() {
-  document.querySelector('dialog')?.close();
+  const dialog = document.querySelector('dialog');
+  dialog?.close();
+  // Chromium restores the focus but not the caret, so the field would ignore all keys once the dialog is removed.
+  if (dialog && isInField()) {
+    const field = /** @type {HTMLElement} */ (document.activeElement);
+    field.blur();
+    field.focus({ preventScroll: true });
+  }
   set('dialog', null);
 }
 
