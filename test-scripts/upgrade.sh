@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.3.4. Change it with the first commit after a release.
-LAST_RELEASE=e7ff225424ae832c738bbac63967c92032a5207e
+# Version 1.3.3. Change it with the first commit after a release.
+LAST_RELEASE=a91ced62e5ffc061457f0e0f4b601cef89c239fb
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
