@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.3.3. Change it with the first commit after a release.
-LAST_RELEASE=a91ced62e5ffc061457f0e0f4b601cef89c239fb
+# Version 1.3.4. Change it with the first commit after a release.
+LAST_RELEASE=7cfa09b8846cf899f757ba305d6f66a95ee072e3
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
