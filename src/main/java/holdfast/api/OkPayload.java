@@ -77,6 +77,8 @@ public sealed interface OkPayload {
   ///   to serve them
   /// @param commitStall present if writes fail although there is a primary; it gives the reason
   /// @param signUp the registration mode, or `closed` while single sign-on is required
+  /// @param conditions all that `why`, `warning` and `commitStall` report; absent only before 1.4.0
+  /// @param clusterId absent before 1.4.0, and until the server has applied the bootstrap entry
   record Status(
       List<ServerStatus> servers,
       @JsonInclude(ALWAYS) Optional<String> primary,
@@ -90,8 +92,31 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) int failuresAwaitingFiles,
       Optional<String> fault,
       Optional<String> commitStall,
-      Optional<String> signUp)
+      Optional<String> signUp,
+      Optional<List<StatusCondition>> conditions,
+      Optional<String> clusterId)
       implements OkPayload {
+    /// Returns the conditions that have `code`.
+    public Stream<StatusCondition> withCode(ConditionCode code) {
+      return conditions.orElse(List.of()).stream().filter(one -> one.is(code));
+    }
+
+    /// Returns whether any server has the condition `code`.
+    public boolean has(ConditionCode code) {
+      return withCode(code).findAny().isPresent();
+    }
+
+    /// Returns whether `server` has the condition `code`.
+    public boolean has(ConditionCode code, ServerId server) {
+      return withCode(code).anyMatch(one -> one.server().equals(server.toString()));
+    }
+
+    /// Returns whether every condition has a code. Otherwise a server runs a release before 1.4.0,
+    /// and the absence of a code proves nothing.
+    public boolean hasAllCodes() {
+      return conditions.isPresent() && !has(ConditionCode.UNKNOWN);
+    }
+
     /// Returns a copy with `fault` set to the given text. If this status already has a fault, that
     /// fault is kept.
     public Status withFaultIfAbsent(String other) {
@@ -108,7 +133,9 @@ public sealed interface OkPayload {
           failuresAwaitingFiles,
           fault.or(() -> Optional.of(other)),
           commitStall,
-          signUp);
+          signUp,
+          conditions,
+          clusterId);
     }
 
     /// Returns how many more voters may stop temporarily, for example to restart. This can exceed

@@ -36,6 +36,9 @@ public record ServerStatus(
     @JsonUnwrapped Optional<ServerStats> vitals,
     @JsonUnwrapped Optional<NoLink> why,
     @JsonUnwrapped Optional<Distance> distance) {
+  /// A server that lags by more than this is not in sync.
+  private static final long LAG_MS_MAX = 1_000;
+
   /// The network latency between a server and the primary.
   ///
   /// @param roundTripMs the measured round-trip time
@@ -51,6 +54,11 @@ public record ServerStatus(
         peerPort,
         voter,
         Optional.empty());
+  }
+
+  /// Estimates whether the member is in sync.
+  public boolean isInSync() {
+    return up && lagMs <= LAG_MS_MAX;
   }
 
   /// Returns the URL of the server's web client, or empty if it has none or the URL is unknown.

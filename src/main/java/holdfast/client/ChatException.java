@@ -36,6 +36,11 @@ public abstract sealed class ChatException extends RuntimeException {
       this.retryAfter = retryAfter;
     }
 
+    /// Rejects a request without sending it.
+    public Rejected(String message) {
+      this(ErrorCode.BAD_REQUEST, message, false, Duration.ZERO);
+    }
+
     Rejected(ServerFrame.Error error, boolean outcomeUnknown) {
       this(
           error.code().orElse(ErrorCode.INTERNAL),

@@ -49,13 +49,14 @@ final class AcceptLossCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     ServerConfig config = check.options.load();
     Member member = ClusterStatus.member(config, server);
+    ClusterStatus status = ClusterStatus.queryCluster(config).requireOwn();
     if (!yes) {
-      printRisk(config);
+      printRisk(config, status);
       if (!check.isConfirmed("discard the corrupt log record of server " + server)) {
         return ExitStatus.FAILED;
       }
     }
-    try (DirectClient link = OperatorClient.connect(config, member)) {
+    try (DirectClient link = OperatorClient.connect(config, member, status.choice())) {
       link.ask(
           new ServerAdmin.AcceptLoss(RequestHeader.PLAIN), OkPayload.Empty.class, RESPONSE_TIMEOUT);
       check.printLine("server %s can vote again; check its disk".formatted(server));
@@ -63,10 +64,9 @@ final class AcceptLossCommand implements Callable<Integer> {
     }
   }
 
-  private void printRisk(ServerConfig config) throws InterruptedException {
+  private void printRisk(ServerConfig config, ClusterStatus status) {
     check.printLine(
         "The last writes before the corruption are lost unless another running server has them.");
-    ClusterStatus status = ClusterStatus.queryCluster(config);
     for (Member member : status.members(config)) {
       if (status.of(member).isEmpty()) {
         check.printLine(

@@ -113,13 +113,15 @@ final class BackupCommand extends ConfiguredCommand {
     if (dailyDirectory.isPresent()) {
       checkFilesDirectory(dailyDirectory.get());
     }
-    List<Member> sources = sources(config);
+    ClusterStatus status =
+        last ? ClusterStatus.queryCluster(config).requireOwn() : queryToRead(config);
+    List<Member> sources = sources(config, status);
     if (sources.isEmpty()) {
       printLine(
           "not done: no server answers. To back up a stopped server, copy its data directory");
       return ExitStatus.FAILED;
     }
-    try (DirectClient link = OperatorClient.connect(config, sources.getFirst())) {
+    try (DirectClient link = OperatorClient.connect(config, sources.getFirst(), status.choice())) {
       if (last) {
         stopWrites(link);
       }
@@ -249,9 +251,10 @@ final class BackupCommand extends ConfiguredCommand {
   /// Returns the servers to copy from, best first. With `--server`, the list holds only that
   /// server, which need not be in the config file. Otherwise it holds all reachable servers,
   /// ordered by lag. The primary comes last, to keep the load off it.
-  private List<Member> sources(ServerConfig config) throws InterruptedException, ConfigException {
+  private List<Member> sources(ServerConfig config, ClusterStatus status)
+      throws InterruptedException, ConfigException {
     List<Member> reachable =
-        ClusterStatus.queryCluster(config).responses().stream()
+        status.responses().stream()
             .filter(response -> response.own().isPresent())
             .filter(response -> server.isEmpty() || server.get().equals(response.member().id()))
             .sorted(

@@ -86,7 +86,9 @@ final class BenchCommand implements Callable<Integer> {
     }
     if (config.isPresent()) {
       ServerConfig loaded = ServerConfig.load(config.get(), System.getenv(), sets);
-      List<Member> members = ClusterStatus.queryCluster(loaded).members(loaded);
+      ClusterStatus status = ClusterStatus.queryCluster(loaded).requireOwn();
+      List<Member> members =
+          status.members(loaded).stream().filter(one -> !status.isForeign(one)).toList();
       measure(members.stream().map(loaded::dialed).toList());
       return 0;
     }

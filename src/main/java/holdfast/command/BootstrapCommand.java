@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -44,13 +45,15 @@ class BootstrapCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    ClusterStatus status = ClusterStatus.queryCluster(config);
+    ClusterStatus status = ClusterStatus.queryCluster(config).requireOwn();
     if (status.responses().isEmpty()) {
       printLine("no server answers: start the servers first with `up`");
       return ExitStatus.FAILED;
     }
     Optional<ClusterStatus.Response> full =
-        status.responses().stream().filter(response -> !isEmpty(response)).findFirst();
+        Stream.concat(status.responses().stream(), status.choice().others().stream())
+            .filter(response -> !isEmpty(response))
+            .findFirst();
     if (full.isPresent()) {
       printLine(
           "not done: server %s already belongs to a cluster; see `status`"

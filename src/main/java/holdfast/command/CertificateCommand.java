@@ -27,14 +27,16 @@ final class CertificateCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
-    Optional<ClusterStatus.Response> primary = ClusterStatus.queryCluster(config).primary();
+    ClusterStatus status = ClusterStatus.queryCluster(config).requireOwn();
+    Optional<ClusterStatus.Response> primary = status.primary();
     if (primary.isEmpty()) {
       printLine("not done: there is no primary; see `status`");
       return ExitStatus.FAILED;
     }
     printLine(
         "waiting for server %s to order the certificate".formatted(primary.get().member().id()));
-    try (DirectClient link = OperatorClient.connect(config, primary.get().member())) {
+    try (DirectClient link =
+        OperatorClient.connect(config, primary.get().member(), status.choice())) {
       link.ask(
           new ServerAdmin.OrderCertificate(RequestHeader.PLAIN),
           OkPayload.Empty.class,

@@ -141,7 +141,7 @@ final class CheckCommand extends ConfiguredCommand {
 
   private int compare() throws Exception {
     ServerConfig config = options.load();
-    ClusterStatus status = ClusterStatus.queryCluster(config);
+    ClusterStatus status = queryToRead(config);
     List<Member> reachable =
         status.responses().stream().map(ClusterStatus.Response::member).toList();
     if (reachable.isEmpty()) {
@@ -250,8 +250,9 @@ final class CheckCommand extends ConfiguredCommand {
   /// Tells all reachable servers to accept the database of the server `chosen`. That server is told
   /// first, because if it rejects the request, the others must not discard their databases.
   private int accept(ServerConfig config, ServerId chosen) throws Exception {
+    ClusterStatus status = ClusterStatus.queryCluster(config).requireOwn();
     List<Member> reachable =
-        ClusterStatus.queryCluster(config).responses().stream()
+        status.responses().stream()
             .map(ClusterStatus.Response::member)
             .sorted(Comparator.comparing(member -> !member.id().equals(chosen)))
             .toList();
@@ -264,7 +265,7 @@ final class CheckCommand extends ConfiguredCommand {
     }
     ServerAdmin request = new ServerAdmin.AcceptDatabase(RequestHeader.PLAIN, chosen);
     for (Member member : reachable) {
-      try (DirectClient link = OperatorClient.connect(config, member)) {
+      try (DirectClient link = OperatorClient.connect(config, member, status.choice())) {
         boolean isReplaced =
             link.ask(request, OkPayload.DatabaseAccepted.class, RESPONSE_TIMEOUT).damaged();
         printLine(

@@ -3,6 +3,8 @@ package holdfast.command;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.config.ConfigException;
+import holdfast.config.ServerConfig;
+import holdfast.operate.ClusterStatus;
 import holdfast.operate.OperatorClient;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -49,6 +51,13 @@ abstract class ConfiguredCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     err.println("holdfast: " + line);
     err.flush();
+  }
+
+  /// Queries the cluster for a command that only reads it. Warns if it is not this machine's.
+  protected final ClusterStatus queryToRead(ServerConfig config) throws InterruptedException {
+    ClusterStatus status = ClusterStatus.queryCluster(config);
+    status.choice().conflict().ifPresent(why -> printError("warning: " + why));
+    return status;
   }
 
   /// Returns a client for several requests. It reports each retry on standard error.

@@ -98,6 +98,12 @@ final class HealthCommand extends ConfiguredCommand {
     if (live || !health.healthy()) {
       return health;
     }
+    if (own.choice().conflict().isPresent()) {
+      return new ServerHealth(
+          false,
+          "server %s belongs to another cluster than this machine; see `status`"
+              .formatted(member.id()));
+    }
     // `/readyz` omits this check: a stall affects all servers, and they can still serve reads.
     Optional<String> stall = own.responses().getFirst().status().commitStall();
     if (stall.isPresent() || waitTimeout.isEmpty()) {

@@ -60,7 +60,7 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
     }
     // Clients try the first address first, so rotating the list spreads users across the servers.
     Collections.rotate(addresses, user.hashCode());
-    String pem = pem(status.members(config));
+    String pem = pem(status.responses().stream().map(ClusterStatus.Response::member).toList());
     if (!pem.isEmpty()) {
       Files.writeString(certificate, pem);
       out.println(

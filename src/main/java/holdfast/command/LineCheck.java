@@ -43,7 +43,7 @@ record LineCheck(Optional<String> index, long term, Optional<String> objection, 
   /// @param cluster the cluster id in the line
   static LineCheck of(ServerConfig config, Member own, Optional<String> cluster)
       throws InterruptedException {
-    ClusterStatus status = ClusterStatus.queryCluster(config, TIMEOUT);
+    ClusterStatus status = ClusterStatus.queryAll(config, TIMEOUT);
     Stream<Member> silent = config.servers().stream().filter(one -> status.of(one).isEmpty());
     boolean isComplete =
         status.primary().isPresent()

@@ -1,31 +1,27 @@
 package holdfast.command;
 
+import holdfast.api.ConditionCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
-import holdfast.operate.RestartOrder;
 import holdfast.replication.log.Timeline;
 import holdfast.replication.member.MemberRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Says what a removal costs, and which commands lead back to a healthy cluster. It predicts the
-/// decisions of `MemberRules` from STATUS, and so also works with servers of older releases.
+/// decisions of `MemberRules` from STATUS. [ClusterAdvice] decides whether enough is known to
+/// advise.
 ///
 /// @param view the status of a cluster that has a primary
 /// @param survivor whether `survivor.takeover` is on
 record MemberAdvice(OkPayload.Status view, boolean survivor) {
   /// The smallest cluster whose quorum survives a failure.
   private static final int TOLERANT_MEMBERS_MIN = 3;
-
-  /// Matches the warnings that no running server is known to have an intact database.
-  private static final Pattern NO_INTACT_DATABASE =
-      Pattern.compile("no in-sync voter has an intact database|no majority shows which");
 
   MemberAdvice(ServerConfig config, OkPayload.Status view) {
     this(view, config.survivorTakeover().isPresent() || view.solo());
@@ -50,7 +46,7 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
           "the cluster tolerates fewer failures: "
               + (survivor && rest.size() == 2
                   ? "after the next one, a server continues alone"
-                  : mayFail(spare(rest, RestartOrder::isInSync)));
+                  : mayFail(spare(rest, ServerStatus::isInSync)));
     } else {
       return Optional.empty();
     }
@@ -112,6 +108,19 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
     return lines;
   }
 
+  /// Advises a successor for each server that cannot apply an entry although another has.
+  List<String> unreadableLogs() {
+    long applied = view.servers().stream().mapToLong(ServerStatus::appliedIndex).max().orElse(0);
+    return rows(row ->
+            view.has(ConditionCode.LOG_UNREADABLE, row.member().id())
+                && row.appliedIndex() < applied)
+        .stream()
+        .map(row ->
+            "other servers have applied the entry that server %s cannot read: run `add %s` (M is an unused number), start the new server, and then run `remove %1$s`"
+                .formatted(row.serverId(), newServer()))
+        .toList();
+  }
+
   private String ifGone(ServerStatus down, List<ServerStatus> learners) {
     String id = down.serverId();
     Optional<String> onlyCopy = onlyCopy(down);
@@ -135,16 +144,21 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
   /// responded in this term may have written on another timeline. After a take-over, any member may
   /// also have rescued writes.
   Optional<String> onlyCopy(ServerStatus down) {
-    String warnings = view.warning().orElse("");
     String start = "server %s may have the only ".formatted(down.serverId());
     if (survivor && (Timeline.of(view.term()).creator() != 0 || down.term() != view.term())) {
       return Optional.of(start + "copy of some writes, if any server has continued alone");
     }
-    if (NO_INTACT_DATABASE.matcher(warnings).find()) {
+    if (!view.hasAllCodes()) {
+      return Optional.of(
+          "warning: a server runs a release before 1.4.0, so this command cannot tell whether server %s has the only copy of some data"
+              .formatted(down.serverId()));
+    }
+    if (view.has(ConditionCode.NO_INTACT_DATABASE)
+        || view.has(ConditionCode.NO_DATABASE_MAJORITY)) {
       return Optional.of(start + "intact database");
     }
     return rows(ServerStatus::up).stream()
-            .allMatch(row -> warnings.contains("server %s lacks ".formatted(row.serverId())))
+            .allMatch(row -> view.has(ConditionCode.FILES_MISSING, row.member().id()))
         ? Optional.of(start + "copy of the missing files")
         : Optional.empty();
   }
@@ -152,7 +166,7 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
   /// Returns the voters whose absence prevents promotions (DESIGN, rule 23; survivor rule 2).
   private List<ServerStatus> blockingVoters() {
     int voters = rows(ServerStatus::voter).size();
-    List<ServerStatus> absent = rows(row -> row.voter() && !RestartOrder.isInSync(row));
+    List<ServerStatus> absent = rows(row -> row.voter() && !row.isInSync());
     return survivor || voters - absent.size() < quorum(voters + 1) ? absent : List.of();
   }
 
@@ -175,7 +189,7 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
     return view.servers().stream().filter(filter).toList();
   }
 
-  private static String names(List<ServerStatus> rows) {
+  static String names(List<ServerStatus> rows) {
     return (rows.size() == 1 ? "server " : "servers ")
         + rows.stream().map(ServerStatus::serverId).collect(Collectors.joining(" and "));
   }

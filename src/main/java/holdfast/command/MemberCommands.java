@@ -66,6 +66,11 @@ final class MemberCommands {
     return Optional.of("In %s, %s.".formatted(place, advice)).filter(_ -> !names.isEmpty());
   }
 
+  private static String lineAdvice(ServerId removed) {
+    return "If the config file on its machine still has the line server.%s, delete that line, or `up` keeps starting the server."
+        .formatted(removed);
+  }
+
   private enum DnsChange {
     ADD,
     MOVE,
@@ -83,10 +88,11 @@ final class MemberCommands {
     /// Returns the most reliable status, after waiting briefly for it to be stable.
     static ClusterStatus.Response viewBefore(ServerConfig config)
         throws IOException, InterruptedException {
-      ClusterStatus.Response first = OperatorClient.requireStatus(config).view().orElseThrow();
+      ClusterStatus.Response first =
+          OperatorClient.requireStatus(config).requireOwn().view().orElseThrow();
       return isStable(config, first)
           ? first
-          : awaitStable(config, first.members(), _ -> true).view().orElse(first);
+          : awaitStable(config, first.members(), _ -> true).requireOwn().view().orElse(first);
     }
 
     private static boolean isStable(ServerConfig config, ClusterStatus.Response view) {
@@ -144,15 +150,17 @@ final class MemberCommands {
           members.stream().filter(one -> isMember || !one.id().equals(subject)).toList();
       ClusterStatus status = awaitStable(config, others, isCurrent);
       Optional<OkPayload.Status> view =
-          status.view().map(ClusterStatus.Response::status).filter(isCurrent);
+          status
+              .view()
+              .map(ClusterStatus.Response::status)
+              .filter(isCurrent)
+              .filter(_ -> status.choice().conflict().isEmpty());
       printLine(view.map(StatusTable::summary).orElse("`status` shows how many servers may fail."));
       if (view.isPresent() && status.acceptsWrites()) {
-        MemberAdvice advice = new MemberAdvice(config, view.get());
-        advice
-            .steps(row ->
-                !row.member().id().equals(subject) && !StatusTable.runs(row, status, List.of()))
+        new ClusterAdvice(config, status, List.of())
+            .memberSteps(row -> !row.member().id().equals(subject))
             .forEach(this::printLine);
-        advice.growth().ifPresent(this::printLine);
+        new MemberAdvice(config, view.get()).growth().ifPresent(this::printLine);
       }
     }
   }
@@ -218,8 +226,9 @@ final class MemberCommands {
           Poll.until(
                   VIEW_TIMEOUT,
                   () ->
-                      ClusterStatus.queryCluster(config)
-                          .view()
+                      Optional.of(ClusterStatus.queryCluster(config))
+                          .filter(status -> status.choice().conflict().isEmpty())
+                          .flatMap(ClusterStatus::view)
                           .map(ClusterStatus.Response::members)
                           .filter(members -> members.stream().anyMatch(added::sameAddress)))
               .orElseThrow(() ->
@@ -316,7 +325,8 @@ final class MemberCommands {
     @Override
     public Integer call() throws Exception {
       ServerConfig config = options.load();
-      Optional<ClusterStatus.Response> view = ClusterStatus.queryCluster(config).view();
+      Optional<ClusterStatus.Response> view =
+          ClusterStatus.queryCluster(config).requireOwn().view();
       if (!canReach(config, address, view.map(ClusterStatus.Response::members).orElse(List.of()))) {
         return ExitStatus.REJECTED;
       }
@@ -393,6 +403,7 @@ final class MemberCommands {
           new ServerAdmin.ReplaceServer(RequestHeader.PLAIN, change, loseFiles),
           OkPayload.Empty.class);
       printLine("server %s was removed from the cluster permanently.".formatted(subject));
+      printLine(lineAdvice(subject));
       print(config, next, Optional.of(subject));
       return 0;
     }
@@ -503,6 +514,7 @@ final class MemberCommands {
       printLine(
           "server %s was removed. If it is running, it shuts down automatically. Its number cannot be used again"
               .formatted(subject));
+      printLine(lineAdvice(subject));
       dnsAdvice(config, subject, DnsChange.REMOVE).ifPresent(this::printLine);
       printTolerance(config, view.members(), subject, false);
       return 0;
@@ -525,7 +537,7 @@ final class MemberCommands {
     public Integer call() throws Exception {
       ServerConfig config = options.load();
       PrintWriter out = spec.commandLine().getOut();
-      ClusterStatus status = ClusterStatus.queryCluster(config);
+      ClusterStatus status = ClusterStatus.queryCluster(config).requireOwn();
       Optional<Member> primary = status.primary().map(ClusterStatus.Response::member);
       if (primary.isEmpty()) {
         out.println("not done: there is no primary; see " + PrintedCommand.of(spec, "status"));
@@ -535,7 +547,7 @@ final class MemberCommands {
         out.println("server " + target + " is already primary");
         return 0;
       }
-      try (DirectClient link = OperatorClient.connect(config, primary.get())) {
+      try (DirectClient link = OperatorClient.connect(config, primary.get(), status.choice())) {
         OkPayload.PrimaryMoved moved =
             link.ask(
                 new ServerAdmin.TransferPrimary(RequestHeader.PLAIN, target),

@@ -66,7 +66,7 @@ final class RestartCommand extends ConfiguredCommand {
         return ExitStatus.FAILED;
       }
       while (!remaining.isEmpty()) {
-        ClusterStatus before = ClusterStatus.queryCluster(config);
+        ClusterStatus before = ClusterStatus.queryCluster(config).requireOwn();
         Set<ServerId> lockedOut = RestartOrder.lockedOut(before);
         remaining.forEach(member -> lockedOut.remove(member.id()));
         if (!lockedOut.isEmpty()
@@ -116,7 +116,7 @@ final class RestartCommand extends ConfiguredCommand {
     return Poll.until(
         SYNC_TIMEOUT,
         () -> {
-          ClusterStatus status = ClusterStatus.queryCluster(config);
+          ClusterStatus status = ClusterStatus.queryCluster(config).requireOwn();
           Optional<Member> next = RestartOrder.next(remaining, status.members(config), status);
           String reason = RestartOrder.reason(status);
           if (next.isEmpty()

@@ -15,6 +15,7 @@ import holdfast.operate.OperatorLock;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
+import holdfast.replication.member.MemberRules;
 import holdfast.server.LeftoverDirectories;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.DirectorySummary;
@@ -174,7 +175,8 @@ record ServerReplacement(ServerConfig config, List<String> sets, Member old) {
           throw e;
         }
         why = e.getMessage();
-        if (!why.contains("former member") && !why.contains("already a member")) {
+        if (!why.contains(MemberRules.FORMER_MEMBER)
+            && !why.contains(MemberRules.ALREADY_A_MEMBER)) {
           break;
         }
       }
@@ -186,7 +188,7 @@ record ServerReplacement(ServerConfig config, List<String> sets, Member old) {
   }
 
   private List<Member> members() throws IOException, InterruptedException {
-    var primary = ClusterStatus.queryCluster(config).primary();
+    var primary = ClusterStatus.queryCluster(config).requireOwn().primary();
     return primary.orElseThrow(() -> new IOException("there is no primary")).members();
   }
 }

@@ -1,11 +1,10 @@
 package holdfast.command;
 
-import holdfast.api.NoLink;
+import holdfast.api.ConditionCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
-import holdfast.node.status.Condition;
 import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.PidFile;
@@ -20,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -132,7 +130,7 @@ final class StartupMonitor {
   /// Polls once. Returns the cluster's status if the wait is over, and empty otherwise.
   private Optional<ClusterStatus> poll(boolean mayLackMachines)
       throws IOException, InterruptedException {
-    ClusterStatus status = ClusterStatus.queryCluster(config, STATUS_TIMEOUT);
+    ClusterStatus status = ClusterStatus.queryAll(config, STATUS_TIMEOUT);
     for (Member member : List.copyOf(waiting.keySet())) {
       Optional<BackgroundProcess.Started> started = waiting.get(member);
       Optional<ClusterStatus.Response> response = status.of(member);
@@ -174,21 +172,19 @@ final class StartupMonitor {
   /// reject this machine, or already have a cluster.
   static boolean lacksOnlyMachines(
       ServerConfig config, Collection<Member> servers, ClusterStatus status) {
-    return servers.stream()
-        .allMatch(server -> {
-          Optional<OkPayload.Status> own = status.of(server).map(ClusterStatus.Response::status);
-          List<ServerId> down =
-              own.map(OkPayload.Status::servers).orElse(List.of()).stream()
-                  .filter(row -> row.why().filter(NoLink::meansDown).isPresent())
-                  .map(ServerStatus::member)
-                  .filter(one -> status.of(one).isEmpty() && !config.isLocal(one))
-                  .map(Member::id)
-                  .toList();
-          // STATUS has no code for this condition.
-          String text = new Condition.AwaitingBootstrap(server.id(), down, new TreeMap<>()).text();
-          return status.mismatched().isEmpty()
-              && own.flatMap(OkPayload.Status::why).equals(Optional.of(text));
-        });
+    return status.mismatched().isEmpty()
+        && servers.stream()
+            .map(server -> status.of(server).map(ClusterStatus.Response::status))
+            .allMatch(own -> own.filter(view -> awaitsMachines(config, view, status)).isPresent());
+  }
+
+  private static boolean awaitsMachines(
+      ServerConfig config, OkPayload.Status view, ClusterStatus status) {
+    return view.has(ConditionCode.AWAITING_SERVERS)
+        && view.servers().stream()
+            .filter(row -> row.why().isPresent())
+            .map(ServerStatus::member)
+            .allMatch(one -> status.of(one).isEmpty() && !config.isLocal(one));
   }
 
   /// Returns true if the server is a voter, knows the primary and has caught up with it.

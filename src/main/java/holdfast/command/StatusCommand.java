@@ -5,15 +5,17 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.Systemd;
 import holdfast.operate.UnreachableServers;
 import holdfast.replication.log.Member;
-import holdfast.replication.log.Timeline;
 import holdfast.util.StandardOutput;
+import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -26,7 +28,7 @@ import picocli.CommandLine.Option;
         "Show the servers, the primary, and how many more failures the cluster tolerates.",
     footer = {
       "",
-      "Exit status: 0 if there is a primary that commits writes, otherwise 1. With --watch, the last update counts.",
+      "Exit status: 0 if this machine's cluster has a primary that commits writes, otherwise 1. With --watch, the last update counts.",
       "Columns: up is the uptime; applied is the index of the last applied log entry; lag is the "
           + "time since the server was last up to date; clients is the number of connections; free is the "
           + "space left on its disk. --json shows more.",
@@ -34,20 +36,7 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class StatusCommand extends ConfiguredCommand {
-  /// Matches a server's own advice to remove a member. It may date from when there was a primary,
-  /// or come from an older release, so [MemberAdvice] supersedes it.
-  private static final Pattern REMOVAL_ADVICE =
-      Pattern.compile(
-          "\\. If [a-z ]*the disk is lost, [a-z ]*`replace [^`]*`(, where M is an unused id)?|, or remove (it|them) and add (a new server|new servers)");
-
-  /// Matches advice that was given without knowing of the primary, and could now discard data.
-  private static final Pattern OUTDATED_ADVICE =
-      Pattern.compile(
-          "\\. If the cluster was restored from a backup, server .*? and restart it(?!\\. Otherwise)|\\. If a majority of the servers is running, replace this server .*?`restore`");
-
-  /// Matches a server's offer to continue alone, which it makes without knowing the others' state.
-  private static final Pattern SURVIVOR_ADVICE =
-      Pattern.compile("; if the other servers cannot be started, `survivor continue .*? it has");
+  private static final Duration KEY_TIMEOUT = Duration.ofSeconds(3);
 
   @Option(
       names = "--json",
@@ -66,18 +55,27 @@ final class StatusCommand extends ConfiguredCommand {
     if (watch) {
       return watch(config);
     }
-    ClusterStatus status = ClusterStatus.queryCluster(config);
+    ClusterStatus status = json ? queryToRead(config) : ClusterStatus.queryCluster(config);
     PrintWriter out = spec.commandLine().getOut();
     out.print(text(config, status));
     if (!json) {
-      status
-          .key()
+      key(config, status)
           .ifPresent(key ->
               out.println(
                   StatusTable.wrap("connections are encrypted; the cluster's key is " + key)));
     }
     out.flush();
     return exitStatus(status);
+  }
+
+  /// Returns the fingerprint of the cluster's key. If several clusters answered, `status` may have
+  /// that of any of them.
+  private static Optional<String> key(ServerConfig config, ClusterStatus status)
+      throws InterruptedException {
+    List<Member> own = status.responses().stream().map(ClusterStatus.Response::member).toList();
+    return status.choice().others().isEmpty()
+        ? status.key()
+        : ClusterStatus.query(config, own, KEY_TIMEOUT).key();
   }
 
   private int watch(ServerConfig config) throws IOException, InterruptedException {
@@ -113,26 +111,13 @@ final class StatusCommand extends ConfiguredCommand {
     servers.removeIf(one -> config.servers().stream().map(Member::id).anyMatch(one.id()::equals));
     servers.addAll(0, config.servers());
     List<UnreachableServers.Cause> causes = UnreachableServers.causes(config, servers, status);
-    List<String> sentences = new ArrayList<>(StatusTable.messages(config, status, causes));
-    causes.forEach(cause -> sentences.add(cause.sentence()));
-    sentences.replaceAll(one -> REMOVAL_ADVICE.matcher(one).replaceAll(""));
-    if (status.primary().isPresent()) {
-      sentences.replaceAll(one -> SURVIVOR_ADVICE.matcher(one).replaceAll(""));
-      sentences.replaceAll(one -> OUTDATED_ADVICE.matcher(one).replaceAll(""));
-    } else if (causes.stream().anyMatch(UnreachableServers.Cause::runs)) {
-      String wait =
-          "; a running server that does not answer may have more data: wait for it, or stop it, before you let another continue alone";
-      sentences.replaceAll(one -> SURVIVOR_ADVICE.matcher(one).replaceAll(wait));
+    List<String> reports = new ArrayList<>(StatusTable.messages(config, status, causes));
+    causes.forEach(cause -> reports.add(cause.sentence()));
+    // An older server's advice is quoted as it is, and not turned into a command to paste.
+    if (status.hasAllCodes()) {
+      reports.replaceAll(report -> PrintedCommand.in(spec, report));
     }
-    var primaries = status.responses().stream().filter(ClusterStatus.Response::isPrimary).toList();
-    if (primaries.stream().map(one -> Timeline.of(one.status().term())).distinct().count() > 1) {
-      sentences.add(
-          "warning: split brain: servers %s are each primary, and accept different writes. If that lasts although they reach each other, see \"Known limitations\" in OPERATING.md"
-              .formatted(primaries.stream().map(one -> one.member().id()).toList()));
-    } else if (status.acceptsWrites()) {
-      MemberAdvice advice = new MemberAdvice(config, status.view().orElseThrow().status());
-      sentences.addAll(advice.steps(row -> !StatusTable.runs(row, status, causes)));
-    }
+    List<String> sentences = new ArrayList<>(new ClusterAdvice(config, status, causes).lines());
     UnreachableServers.withOldSecret(status).ifPresent(sentences::add);
     if (status.responses().isEmpty() && causes.isEmpty()) {
       sentences.add(
@@ -140,14 +125,27 @@ final class StatusCommand extends ConfiguredCommand {
               .formatted(
                   Systemd.manages(config.file()) ? "`sudo systemctl start holdfast`" : "`up`"));
     }
-    return StatusTable.of(config, status, causes, System.currentTimeMillis())
-        + sentences.stream()
+    return status
+            .choice()
+            .conflict()
+            .map(why ->
+                StatusTable.wrap(
+                        "warning: "
+                            + why
+                            + ". The table shows "
+                            + PeerIdentity.nameOf(status.choice().id().orElseThrow())
+                            + ".")
+                    + "\n")
+            .orElse("")
+        + StatusTable.of(config, status, causes, System.currentTimeMillis())
+        + Stream.concat(
+                reports.stream(), sentences.stream().map(one -> PrintedCommand.in(spec, one)))
             .distinct()
-            .map(sentence -> StatusTable.wrap(PrintedCommand.in(spec, sentence)) + "\n")
+            .map(sentence -> StatusTable.wrap(sentence) + "\n")
             .collect(Collectors.joining());
   }
 
   private static int exitStatus(ClusterStatus status) {
-    return status.acceptsWrites() ? 0 : ExitStatus.FAILED;
+    return status.acceptsWrites() && status.choice().conflict().isEmpty() ? 0 : ExitStatus.FAILED;
   }
 }

@@ -1,9 +1,11 @@
 package holdfast.command;
 
+import holdfast.api.ConditionCode;
 import holdfast.api.NoLink;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.StatusCondition;
 import holdfast.chat.model.Registration;
 import holdfast.client.HostPort;
 import holdfast.config.ServerConfig;
@@ -83,8 +85,6 @@ final class StatusTable {
     if (status.primary().isPresent()) {
       addDown(lines, view.get().status(), status, causes);
       addNonMembers(lines, view.get(), status);
-    } else if (view.get().willContinueAlone()) {
-      lines.add("if you cannot start the other voter, wait: no command is needed");
     }
     webUrlLine(config, view.get().status()).ifPresent(lines::add);
     ircLine(view.get().status()).ifPresent(lines::add);
@@ -307,8 +307,16 @@ final class StatusTable {
   static String summary(OkPayload.Status status) {
     long voters = status.servers().stream().filter(ServerStatus::voter).count();
     if (status.primary().isEmpty()) {
+      // This condition only points to `status`, where `ClusterAdvice` takes its place.
+      String why =
+          status
+              .withCode(ConditionCode.TAKEOVER_NEEDS_OPERATOR)
+              .map(StatusCondition::message)
+              .reduce(
+                  status.why().orElse("no server is elected"),
+                  (all, one) -> all.replace("; " + one, ""));
       return "no primary, so no writes: "
-          + status.why().orElse("no server is elected")
+          + why
           + " (quorum "
           + status.quorum()
           + " of "

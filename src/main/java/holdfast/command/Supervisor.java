@@ -221,7 +221,9 @@ final class Supervisor {
   private void replaceIfDead(Supervised server, Duration after) throws InterruptedException {
     ServerId id = server.member.id();
     Path marker = ServerReplacement.marker(config, id);
-    Optional<ClusterStatus.Response> primary = ClusterStatus.queryCluster(config).primary();
+    ClusterStatus status = ClusterStatus.queryCluster(config);
+    Optional<ClusterStatus.Response> primary =
+        status.primary().filter(_ -> status.choice().conflict().isEmpty());
     Optional<ServerStatus> row = primary.flatMap(view -> view.row(server.member));
     boolean isUp = row.filter(ServerStatus::up).isPresent();
     Duration down = Duration.ofNanos(System.nanoTime() - server.deadNanos.orElseThrow());

@@ -61,15 +61,15 @@ final class SurvivorCommand extends ConfiguredCommand {
       throws Exception {
     ServerConfig config = options.load();
     Member member = ClusterStatus.member(config, survivor);
-    ClusterStatus status = ClusterStatus.queryCluster(config);
-    status.of(member).ifPresent(chosen -> warnOfBetter(status.view().orElseThrow(), chosen));
+    ClusterStatus status = ClusterStatus.queryCluster(config).requireOwn();
+    ClusterAdvice.beforeContinuing(status, member).forEach(this::printLine);
     if (!yes) {
       printPossibleLosses(config, status, survivor);
       if (!isConfirmed("let server " + survivor + " continue alone")) {
         return ExitStatus.FAILED;
       }
     }
-    try (DirectClient link = OperatorClient.connect(config, member)) {
+    try (DirectClient link = OperatorClient.connect(config, member, status.choice())) {
       OkPayload.PrimaryMoved moved =
           link.ask(
               new ServerAdmin.Survive(RequestHeader.PLAIN),
@@ -79,18 +79,6 @@ final class SurvivorCommand extends ConfiguredCommand {
           "server %s continues alone in term %s. Restart the other servers with their existing data: until then, new writes are on one disk only"
               .formatted(moved.primary(), Timeline.termText(moved.term())));
       return 0;
-    }
-  }
-
-  private void warnOfBetter(ClusterStatus.Response best, ClusterStatus.Response chosen) {
-    if (chosen.status().primary().isEmpty()
-        && (best.isPrimary() || ClusterStatus.BY_DATA.compare(best, chosen) > 0)) {
-      printLine(
-          "warning: server %s is running, and %s. Writes that server %s lacks are taken back, and replayed with new times; `status` shows the safer step."
-              .formatted(
-                  best.member().id(),
-                  best.isPrimary() ? "is primary" : "has more recent data",
-                  chosen.member().id()));
     }
   }
 
@@ -125,7 +113,10 @@ final class SurvivorCommand extends ConfiguredCommand {
       @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
       throws Exception {
     ServerConfig config = options.load();
-    try (DirectClient link = OperatorClient.connect(config, ClusterStatus.member(config, server))) {
+    ClusterStatus status =
+        forget ? ClusterStatus.queryCluster(config).requireOwn() : queryToRead(config);
+    try (DirectClient link =
+        OperatorClient.connect(config, ClusterStatus.member(config, server), status.choice())) {
       long last = list(link, server, json);
       if (!forget || last == 0) {
         return 0;

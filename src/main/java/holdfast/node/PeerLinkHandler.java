@@ -20,9 +20,7 @@ import holdfast.wire.peer.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -50,9 +48,6 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   private final ObjIntConsumer<Runnable> tasks;
   private final ReplicaDriver driver;
   private final BiConsumer<ServerId, PeerFrame.FileFrame> files;
-
-  /// The members that belonged to another cluster when they were last seen.
-  private final Set<ServerId> inOtherCluster = ConcurrentHashMap.newKeySet();
 
   /// @param identity supplies this server's identity
   /// @param tasks runs tasks on the replica thread, in order; its second argument is the number of
@@ -138,39 +133,10 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     if (known.isPresent() && !known.get().equals(other.memberKey())) {
       return rejection(
           LOST_DISK,
-          "server %d has a different data directory from the one it joined the cluster with. %s"
-              .formatted(peer, lostDiskAdvice(id, view)));
+          "server %d has a different data directory from the one it joined the cluster with. If the disk of server %1$d is not mounted, mount it and restart the server. Otherwise that disk is lost, or the cluster was restored from a backup without server %s: keep all data directories, and see `status`"
+              .formatted(peer, self));
     }
     return Optional.empty();
-  }
-
-  /// Returns advice for the operator when a member connects with a data directory other than the
-  /// one it joined with.
-  ///
-  /// Usually the member has lost its disk and must be replaced. However, the cluster may have been
-  /// restored from a backup. The member is then healthy, and it is this server that has outdated
-  /// data. To rule that out, the advice recommends `replace` only if this server's cluster has a
-  /// primary and no other member is known to have moved to a different cluster.
-  private String lostDiskAdvice(ServerId peer, ClusterView view) {
-    String restored =
-        "If the cluster was restored from a backup, server %s still has the old data: stop it, rename its data directory, and restart it"
-            .formatted(self);
-    String unmounted =
-        "If the disk of server %s is not mounted, mount it and restart the server".formatted(peer);
-    Optional<ServerId> moved =
-        view.membership().members().stream()
-            .map(Member::id)
-            .filter(id -> !id.equals(peer) && inOtherCluster.contains(id))
-            .findFirst();
-    if (moved.isPresent()) {
-      return "Server %s belongs to another cluster than server %s. %s. Otherwise see `status`"
-          .formatted(moved.get(), self, restored);
-    }
-    return view.primary().isPresent()
-        ? "%s. If the disk is lost, replace the server with `replace %s --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an unused id"
-            .formatted(unmounted, peer)
-        : "%s. %s. If nothing was restored and the disk is lost, see `replace --help`"
-            .formatted(unmounted, restored);
   }
 
   private static Optional<PeerLinks.Rejection> rejection(String code, String message) {
@@ -229,7 +195,6 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
 
   @Override
   public void onLinkUp(int peer, PeerIdentity other) {
-    inOtherCluster.remove(new ServerId(peer));
     post(() -> driver.onLinkUp(new ServerId(peer), other));
   }
 
@@ -282,7 +247,6 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
   }
 
   private void onForeignServer(ServerId peer, PeerIdentity other) {
-    inOtherCluster.add(peer);
     Condition condition = new Condition.OtherCluster(peer, other, self, identity.get());
     post(() -> driver.members().onForeignServer(condition));
   }

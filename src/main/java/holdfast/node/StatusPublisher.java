@@ -8,7 +8,6 @@ import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.node.status.Condition;
 import holdfast.node.status.HealthMonitor;
-import holdfast.node.status.Warning;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;
 import holdfast.replication.log.ServerId;
@@ -88,10 +87,9 @@ final class StatusPublisher {
     // are not stored in the view, because this server adds them to each STATUS response separately.
     List<Condition> all = new ArrayList<>(host.warnings());
     all.addAll(views.publish(replica, applier, store, driver.rescue().counts(), diagnosis));
-    List<String> lines = all.stream().map(Warning::lineForPeers).toList();
     driver
         .peerConditions()
-        .broadcast(lines, replica.term(), replica.membership().members(), peers, now);
+        .broadcast(all, replica.term(), replica.membership().members(), peers, now);
   }
 
   /// Notifies the clients if the primary or the members have changed in the published view.

@@ -1,6 +1,7 @@
 package holdfast.operate;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ConditionCode;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
@@ -39,7 +40,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The STATUS responses of the reachable servers.
+/// The STATUS responses of the reachable servers. A query with a configuration keeps only those of
+/// one cluster, normally this machine's, unless it is [#queryAll].
 ///
 /// @param responses the responses, in the order in which the members were listed in the query
 /// @param mismatched servers whose secret differs from the configured secret, or that run an
@@ -47,12 +49,14 @@ import java.util.stream.Stream;
 /// @param busy servers that are running, but rejected the query with BUSY
 /// @param outdated servers that know only the old secret during a secret rotation
 /// @param key the fingerprint of the cluster's key, or empty if connections are not encrypted
+/// @param choice the cluster of `responses`, and the responses of other clusters
 public record ClusterStatus(
     List<Response> responses,
     Set<ServerId> mismatched,
     Set<ServerId> busy,
     Set<ServerId> outdated,
-    Optional<String> key) {
+    Optional<String> key,
+    ClusterChoice choice) {
   /// The STATUS response of one server.
   ///
   /// @param json the payload as received
@@ -80,18 +84,12 @@ public record ClusterStatus(
 
     /// Returns true if this server will continue alone without an operator (survivor rule 3).
     public boolean willContinueAlone() {
-      return status.why().orElse("").contains("will continue alone once");
+      return status.has(ConditionCode.TAKEOVER_PENDING, member.id());
     }
 
-    private boolean lacksDatabase() {
-      return status
-          .warning()
-          .orElse("")
-          .contains("server " + member.id() + " has lost its database");
-    }
-
-    private boolean canContinueAlone() {
-      return willContinueAlone() || status.why().orElse("").contains("`survivor continue ");
+    /// Returns true if this server could continue alone, but only at an operator's request.
+    public boolean offersToContinue() {
+      return status.has(ConditionCode.TAKEOVER_NEEDS_OPERATOR, member.id());
     }
   }
 
@@ -111,6 +109,33 @@ public record ClusterStatus(
     mismatched = Set.copyOf(mismatched);
     busy = Set.copyOf(busy);
     outdated = Set.copyOf(outdated);
+  }
+
+  /// Creates a status with the responses of any cluster.
+  public ClusterStatus(
+      List<Response> responses,
+      Set<ServerId> mismatched,
+      Set<ServerId> busy,
+      Set<ServerId> outdated,
+      Optional<String> key) {
+    this(responses, mismatched, busy, outdated, key, ClusterChoice.ANY);
+  }
+
+  /// Drops the responses of other clusters.
+  private ClusterStatus chosen(ServerConfig config) {
+    ClusterChoice made = ClusterChoice.of(config, responses);
+    List<Response> kept = responses.stream().filter(one -> !made.others().contains(one)).toList();
+    return new ClusterStatus(kept, mismatched, busy, outdated, key, made);
+  }
+
+  /// Returns this status, for a command that changes the cluster.
+  ///
+  /// @throws ChatException.Rejected if the cluster is not known to be this machine's
+  public ClusterStatus requireOwn() {
+    if (choice.conflict().isPresent()) {
+      throw new ChatException.Rejected(choice.conflict().get());
+    }
+    return this;
   }
 
   private static ClusterStatus of(
@@ -163,7 +188,7 @@ public record ClusterStatus(
   public static ClusterStatus query(ServerConfig config, List<Member> members, Duration timeout)
       throws InterruptedException {
     Access access = new Access(OperatorClient.trust(config), false, config::dialed);
-    return query(members, access, timeout, new Failures());
+    return query(members, access, timeout, new Failures()).chosen(config);
   }
 
   private static ClusterStatus query(
@@ -184,15 +209,30 @@ public record ClusterStatus(
     return of(responses, members, access, failures);
   }
 
-  /// Queries the cluster with the default timeout. If no server of the config file responds,
-  /// queries the other members that this machine's data knows.
+  /// Queries this machine's cluster with the default timeout.
   public static ClusterStatus queryCluster(ServerConfig config) throws InterruptedException {
-    ClusterStatus status = queryCluster(config, RESPONSE_TIMEOUT);
-    List<Member> known = status.members(config);
-    boolean isListed = known.stream().allMatch(one -> one.isIn(config.servers()));
-    return isListed || status.view().isPresent()
-        ? status
-        : queryCluster(config, known, RESPONSE_TIMEOUT);
+    return queryCluster(config, RESPONSE_TIMEOUT);
+  }
+
+  /// Queries this machine's cluster. If none of its servers in the config file responds, queries
+  /// the other members that this machine's data knows.
+  public static ClusterStatus queryCluster(ServerConfig config, Duration timeout)
+      throws InterruptedException {
+    ClusterStatus status = discover(config, config.servers(), timeout, all -> all.chosen(config));
+    if (status.view().isPresent() && status.choice.conflict().isEmpty()) {
+      return status;
+    }
+    List<Member> known = new ArrayList<>(storedMembers(config).orElse(List.of()));
+    if (known.stream().allMatch(one -> one.isIn(config.servers()))) {
+      return status;
+    }
+    // Ask the other clusters again, so that the result names them.
+    Stream.concat(status.responses.stream(), status.choice.others().stream())
+        .map(Response::member)
+        .filter(one -> known.stream().noneMatch(one::sameAddress))
+        .toList()
+        .forEach(known::add);
+    return discover(config, known, timeout, all -> all.chosen(config));
   }
 
   /// Returns the members according to the cluster, or else this machine's data, or else the config
@@ -234,17 +274,24 @@ public record ClusterStatus(
         .filter(all -> LocalAddresses.localServers(config).stream().anyMatch(own -> own.isIn(all)));
   }
 
-  /// Queries the servers in the config file, and then any members that the cluster reports at other
-  /// addresses. The second step is needed because the file may not list servers that have joined or
-  /// moved. If no server responds within `timeout`, retries with a longer timeout, because the
-  /// servers may be far away.
-  public static ClusterStatus queryCluster(ServerConfig config, Duration timeout)
+  /// Queries the servers in the config file, and the members that they report, whatever their
+  /// cluster. This is for commands that run while this machine changes its cluster.
+  public static ClusterStatus queryAll(ServerConfig config, Duration timeout)
       throws InterruptedException {
-    return queryCluster(config, config.servers(), timeout);
+    return discover(config, config.servers(), timeout, UnaryOperator.identity());
   }
 
-  /// Queries `members`, and then any members that the cluster reports at other addresses.
-  static ClusterStatus queryCluster(ServerConfig config, List<Member> members, Duration timeout)
+  /// Queries `members`, and then any members that the cluster reports at other addresses. The
+  /// second step is needed because the file may not list servers that have joined or moved. If no
+  /// server responds within `timeout`, retries with a longer timeout, because the servers may be
+  /// far away.
+  ///
+  /// @param select keeps the responses of the wanted cluster
+  private static ClusterStatus discover(
+      ServerConfig config,
+      List<Member> members,
+      Duration timeout,
+      UnaryOperator<ClusterStatus> select)
       throws InterruptedException {
     Access access =
         new Access(
@@ -259,13 +306,14 @@ public record ClusterStatus(
                 && failures.mismatched.isEmpty()
             ? query(members, access, timeout.multipliedBy(RETRY_TIMEOUT_FACTOR), failures)
             : first;
+    ClusterStatus selected = select.apply(status);
     List<Member> others =
-        status.view().map(Response::members).orElse(List.of()).stream()
-            .filter(member -> status.of(member).isEmpty())
+        selected.view().map(Response::members).orElse(List.of()).stream()
+            .filter(member -> selected.of(member).isEmpty())
             .filter(member -> !member.isIn(members))
             .toList();
     if (others.isEmpty()) {
-      return status;
+      return selected;
     }
     List<Response> responses = new ArrayList<>(status.responses());
     // If a server has replaced another at the same address, the first query attributed its response
@@ -273,8 +321,8 @@ public record ClusterStatus(
     responses.removeIf(response ->
         response.own().isEmpty() && others.stream().anyMatch(response.member()::sameAddress));
     responses.addAll(query(others, access, timeout, failures).responses());
-    return of(
-        responses, Stream.concat(members.stream(), others.stream()).toList(), access, failures);
+    return select.apply(
+        of(responses, Stream.concat(members.stream(), others.stream()).toList(), access, failures));
   }
 
   private static Optional<Response> query(
@@ -342,17 +390,36 @@ public record ClusterStatus(
   /// alone, or else the one with the highest term.
   public Optional<Response> view() {
     return primary()
-        .or(this::bestSurvivor)
+        .or(() ->
+            bestSurvivor()
+                .filter(_ ->
+                    responses.stream()
+                        .anyMatch(one -> one.willContinueAlone() || one.offersToContinue())))
         .or(() ->
             responses.stream().max(Comparator.comparingLong(response -> response.status().term())));
   }
 
-  /// Returns the usable server with the most data, if any server offers to continue alone.
-  private Optional<Response> bestSurvivor() {
+  /// Returns the most reliable of `responses`, as [#view()] does.
+  static Optional<Response> view(List<Response> responses) {
+    return new ClusterStatus(responses, Set.of(), Set.of(), Set.of(), Optional.empty()).view();
+  }
+
+  /// Returns the usable server with the most data.
+  public Optional<Response> bestSurvivor() {
     return responses.stream()
-        .filter(one -> one.status().fault().isEmpty() && !one.lacksDatabase())
-        .max(BY_DATA.thenComparing(one -> one.status().primary().isPresent()))
-        .filter(_ -> responses.stream().anyMatch(Response::canContinueAlone));
+        .filter(one -> one.status().fault().isEmpty())
+        .filter(one -> !one.status().has(ConditionCode.DATABASE_LOST, one.member().id()))
+        .max(BY_DATA.thenComparing(one -> one.status().primary().isPresent()));
+  }
+
+  /// Returns false if a server runs a release before 1.4.0, so that a condition may lack its code.
+  public boolean hasAllCodes() {
+    return responses.stream().allMatch(one -> one.status().hasAllCodes());
+  }
+
+  /// Returns whether another cluster answers at the address of `member`.
+  public boolean isForeign(Member member) {
+    return choice.others().stream().anyMatch(one -> one.member().collidesWith(member));
   }
 
   /// Returns the response of `member`.

@@ -2,9 +2,11 @@ package holdfast.operate;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.ImportAdmin;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerAdmin;
+import holdfast.api.UserAdmin;
 import holdfast.client.ChatException;
 import holdfast.client.DirectClient;
 import holdfast.config.ClusterSecret;
@@ -16,6 +18,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.transport.tls.ClusterAuthority;
 import holdfast.transport.tls.ServerTrust;
+import holdfast.wire.peer.PeerIdentity;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +32,7 @@ import java.util.function.Consumer;
 
 /// Sends an operator's requests to a server, and retries on the next server after a failure.
 /// Requests must therefore be idempotent: membership changes do nothing the second time, and other
-/// requests carry a `request_id`. Not thread-safe.
+/// requests carry a `request_id`. Changes go only to this machine's cluster. Not thread-safe.
 public final class OperatorClient implements Closeable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration AUTHENTICATION_TIMEOUT = Duration.ofSeconds(5);
@@ -55,9 +58,13 @@ public final class OperatorClient implements Closeable {
   /// The servers to try next.
   private final Deque<Member> servers = new ArrayDeque<>();
 
+  /// The status from which `servers` were taken; empty before the first request.
+  private Optional<ClusterStatus> discovered = Optional.empty();
+
   private Optional<DirectClient> link = Optional.empty();
 
-  /// @param retryListener receives the reason for each retry
+  /// @param retryListener receives the reason for each retry, and a warning if another cluster is
+  ///   read
   public OperatorClient(ServerConfig config, Consumer<String> retryListener) {
     this.config = config;
     this.retryListener = retryListener;
@@ -84,22 +91,49 @@ public final class OperatorClient implements Closeable {
             .toList());
   }
 
-  /// Connects to one server and authenticates with the operator key.
+  /// Connects to one server of any cluster, and authenticates with the operator key.
   ///
   /// @throws ConfigException if the key cannot be read on this machine
   /// @throws ChatException.Rejected if the server rejects the key
   public static DirectClient connect(ServerConfig config, Member member)
+      throws ConfigException, IOException {
+    return connect(config, member, ClusterChoice.ANY);
+  }
+
+  /// Connects to one server of the cluster `choice`, and authenticates with the operator key. The
+  /// cluster is checked on this connection, because the server may have missed the query, or
+  /// another may have taken its address since.
+  ///
+  /// @throws ConfigException if the key cannot be read on this machine
+  /// @throws ChatException.Rejected if the server rejects the key, or is of another cluster
+  public static DirectClient connect(ServerConfig config, Member member, ClusterChoice choice)
       throws ConfigException, IOException {
     ClusterSecret secret = LocalSecret.forCommand(config);
     Member dialed = config.dialed(member);
     DirectClient link =
         DirectClient.open(dialed.host(), dialed.clientPort(), trust(config), CONNECT_TIMEOUT);
     try {
+      if (choice.id().isPresent()) {
+        checkCluster(link, member, choice.id().get());
+      }
       authenticate(link, secret.valid(), member.id());
       return link;
     } catch (ChatException | IOException e) {
       link.close();
       throw e;
+    }
+  }
+
+  private static void checkCluster(DirectClient link, Member member, String expected)
+      throws IOException {
+    ClientRequest request = new ClientRequest.Status(RequestHeader.PLAIN);
+    Optional<String> id =
+        link.ask(request, OkPayload.Status.class, AUTHENTICATION_TIMEOUT).clusterId();
+    if (ClusterChoice.differ(id, Optional.of(expected))) {
+      throw new ChatException.Rejected(
+          "server %s belongs to %s, not to %s; see `status`"
+              .formatted(
+                  member.id(), PeerIdentity.nameOf(id.get()), PeerIdentity.nameOf(expected)));
     }
   }
 
@@ -152,12 +186,16 @@ public final class OperatorClient implements Closeable {
     String lastReason = "";
     while (true) {
       if (link.isEmpty() && servers.isEmpty()) {
-        discoverServers(leaving(request));
+        discoverServers(request);
+      }
+      ClusterStatus status = discovered.orElseThrow();
+      if (isChange(request)) {
+        status.requireOwn();
       }
       String why;
       try {
         if (link.isEmpty()) {
-          link = Optional.of(connect(config, servers.removeFirst()));
+          link = Optional.of(connect(config, servers.removeFirst(), status.choice()));
         }
         return link.get().ask(request, type, RESPONSE_TIMEOUT);
       } catch (ChatException.Rejected e) {
@@ -188,13 +226,16 @@ public final class OperatorClient implements Closeable {
   }
 
   /// Finds the reachable servers, and queues them in the order in which to try them. The primary
-  /// comes first, because it is known to be in contact with a quorum.
-  ///
-  /// @param leaving the server to be removed by the request, if any. It comes last, because it may
-  ///   exit before it learns the outcome.
-  private void discoverServers(Optional<ServerId> leaving)
-      throws InterruptedException, IOException {
-    requireStatus(config).responses().stream()
+  /// comes first, because it is known to be in contact with a quorum. A server that `request`
+  /// removes comes last, because it may exit before it learns the outcome.
+  private void discoverServers(ClientRequest request) throws InterruptedException, IOException {
+    ClusterStatus status = requireStatus(config);
+    discovered = Optional.of(status);
+    if (!isChange(request)) {
+      status.choice().conflict().ifPresent(why -> retryListener.accept("warning: " + why));
+    }
+    Optional<ServerId> leaving = leaving(request);
+    status.responses().stream()
         .sorted(
             Comparator.<ClusterStatus.Response, Boolean>comparing(
                     response -> leaving.equals(Optional.of(response.member().id())))
@@ -208,7 +249,7 @@ public final class OperatorClient implements Closeable {
   public static ClusterStatus requireStatus(ServerConfig config)
       throws InterruptedException, IOException {
     ClusterStatus status = ClusterStatus.queryCluster(config);
-    if (status.responses().isEmpty()) {
+    if (status.responses().isEmpty() || status.choice().conflict().isPresent()) {
       status = ClusterStatus.queryCluster(config, BUSY_STATUS_TIMEOUT);
     }
     if (status.responses().isEmpty()) {
@@ -216,6 +257,16 @@ public final class OperatorClient implements Closeable {
           "no server answers: start the servers, or check the network connection to them; see `status`");
     }
     return status;
+  }
+
+  /// Returns false if `request` only reads.
+  private static boolean isChange(ClientRequest request) {
+    return switch (request) {
+      case ClientRequest.Hello _, ClientRequest.Status _ -> false;
+      case ImportAdmin.ImportStatus _, ImportAdmin.ImportLookup _ -> false;
+      case UserAdmin admin -> admin instanceof UserAdmin.Change;
+      default -> true;
+    };
   }
 
   private static Optional<ServerId> leaving(ClientRequest request) {

@@ -15,9 +15,6 @@ public final class RestartOrder {
   /// A cluster with at most this many voters loses its quorum whenever one voter restarts.
   private static final int SMALL_CLUSTER_VOTERS_MAX = 2;
 
-  /// A server that lags by more than this is not in sync.
-  private static final long LAG_MS_MAX = 1_000;
-
   private RestartOrder() {}
 
   /// Returns a server from `remaining` that can be stopped now. Servers that the cluster does not
@@ -47,11 +44,12 @@ public final class RestartOrder {
           .anyMatch(response -> response.row(member).flatMap(ServerStatus::why).isPresent());
     }
     OkPayload.Status view = status.primary().get().status();
-    boolean isNeeded = view.row(member.id()).map(row -> row.voter() && isInSync(row)).orElse(false);
+    boolean isNeeded =
+        view.row(member.id()).map(row -> row.voter() && row.isInSync()).orElse(false);
     long others =
         view.servers().stream()
             .filter(row -> !row.serverId().equals(member.id().toString()))
-            .filter(row -> row.voter() && isInSync(row))
+            .filter(row -> row.voter() && row.isInSync())
             .count();
     return !isNeeded && others >= view.quorum();
   }
@@ -81,7 +79,7 @@ public final class RestartOrder {
     if (row.isEmpty()) {
       return Optional.of("server %s is not a voter".formatted(restarted.id()));
     }
-    if (!isInSync(row.get()) || row.get().appliedIndex() < committed) {
+    if (!row.get().isInSync() || row.get().appliedIndex() < committed) {
       return Optional.of("server %s is down or has not caught up".formatted(restarted.id()));
     }
     long voters = view.servers().stream().filter(ServerStatus::voter).count();
@@ -97,11 +95,6 @@ public final class RestartOrder {
     Set<ServerId> lockedOut = new TreeSet<>(status.outdated());
     lockedOut.retainAll(status.mismatched());
     return lockedOut;
-  }
-
-  /// Estimates from STATUS whether a member is in sync.
-  public static boolean isInSync(ServerStatus row) {
-    return row.up() && row.lagMs() <= LAG_MS_MAX;
   }
 
   private static Optional<Member> inSync(List<Member> remaining, ClusterStatus.Response primary) {
@@ -130,7 +123,7 @@ public final class RestartOrder {
     }
     String missing =
         status.primary().get().status().servers().stream()
-            .filter(row -> row.voter() && !isInSync(row))
+            .filter(row -> row.voter() && !row.isInSync())
             .map(ServerStatus::serverId)
             .collect(Collectors.joining(", "));
     return missing.isEmpty()

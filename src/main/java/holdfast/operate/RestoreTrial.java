@@ -78,7 +78,7 @@ public final class RestoreTrial {
       throws IOException, InterruptedException {
     Optional<ClusterStatus.Response> primary =
         Poll.until(
-            PRIMARY_TIMEOUT, () -> ClusterStatus.queryCluster(config, PRIMARY_TIMEOUT).primary());
+            PRIMARY_TIMEOUT, () -> ClusterStatus.queryAll(config, PRIMARY_TIMEOUT).primary());
     if (primary.isEmpty()) {
       throw new IOException("server %s did not become primary".formatted(member.id()));
     }

@@ -423,7 +423,7 @@ public final class PeerLinks implements AutoCloseable {
             .map(_ ->
                 new Rejection(
                     Rejection.COPY,
-                    "server %d is already running at %s:%d, and this server was started from a copy of that server's data directory; stop this server and delete this server's data directory"
+                    "server %d is already running at %s:%d, and this server was started from a copy of that server's data directory; stop this server, and see `status`"
                         .formatted(peer, dialer.address().host(), dialer.address().port())));
   }
 

@@ -59,7 +59,32 @@ public final class TestPayloads {
         0,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
+        Optional.of(List.of()),
         Optional.empty());
+  }
+
+  /// Returns a copy of `status` with other values for the fields of 1.4.0.
+  public static OkPayload.Status with(
+      OkPayload.Status status,
+      Optional<List<StatusCondition>> conditions,
+      Optional<String> clusterId) {
+    return new OkPayload.Status(
+        status.servers(),
+        status.primary(),
+        status.term(),
+        status.quorum(),
+        status.failuresTolerated(),
+        status.solo(),
+        status.why(),
+        status.warning(),
+        status.avoided(),
+        status.failuresAwaitingFiles(),
+        status.fault(),
+        status.commitStall(),
+        status.signUp(),
+        conditions,
+        clusterId);
   }
 
   public static OkPayload.LoggedIn loggedIn(

@@ -247,7 +247,12 @@ final class DiskFullIT {
           "STATUS reports that nothing is committed",
           () ->
               next(writer, number).equals("DISK_FULL")
-                  && other.ok("STATUS", "{}").has("commit_stall"));
+                  && other.ok("STATUS", "{}").has("commit_stall")
+                  && other
+                      .ok("STATUS", "{}")
+                      .path("conditions")
+                      .findValuesAsString("code")
+                      .containsAll(List.of("DISK_FULL", "COMMIT_STALLED")));
       for (Request kind : OTHER_WRITES) {
         JsonNode reply = other.ask(kind.type(), kind.payload());
         if (reply.path("type").asString().equals("ERROR")) {

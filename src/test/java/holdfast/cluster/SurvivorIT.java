@@ -1,6 +1,7 @@
 package holdfast.cluster;
 
 import static holdfast.protocol.RawClient.json;
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -93,7 +94,9 @@ final class SurvivorIT {
       servers.kill(primary);
       servers.kill(other);
       servers.start(last);
-      awaitWhy(servers, last, "survivor continue " + last);
+      awaitWhy(servers, last, "survivor continue N");
+      assertMentions(Commands.run(servers, "status").text(), "survivor continue " + last);
+      assertFalse(servers.logText(last).contains("survivor continue " + last));
       Commands.ok(servers, "survivor", "continue", Integer.toString(last), "--yes");
       assertTrue(servers.status(last).path("solo").asBoolean());
       try (RawClient bob = RawClient.connect(servers.clientPort(last))) {
@@ -193,7 +196,7 @@ final class SurvivorIT {
       servers.kill(1);
       servers.kill(2);
       servers.start(3);
-      awaitWhy(servers, 3, "survivor continue 3");
+      awaitWhy(servers, 3, "survivor continue N");
       // Sleep, since there is no event to wait for: server 3 must never continue alone.
       Thread.sleep(ALONE_MS);
       assertFalse(servers.status(3).path("solo").asBoolean());

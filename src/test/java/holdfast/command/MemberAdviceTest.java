@@ -1,13 +1,26 @@
 package holdfast.command;
 
+import static holdfast.api.ConditionCode.ALONE;
+import static holdfast.api.ConditionCode.DATABASE_LOST;
+import static holdfast.api.ConditionCode.ELECTING;
+import static holdfast.api.ConditionCode.FILES_MISSING;
+import static holdfast.api.ConditionCode.LOG_UNREADABLE;
+import static holdfast.api.ConditionCode.NOT_ADMITTED;
+import static holdfast.api.ConditionCode.NO_DATABASE_MAJORITY;
+import static holdfast.api.ConditionCode.NO_INTACT_DATABASE;
+import static holdfast.api.ConditionCode.NO_QUORUM;
+import static holdfast.api.ConditionCode.TAKEOVER_NEEDS_OPERATOR;
+import static holdfast.api.ConditionCode.TAKEOVER_PENDING;
+import static holdfast.api.ConditionCode.UNKNOWN;
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import holdfast.api.ConditionCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
+import holdfast.api.StatusCondition;
 import holdfast.api.TestPayloads;
-import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.wire.ClientCodec;
@@ -22,7 +35,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +43,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +51,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the commands' advice against fake servers. A cluster is written with one letter per
-/// member: `V` for a voter and `L` for a learner, in lower case if it is down.
+/// member: `V` for a voter and `L` for a learner, in lower case if it is down. The messages of all
+/// conditions are meaningless, so the advice can rest only on codes and numbers.
 final class MemberAdviceTest {
   private static final long TERM = 7;
   private static final long LATER_TIMELINE = new Timeline(1, 1).firstTerm();
@@ -103,8 +115,8 @@ final class MemberAdviceTest {
               TERM,
               Character.isUpperCase(kind),
               lastIndex,
-              0,
-              0,
+              lastIndex,
+              lastIndex,
               kind == 'V' || kind == 'v',
               0,
               0,
@@ -116,22 +128,41 @@ final class MemberAdviceTest {
     return rows;
   }
 
-  private void primary(String cluster, long term, Condition... warnings) {
-    Optional<String> text = Stream.of(warnings).map(Condition::text).reduce((a, b) -> a + "\n" + b);
-    responses.put(
-        1,
-        TestPayloads.status(
-            rows(cluster, 9), Optional.of("1"), term, 2, 0, false, Optional.empty(), text));
+  private static StatusCondition condition(ConditionCode code, ServerId server) {
+    return StatusCondition.of(code, server, "lorem ipsum");
   }
 
-  private void withoutPrimary(long term, long lastIndex, Condition advice) {
-    Optional<String> why = Optional.of("no quorum; " + advice.text());
-    Optional<String> warning =
-        Optional.of(advice.text()).filter(_ -> advice instanceof Condition.DatabaseLost);
+  private void primary(String cluster, long term, StatusCondition... warnings) {
+    respond(ONE, Optional.of("1"), rows(cluster, 9), term, warnings);
+  }
+
+  private void withoutPrimary(long term, long lastIndex, ConditionCode code, ServerId server) {
+    respond(server, Optional.empty(), rows("vvv", lastIndex), term, condition(code, server));
+  }
+
+  private void respond(
+      ServerId server,
+      Optional<String> primary,
+      List<ServerStatus> rows,
+      long term,
+      StatusCondition... conditions) {
+    Optional<String> why = Optional.of("dolor").filter(_ -> primary.isEmpty());
+    OkPayload.Status status =
+        TestPayloads.status(rows, primary, term, 2, 0, false, why, Optional.empty());
     responses.put(
-        advice.server().value(),
-        TestPayloads.status(
-            rows("VVv", lastIndex), Optional.empty(), term, 2, 0, false, why, warning));
+        server.value(),
+        TestPayloads.with(status, Optional.of(List.of(conditions)), Optional.empty()));
+  }
+
+  private void belongsTo(String cluster, int... servers) {
+    for (int id : servers) {
+      responses.compute(
+          id, (_, one) -> TestPayloads.with(one, one.conditions(), Optional.of(cluster)));
+    }
+  }
+
+  private void runsOlderRelease(int id) {
+    responses.compute(id, (_, one) -> TestPayloads.with(one, Optional.empty(), Optional.empty()));
   }
 
   private String run(String words) {
@@ -149,7 +180,7 @@ final class MemberAdviceTest {
   private String advised(String options) {
     String text = run("status " + options);
     assertMentions(text, "quorum");
-    return Pattern.compile("(remove|replace|survivor continue) \\S+")
+    return Pattern.compile("(remove|replace|survivor continue) \\d+")
         .matcher(text)
         .results()
         .map(MatchResult::group)
@@ -200,20 +231,20 @@ final class MemberAdviceTest {
 
   @Test
   void removalIsNotAdvisedForAServerThatMayHaveTheOnlyCopy() {
-    Condition lacksFiles = new Condition.FilesMissing(ONE, 1, 1, false);
+    StatusCondition lacksFiles = condition(FILES_MISSING, ONE);
     primary("VVv", TERM, lacksFiles);
     assertEquals("replace 3", advised(""), "server 2 has the files");
-    primary("VVv", TERM, lacksFiles, new Condition.FilesMissing(TWO, 1, 1, false));
+    primary("VVv", TERM, lacksFiles, condition(FILES_MISSING, TWO));
     assertEquals("", advised(""));
-    primary("VVv", TERM, new Condition.DatabaseCorrupt(ONE, "a page", true));
+    primary("VVv", TERM, condition(NO_INTACT_DATABASE, ONE));
     assertEquals("", advised(""));
-    primary("VVv", TERM, new Condition.DatabaseDiffers(ONE, List.of(TWO), false));
+    primary("VVv", TERM, condition(NO_DATABASE_MAJORITY, ONE));
     assertEquals("", advised(""));
     primary("VVl", TERM);
     assertEquals("replace 3", advised(SURVIVOR));
     primary("VVl", TERM + 1);
     assertEquals("", advised(SURVIVOR));
-    primary("Vl", LATER_TIMELINE, new Condition.Alone(ONE, List.of(TWO), List.of(TWO)));
+    primary("Vl", LATER_TIMELINE, condition(ALONE, ONE));
     assertEquals("", advised(SURVIVOR));
   }
 
@@ -222,19 +253,97 @@ final class MemberAdviceTest {
     primary("VVVvv", TERM);
     assertEquals("", advised(SURVIVOR));
     assertMentions(run("status " + SURVIVOR), "survivor.takeover=off");
-    String earlier =
-        "server 3 was rejected. If the disk is lost, replace the server with `replace 3 --by M HOST:CLIENT_PORT:PEER_PORT`, where M is an unused id";
-    withoutPrimary(TERM, 9, new Condition.ExternalProblem(ONE, earlier));
+    withoutPrimary(TERM, 9, NO_QUORUM, ONE);
     assertEquals("", advised(""));
   }
 
   @Test
-  void adviceFromBeforeTheElectionIsNotRepeated() {
-    String earlier =
-        "server 3 was rejected. If the cluster was restored from a backup, server 1 still has the old data: stop it, rename its data directory, and restart it. If nothing was restored and the disk is lost, see `replace --help`";
-    primary("VVv", TERM, new Condition.ExternalProblem(ONE, earlier));
-    assertFalse(run("status").contains("rename"));
+  void serverThatCannotApplyAnEntryGetsASuccessorOnlyIfAnotherHasAppliedIt() {
+    primary("VVV", TERM, condition(LOG_UNREADABLE, TWO));
+    assertEquals("", advised(""));
+    List<ServerStatus> rows = rows("VVV", 9);
+    rows.set(1, rows("VVV", 8).get(1));
+    respond(ONE, Optional.of("1"), rows, TERM, condition(LOG_UNREADABLE, TWO));
+    assertEquals("remove 2", advised(""));
+  }
+
+  @Test
+  void nothingIrreversibleIsAdvisedWhileAConditionMayLackItsCode() {
+    primary("VVv", TERM, condition(UNKNOWN, TWO));
+    assertEquals("", advised(""));
+    assertMentions(run("status"), "1.4.0", "not follow");
+    OkPayload.Status view = responses.get(1);
+    assertMentions(
+        new MemberAdvice(view, false).onlyCopy(view.servers().get(2)), "cannot tell", "server 3");
+    primary("VVv", TERM);
+    respond(TWO, Optional.of("1"), rows("VVv", 9), TERM);
     assertEquals("replace 3", advised(""));
+    runsOlderRelease(2);
+    assertEquals("", advised(""));
+    withoutPrimary(TERM, 10, TAKEOVER_NEEDS_OPERATOR, ONE);
+    withoutPrimary(TERM, 60, TAKEOVER_NEEDS_OPERATOR, TWO);
+    runsOlderRelease(2);
+    assertEquals("", advised(""));
+    assertMentions(run("survivor continue 1 --yes"), "server 2", "more recent data", "cannot tell");
+  }
+
+  @Test
+  void textOfAnOlderServerIsQuotedUnchanged() {
+    String text =
+        "if the other servers cannot be started, `survivor continue 1` lets server 1 continue with the data it has";
+    responses.put(
+        1,
+        TestPayloads.status(
+            rows("Vvv", 9),
+            Optional.empty(),
+            TERM,
+            2,
+            0,
+            false,
+            Optional.of("dolor; " + text),
+            Optional.empty()));
+    runsOlderRelease(1);
+    assertMentions(run("status"), text, "not follow");
+  }
+
+  @Test
+  void restoreIsNamedOnlyIfTooFewVotersAnswerWithData() {
+    withoutPrimary(TERM, 9, NO_QUORUM, ONE);
+    assertMentions(run("status"), "servers 2 and 3", "No majority is left");
+    withoutPrimary(0, 0, NOT_ADMITTED, TWO);
+    assertMentions(run("status"), "servers 2 and 3", "No majority is left");
+    assertFalse(run("status").contains("rename"));
+    withoutPrimary(TERM, 9, ELECTING, TWO);
+    assertFalse(run("status").contains("restore"));
+  }
+
+  @Test
+  void renamingIsAdvisedOnlyWithoutAPrimaryAndWithAnotherClusterAtAMembersAddress() {
+    String here = "status --set=local.server=1";
+    withoutPrimary(TERM, 9, NO_QUORUM, ONE);
+    withoutPrimary(LATER_TIMELINE, 9, NO_QUORUM, TWO);
+    belongsTo("aaaa", 1, 2);
+    assertFalse(run(here).contains("rename"), "a higher term proves nothing");
+    belongsTo("bbbb", 2);
+    assertMentions(run(here), "cluster bbbb", "server 2", "rename");
+    primary("VvV", TERM);
+    belongsTo("aaaa", 1);
+    assertMentions(run(here), "server 1 is primary", "cluster bbbb");
+    assertFalse(run(here).contains("rename"));
+    List<ServerStatus> withoutTwo = rows("Vvvv", 9);
+    withoutTwo.remove(1);
+    respond(ONE, Optional.empty(), withoutTwo, TERM, condition(NO_QUORUM, ONE));
+    belongsTo("aaaa", 1);
+    assertMentions(run(here), "cluster bbbb");
+    assertFalse(run(here).contains("rename"), "server 2 was removed");
+  }
+
+  @Test
+  void missingClusterIdConflictsWithNothing() {
+    primary("VVV", TERM);
+    respond(TWO, Optional.of("1"), rows("VVV", 9), TERM);
+    belongsTo("aaaa", 1);
+    assertFalse(run("status --set=local.server=2").contains("aaaa"));
   }
 
   @Test
@@ -257,24 +366,21 @@ final class MemberAdviceTest {
 
   @Test
   void survivorIsChosenByTimelineAndThenByLog() {
-    withoutPrimary(TERM + 1, 10, new Condition.TakeoverNeedsOperator(ONE));
-    withoutPrimary(TERM, 60, new Condition.TakeoverNeedsOperator(TWO));
+    withoutPrimary(TERM + 1, 10, TAKEOVER_NEEDS_OPERATOR, ONE);
+    withoutPrimary(TERM, 60, TAKEOVER_NEEDS_OPERATOR, TWO);
     assertEquals("survivor continue 2", advised(""));
     assertMentions(run("survivor continue 1 --yes"), "warning", "server 2");
     assertFalse(run("survivor continue 2 --yes").contains("warning"));
-    withoutPrimary(LATER_TIMELINE, 10, new Condition.TakeoverNeedsOperator(ONE));
+    withoutPrimary(LATER_TIMELINE, 10, TAKEOVER_NEEDS_OPERATOR, ONE);
     assertEquals("survivor continue 1", advised(""));
-    withoutPrimary(LATER_TIMELINE, 10, new Condition.DatabaseLost(ONE));
+    withoutPrimary(LATER_TIMELINE, 10, DATABASE_LOST, ONE);
     assertEquals("survivor continue 2", advised(""));
   }
 
   @Test
   void noSurvivorIsAdvisedIfAnotherServerContinuesByItself() {
-    withoutPrimary(TERM, 60, new Condition.TakeoverNeedsOperator(TWO));
-    withoutPrimary(
-        TERM,
-        10,
-        new Condition.TakeoverPending(ONE, List.of(new ServerId(3)), Duration.ofMinutes(1)));
+    withoutPrimary(TERM, 60, TAKEOVER_NEEDS_OPERATOR, TWO);
+    withoutPrimary(TERM, 10, TAKEOVER_PENDING, ONE);
     assertEquals("", advised(""));
     assertMentions(run("status"), "wait");
     primary("VvV", TERM);

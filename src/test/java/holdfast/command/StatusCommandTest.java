@@ -204,6 +204,8 @@ final class StatusCommandTest {
             0,
             Optional.empty(),
             Optional.of("writes time out"),
+            Optional.empty(),
+            Optional.of(List.of()),
             Optional.empty());
     serve(2, stalled);
     String config = "--config=" + temp.resolve("servers.properties");
@@ -524,7 +526,7 @@ final class StatusCommandTest {
             Optional.empty()));
     assertEquals(1, status());
     assertTrue(
-        out.toString().endsWith("no primary, so no writes: 1 of 2 voters is up (quorum 2 of 2)\n"),
+        out.toString().contains("no primary, so no writes: 1 of 2 voters is up (quorum 2 of 2)\n"),
         out::toString);
   }
 

@@ -121,6 +121,10 @@ final class MetricsTest {
       HttpResponse<String> alive = get(servers, 1, "/healthz");
       assertEquals(200, alive.statusCode());
       assertTrue(alive.body().startsWith("server 1 responds, as "), alive.body());
+      await()
+          .until(
+              () -> get(servers, 1, "/metrics").body(),
+              text -> text.contains("holdfast_condition{code=\"NO_QUORUM\",level=\"error\"} 1"));
     }
   }
 

@@ -50,7 +50,8 @@ final class RestoredElsewhereTest {
                 .until(
                     () -> empty.ok("STATUS", "{}").path("why").asString(""),
                     text -> text.contains("different data directory"));
-        assertTrue(why.contains("restored") && !why.contains("`replace 2"), why);
+        assertTrue(
+            why.contains("`status`") && !why.contains("replace") && !why.contains("rename"), why);
       }
       servers.restart(1);
       assertEquals(Server.RESTART, servers.server(2).awaitExit(), "expected a snapshot");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ConditionCode;
 import holdfast.api.ErrorCode;
 import holdfast.api.NoLink;
 import holdfast.api.OkPayload;
@@ -15,7 +16,9 @@ import holdfast.api.SampleRequests;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
 import holdfast.api.ServerStatus;
+import holdfast.api.StatusCondition;
 import holdfast.api.TestPayloads;
+import holdfast.replication.log.ServerId;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.wire.ClientCodec.RequestFrame;
 import java.nio.charset.StandardCharsets;
@@ -185,16 +188,31 @@ class ClientCodecTest {
         new OkPayload.Pong(Optional.of("i2.x")),
         TestPayloads.hello(1, "c", "2", "BACKUP", 7, Optional.of("1"), one, false, none()),
         TestPayloads.hello(1, "c", "2", "CANDIDATE", 7, none(), List.of(), true, Optional.of("i")),
-        TestPayloads.status(
-            List.of(status, status),
-            Optional.of("1"),
-            7,
-            3,
-            2,
-            false,
-            none(),
-            Optional.of("the log is large")),
+        TestPayloads.with(
+            TestPayloads.status(
+                List.of(status, status),
+                Optional.of("1"),
+                7,
+                3,
+                2,
+                false,
+                none(),
+                Optional.of("the log is large")),
+            Optional.empty(),
+            none()),
+        TestPayloads.with(
+            TestPayloads.status(
+                List.of(), none(), 7, 3, 0, false, Optional.of("no majority"), none()),
+            Optional.empty(),
+            none()),
         TestPayloads.status(List.of(), none(), 7, 3, 0, false, Optional.of("no majority"), none()),
+        TestPayloads.with(
+            TestPayloads.status(
+                List.of(), none(), 7, 3, 0, false, Optional.of("no majority"), none()),
+            Optional.of(
+                List.of(
+                    StatusCondition.of(ConditionCode.NO_QUORUM, new ServerId(1), "no majority"))),
+            Optional.of("ab12")),
         new OkPayload.Written(INDEX, OptionalInt.empty()),
         new OkPayload.Written(INDEX, OptionalInt.of(5)),
         new OkPayload.Accepted(),

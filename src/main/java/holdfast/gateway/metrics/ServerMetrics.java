@@ -1,5 +1,6 @@
 package holdfast.gateway.metrics;
 
+import holdfast.api.ConditionCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
@@ -17,6 +18,9 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -125,6 +129,13 @@ public final class ServerMetrics {
         value -> value.add(from.status().get().warning().isPresent() ? 1 : 0));
     gauge(
         to,
+        "holdfast_condition",
+        "1 if this server's status has a condition with this code, which may concern another server",
+        this::conditions,
+        "code",
+        "level");
+    gauge(
+        to,
         "holdfast_member_up",
         "1 if the member responds to the primary, as far as this server knows",
         value ->
@@ -154,6 +165,19 @@ public final class ServerMetrics {
         "holdfast_databases_differing",
         "On the primary: number of members whose database differs from its own",
         value -> value.add(from.node().differing()));
+  }
+
+  private void conditions(Values value) {
+    Map<List<String>, Integer> series = new HashMap<>();
+    for (ConditionCode code : ConditionCode.values()) {
+      series.put(List.of(code.name(), code.level().text()), 0);
+    }
+    from.status()
+        .get()
+        .conditions()
+        .orElseThrow()
+        .forEach(one -> series.put(List.of(one.code(), one.level()), 1));
+    series.forEach((labels, count) -> value.add(count, labels.toArray(String[]::new)));
   }
 
   private void clockOffsets(Values value) {

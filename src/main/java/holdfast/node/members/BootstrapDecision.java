@@ -44,7 +44,9 @@ sealed interface BootstrapDecision {
       case OldDataPresent(ServerId server, String what) ->
           Optional.of(new Condition.OldDataPresent(server, what));
       case PeersMissing(var servers) ->
-          Optional.of(new Condition.AwaitingBootstrap(self, servers, peers.rejecting(servers)));
+          Optional.of(
+              new Condition.AwaitingBootstrap(
+                  self, servers, peers.rejecting(servers), peers.areAllSilent(servers)));
     };
   }
 

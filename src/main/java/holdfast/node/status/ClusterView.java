@@ -1,18 +1,21 @@
 package holdfast.node.status;
 
+import holdfast.api.ConditionCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.StatusCondition;
 import holdfast.chat.model.Registration;
 import holdfast.replication.Role;
 import holdfast.replication.log.JointMembership;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// An immutable snapshot of this server's knowledge of the cluster. The replica thread publishes it
@@ -26,7 +29,7 @@ import java.util.stream.Stream;
 /// @param failuresAwaitingFiles the amount to subtract from `failuresTolerated` to get the number
 ///   of failures that all uploaded files survive; positive while too few members have all files
 /// @param solo whether this server continues alone, with the only copy of acknowledged writes
-/// @param why the reason for having no primary
+/// @param why the reason for having no primary, and how to continue alone; empty if there is one
 /// @param fault why this server cannot serve clients; unlike `avoided`, this is set even if all
 ///   other servers have the same fault
 /// @param avoided whether clients should use another server
@@ -47,7 +50,7 @@ public record ClusterView(
     int failuresTolerated,
     int failuresAwaitingFiles,
     boolean solo,
-    Optional<String> why,
+    List<Condition> why,
     Optional<String> fault,
     boolean avoided,
     List<Warning> warnings,
@@ -57,6 +60,7 @@ public record ClusterView(
   public ClusterView {
     retired = List.copyOf(retired);
     servers = List.copyOf(servers);
+    why = List.copyOf(why);
     warnings = List.copyOf(warnings);
     web = Map.copyOf(web);
   }
@@ -80,9 +84,7 @@ public record ClusterView(
         0,
         0,
         solo,
-        Optional.of(
-            "the replica thread of server %s has been blocked for %d s; check its disk"
-                .formatted(self, TimeUnit.NANOSECONDS.toSeconds(ageNanos))),
+        List.of(new Condition.ReplicaStalled(self, Duration.ofNanos(ageNanos))),
         fault,
         true,
         warnings,
@@ -104,13 +106,28 @@ public record ClusterView(
         membership.quorum(),
         failuresTolerated - failuresAwaitingFiles,
         solo,
-        why,
+        why.isEmpty() ? Optional.empty() : Optional.of(Condition.NoPrimary.explanation(why)),
         Warning.join(all),
         avoided,
         failuresAwaitingFiles,
         fault,
         commitStall,
-        Optional.of(signUp.text()));
+        Optional.of(signUp.text()),
+        Optional.of(conditions(all)),
+        clusterId);
+  }
+
+  private List<StatusCondition> conditions(List<Warning> allWarnings) {
+    List<StatusCondition> all = new ArrayList<>();
+    why.forEach(one -> all.add(one.reported()));
+    allWarnings.forEach(one -> all.add(one.condition()));
+    // A primary with a full disk warns only of that, but cannot commit either.
+    if (commitStall.isPresent()
+        && all.stream().noneMatch(one -> one.is(ConditionCode.COMMIT_STALLED))) {
+      primary.ifPresent(
+          id -> all.add(StatusCondition.of(ConditionCode.COMMIT_STALLED, id, commitStall.get())));
+    }
+    return all.stream().distinct().toList();
   }
 
   /// Returns the free bytes on the fullest disk of any server, or 0 if that is unknown.

@@ -97,7 +97,7 @@ public final class ClusterViews {
             0,
             0,
             false,
-            Optional.empty(),
+            List.of(),
             Optional.empty(),
             false,
             List.of(),
@@ -284,8 +284,9 @@ public final class ClusterViews {
             replica.isSolo(),
             diagnosis
                 .waiting()
-                .map(Condition::text)
-                .or(() -> noPrimary.map(Condition.NoPrimary::explanation)),
+                .map(List::of)
+                .or(() -> noPrimary.map(Condition.NoPrimary::parts))
+                .orElse(List.of()),
             diagnosis.fault().map(Condition::text),
             diagnosis.avoided(),
             Stream.concat(

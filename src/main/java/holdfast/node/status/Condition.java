@@ -1,5 +1,7 @@
 package holdfast.node.status;
 
+import holdfast.api.ConditionCode;
+import holdfast.api.StatusCondition;
 import holdfast.config.ConfigParsers;
 import holdfast.config.MemberReader;
 import holdfast.node.log.Applier;
@@ -18,12 +20,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
 /// A state that an operator should know about, as structured data: its kind, the server, and the
 /// relevant numbers. The code that detects a condition only creates the record. This file contains
 /// the messages and remedies, which are the same in STATUS, in the web client and in the log
-/// (`WarningLog`). Commands recognize a few of these texts; `MemberAdviceTest` covers them.
+/// (`WarningLog`).
+///
+/// A message gives only advice that is safe whatever the other servers' state is. Advice that needs
+/// a comparison comes from `ClusterAdvice`, which decides from [#code]. The commands of 1.3.4 match
+/// a few phrases instead, which `ConditionTest` pins.
 public sealed interface Condition {
   /// Returns the server that the condition concerns.
   ServerId server();
@@ -38,17 +45,80 @@ public sealed interface Condition {
   /// warning is sent to other servers; see [Warning].
   sealed interface Unattributed extends Condition {}
 
-  /// Returns the log level: ERROR needs action now, WARN needs attention within a day, and INFO
-  /// resolves itself.
-  default Level level() {
+  default ConditionCode code() {
     return switch (this) {
-      case NoPrimary _, DiskFull _, LogUnreadable _, DatabaseDiffers _, DatabaseLost _ ->
-          Level.ERROR;
-      case DatabaseCorrupt _, SnapshotRejected _, SnapshotFailed _, Alone _ -> Level.ERROR;
-      case LogTailCorrupt _, CommitStalled _ -> Level.ERROR;
-      case CatchingUp _, FilesAwaited _, SnapshotNeeded _, SnapshotReceiving _, WritesRescued _ ->
-          Level.INFO;
-      case Condition _ -> Level.WARN;
+      case DatabaseLost _ -> ConditionCode.DATABASE_LOST;
+      case DiskFull _ -> ConditionCode.DISK_FULL;
+      case DiskLow _ -> ConditionCode.DISK_LOW;
+      case DiskSlow _ -> ConditionCode.DISK_SLOW;
+      case LogCorrupt _ -> ConditionCode.LOG_CORRUPT;
+      case LogTailCorrupt _ -> ConditionCode.LOG_TAIL_CORRUPT;
+      case LogUnreadable one ->
+          one.entry().isNewer() ? ConditionCode.LOG_TOO_NEW : ConditionCode.LOG_UNREADABLE;
+      case DatabaseCorrupt one ->
+          one.isLast() ? ConditionCode.NO_INTACT_DATABASE : ConditionCode.DATABASE_CORRUPT;
+      case DatabaseDiffers one ->
+          one.isDecided() ? ConditionCode.DATABASE_DIFFERS : ConditionCode.NO_DATABASE_MAJORITY;
+      case IndexCorrupt _ -> ConditionCode.INDEX_CORRUPT;
+      case IndexMismatch _ -> ConditionCode.INDEX_MISMATCH;
+      case BackupFailed _ -> ConditionCode.BACKUP_FAILED;
+      case BackupSkipped _ -> ConditionCode.BACKUP_SKIPPED;
+      case BackupLacksFiles _, BackupFilesFailed _ -> ConditionCode.BACKUP_INCOMPLETE;
+      case BackupsNotPruned _ -> ConditionCode.BACKUPS_NOT_PRUNED;
+      case BackupOverdue _ -> ConditionCode.BACKUP_OVERDUE;
+      case ReadOnly _ -> ConditionCode.READ_ONLY;
+      case FilesLost _ -> ConditionCode.FILES_LOST;
+      case FilesMissing _ -> ConditionCode.FILES_MISSING;
+      case FilesQuarantined _ -> ConditionCode.FILES_QUARANTINED;
+      case FilesAwaited _ -> ConditionCode.FILES_AWAITED;
+      case NoSpaceForFiles _ -> ConditionCode.NO_SPACE_FOR_FILES;
+      case FileLimitNear _ -> ConditionCode.FILE_LIMIT_NEAR;
+      case PortClosed _ -> ConditionCode.PORT_CLOSED;
+      case ExternalProblem _ -> ConditionCode.EXTERNAL_PROBLEM;
+      case ClockOff _ -> ConditionCode.CLOCK_OFF;
+      case TimeAhead _ -> ConditionCode.TIME_AHEAD;
+      case CommitStalled _ -> ConditionCode.COMMIT_STALLED;
+      case Behind _ -> ConditionCode.BEHIND;
+      case CatchingUp _ -> ConditionCode.CATCHING_UP;
+      case SnapshotNeeded _ -> ConditionCode.SNAPSHOT_NEEDED;
+      case SnapshotFailed _ -> ConditionCode.SNAPSHOT_FAILED;
+      case SnapshotRepeated _ -> ConditionCode.SNAPSHOT_REPEATED;
+      case SnapshotReceiving _ -> ConditionCode.SNAPSHOT_RECEIVING;
+      case SnapshotRejected _ -> ConditionCode.SNAPSHOT_REJECTED;
+      case Alone _ -> ConditionCode.ALONE;
+      case WithoutVote _ -> ConditionCode.VOTER_DEMOTED;
+      case TakeoverPending _ -> ConditionCode.TAKEOVER_PENDING;
+      case TakeoverNeedsOperator _ -> ConditionCode.TAKEOVER_NEEDS_OPERATOR;
+      case WritesRescued _ -> ConditionCode.WRITES_RESCUED;
+      case WritesUnreplayable _ -> ConditionCode.WRITES_UNREPLAYABLE;
+      case NoQuorum _ -> ConditionCode.NO_QUORUM;
+      case OneWayLinks _ -> ConditionCode.ONE_WAY_LINKS;
+      case Electing _ -> ConditionCode.ELECTING;
+      case Abstaining _ -> ConditionCode.ABSTAINING;
+      case JoiningTimeline _ -> ConditionCode.JOINING_TIMELINE;
+      case ReplicaStalled _ -> ConditionCode.REPLICA_STALLED;
+      case AwaitingBootstrap one ->
+          one.areAllDown() ? ConditionCode.AWAITING_SERVERS : ConditionCode.AWAITING_LINKS;
+      case OldDataPresent _ -> ConditionCode.OLD_DATA_PRESENT;
+      case ClusterExists one ->
+          one.rejection().isEmpty() ? ConditionCode.AWAITING_DATA : ConditionCode.NOT_ADMITTED;
+      case OtherCluster _ -> ConditionCode.OTHER_CLUSTER;
+      case RejectedByPeer _ -> ConditionCode.REJECTED_BY_PEER;
+      case NoPrimary one -> one.reason().code();
+    };
+  }
+
+  /// Returns this condition as STATUS reports it.
+  default StatusCondition reported() {
+    return StatusCondition.of(code(), server(), text());
+  }
+
+  /// Returns the level at which this condition is logged.
+  default Level level() {
+    return switch (code().level()) {
+      case ERROR -> Level.ERROR;
+      case WARNING -> Level.WARN;
+      case INFO -> Level.INFO;
     };
   }
 
@@ -126,7 +196,7 @@ public sealed interface Condition {
               entry.text(),
               entry.isNewer()
                   ? "Install the newer version of Holdfast on this server"
-                  : "A restart does not help. If other servers have applied the entry, check this machine's memory and disk, and replace the server. Otherwise report the bug, and restore a backup");
+                  : "A restart does not help. If other servers have applied the entry, check this machine's memory and disk, and see `status`. Otherwise report the bug, and restore a backup");
     }
   }
 
@@ -518,8 +588,7 @@ public sealed interface Condition {
   record TakeoverNeedsOperator(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "if the other servers cannot be started, `survivor continue %s` lets server %s continue with the data it has"
-          .formatted(server, server);
+      return "if the other servers cannot be started, `status` shows whether `survivor continue N` is safe";
     }
   }
 
@@ -553,12 +622,25 @@ public sealed interface Condition {
 
     @Override
     public String text() {
-      return "no primary: " + explanation();
+      return "no primary: " + explanation(parts());
     }
 
-    /// Returns why there is no primary, and what to do.
-    String explanation() {
-      return reason.text() + advice.map(more -> "; " + more.text()).orElse("");
+    /// Returns the reason, followed by the advice.
+    List<Condition> parts() {
+      return Stream.concat(Stream.of(reason), advice.stream()).toList();
+    }
+
+    /// Joins the messages of `parts`, as `why` in STATUS shows them.
+    static String explanation(List<Condition> parts) {
+      return parts.stream().map(Condition::text).collect(Collectors.joining("; "));
+    }
+  }
+
+  record ReplicaStalled(ServerId server, Duration age) implements Condition {
+    @Override
+    public String text() {
+      return "the replica thread of server %s has been blocked for %d s; check its disk"
+          .formatted(server, age.toSeconds());
     }
   }
 
@@ -648,8 +730,12 @@ public sealed interface Condition {
   /// @param rejecting the servers in `missing` that are running, each with the reason why it is not
   ///   connected. If this map is not empty, the message lists those reasons and does not suggest a
   ///   forced bootstrap.
+  /// @param areAllDown whether each server in `missing` has been dialled, and did not respond
   record AwaitingBootstrap(
-      ServerId server, List<ServerId> missing, SortedMap<ServerId, String> rejecting)
+      ServerId server,
+      List<ServerId> missing,
+      SortedMap<ServerId, String> rejecting,
+      boolean areAllDown)
       implements Condition {
     @Override
     public String text() {
@@ -710,7 +796,7 @@ public sealed interface Condition {
       implements Condition {
     @Override
     public String text() {
-      return "server %s belongs to %s, but server %s belongs to %s. If that is a mistake, decide which cluster to keep; then stop the server that belongs to the other cluster, rename its data directory, and restart it"
+      return "server %s belongs to %s, but server %s belongs to %s. Keep both data directories, and see `status`"
           .formatted(server, identity.clusterText(), self, own.clusterText());
     }
   }

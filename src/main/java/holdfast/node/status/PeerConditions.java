@@ -44,7 +44,7 @@ public final class PeerConditions {
 
   private final Map<ServerId, Received> received = new TreeMap<>();
 
-  private List<String> sent = List.of();
+  private boolean hasSentWarnings;
   private long sentNanos;
 
   private record Received(List<Warning> warnings, long nanos) {}
@@ -110,6 +110,12 @@ public final class PeerConditions {
     return why.is(NoLink.Cause.DOWN) || why.is(NoLink.Cause.UNREACHABLE);
   }
 
+  /// Returns whether each of `servers` has been dialled, and no process has responded.
+  public boolean areAllSilent(List<ServerId> servers) {
+    return servers.stream()
+        .allMatch(one -> noLink(one).filter(PeerConditions::isSilent).isPresent());
+  }
+
   /// Returns those of `servers` that are running but not connected, with the reasons.
   public SortedMap<ServerId, String> rejecting(List<ServerId> servers) {
     SortedMap<ServerId, String> reasons = new TreeMap<>();
@@ -124,9 +130,7 @@ public final class PeerConditions {
   // ---- warnings
 
   public void onWarnings(ServerId from, PeerFrame.Warnings frame, long nowNanos) {
-    List<Warning> warnings =
-        frame.warnings().stream().map(line -> Warning.fromPeer(from, line)).toList();
-    received.put(from, new Received(warnings, nowNanos));
+    received.put(from, new Received(Warning.fromPeer(from, frame), nowNanos));
   }
 
   /// Returns the current warnings of the other servers.
@@ -138,15 +142,15 @@ public final class PeerConditions {
   /// Sends this server's warnings to the other members. They are sent immediately when the list
   /// becomes empty or non-empty, and periodically while it is non-empty.
   public void broadcast(
-      List<String> own, long term, List<Member> members, Peers peers, long nowNanos) {
-    boolean isNew = !own.equals(sent) && (own.isEmpty() || sent.isEmpty());
+      List<Condition> own, long term, List<Member> members, Peers peers, long nowNanos) {
+    boolean isNew = own.isEmpty() == hasSentWarnings;
     boolean isDue = !own.isEmpty() && nowNanos - sentNanos >= RESEND_INTERVAL_NANOS;
     if (!isNew && !isDue) {
       return;
     }
-    sent = List.copyOf(own);
+    hasSentWarnings = !own.isEmpty();
     sentNanos = nowNanos;
-    PeerFrame frame = new PeerFrame.Warnings(term, sent);
+    PeerFrame frame = Warning.frame(term, own);
     for (Member member : members) {
       if (!member.id().equals(self)) {
         peers.send(member.id(), frame);

@@ -1,6 +1,9 @@
 package holdfast.node.status;
 
+import holdfast.api.ConditionCode;
+import holdfast.api.StatusCondition;
 import holdfast.replication.log.ServerId;
+import holdfast.wire.peer.PeerFrame;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,26 +14,45 @@ import java.util.stream.Collectors;
 /// A warning in STATUS.
 ///
 /// @param server the server to name in front of the text, if any
-public record Warning(Optional<ServerId> server, String text) {
+/// @param condition the same warning with its code
+public record Warning(Optional<ServerId> server, String text, StatusCondition condition) {
   /// Returns this server's own warning about `condition`.
   static Warning own(Condition condition) {
+    StatusCondition reported = condition.reported();
     return condition instanceof Condition.PortClosed(ServerId server, String reason)
-        ? new Warning(Optional.of(server), reason)
-        : new Warning(Optional.empty(), condition.text());
+        ? new Warning(Optional.of(server), reason, reported)
+        : new Warning(Optional.empty(), reported.message(), reported);
   }
 
-  /// Returns the line with which the WARNINGS frame reports `condition` to other servers.
-  public static String lineForPeers(Condition condition) {
+  /// Returns the frame that reports `conditions` to other servers.
+  static PeerFrame.Warnings frame(long term, List<Condition> conditions) {
+    return new PeerFrame.Warnings(
+        term,
+        conditions.stream().map(Warning::lineForPeers).toList(),
+        conditions.stream().map(Condition::reported).toList());
+  }
+
+  private static String lineForPeers(Condition condition) {
     return condition instanceof Condition.Unattributed
         ? prefix(condition.server()) + condition.text()
         : condition.text();
   }
 
-  /// Reads a line of a WARNINGS frame. It begins with the sender's name if the text lacks one.
-  static Warning fromPeer(ServerId peer, String line) {
-    return line.startsWith(prefix(peer))
-        ? new Warning(Optional.of(peer), line.substring(prefix(peer).length()))
-        : new Warning(Optional.empty(), line);
+  /// Reads a WARNINGS frame. A line begins with the sender's name if its text lacks one.
+  static List<Warning> fromPeer(ServerId peer, PeerFrame.Warnings frame) {
+    List<Warning> warnings = new ArrayList<>();
+    for (int i = 0; i < frame.warnings().size(); i++) {
+      String line = frame.warnings().get(i);
+      StatusCondition condition =
+          i < frame.conditions().size()
+              ? frame.conditions().get(i)
+              : StatusCondition.of(ConditionCode.UNKNOWN, peer, line);
+      warnings.add(
+          line.startsWith(prefix(peer))
+              ? new Warning(Optional.of(peer), line.substring(prefix(peer).length()), condition)
+              : new Warning(Optional.empty(), line, condition));
+    }
+    return warnings;
   }
 
   private static String prefix(ServerId server) {

@@ -235,7 +235,7 @@ public final class ReplicatedLog {
   private void requireUncommitted(long index) {
     if (index <= commitIndex) {
       throw new EntriesLostException(
-          "committed entry %d is missing from the primary's log: either an operator accepted its loss (`holdfast check accept-loss`), or other disks have lost data. Keep this data directory, which may have the only copy, and replace this server (`holdfast replace`)"
+          "committed entry %d is missing from the primary's log: either an operator accepted its loss (`holdfast check accept-loss`), or other disks have lost data. Keep this data directory, which may have the only copy. See `status`, and \"A disk is lost\" in REFERENCE.md"
               .formatted(index));
     }
   }
@@ -434,7 +434,7 @@ public final class ReplicatedLog {
     /// @param acknowledged the last index that this server has acknowledged to the primary
     public EntriesLostException(long acknowledged, LogPosition last) {
       super(
-          "this server has acknowledged the log up to entry %d, but the log on its disk ends at entry %d: either the data directory was restored from an older copy, or the disk has lost data. Keep the directory, and replace this server (`holdfast replace`)"
+          "this server has acknowledged the log up to entry %d, but the log on its disk ends at entry %d: either the data directory was restored from an older copy, or the disk has lost data. Keep the directory. See `status`, and \"A disk is lost\" in REFERENCE.md"
               .formatted(acknowledged, last.index()));
     }
 

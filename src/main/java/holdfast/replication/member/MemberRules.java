@@ -29,6 +29,13 @@ public record MemberRules(
   public static final String SURVIVOR_REMEDY =
       "set survivor.takeover=off on all running servers, and stop and start them (writes pause meanwhile): that setting allows no change of voters while several are down. Then follow `status`, and restore the setting";
 
+  /// Part of each rejection of a former member's id. Rejections share one error code, so
+  /// `supervise`, also of older releases, looks for this phrase before it tries the next id.
+  public static final String FORMER_MEMBER = "former member";
+
+  /// Like [#FORMER_MEMBER], for the id of a current member.
+  public static final String ALREADY_A_MEMBER = "already a member";
+
   /// Returns the reason why `wanted` must not become the next membership, or empty if it is
   /// allowed. `wanted` may differ from the current membership in at most one member (thesis §4.1).
   /// Recording a member's key for the first time does not count as a difference.
@@ -129,15 +136,20 @@ public record MemberRules(
         wanted.key().isPresent() && member.key().isPresent() && !wanted.key().equals(member.key());
     if (otherKey) {
       return new ChangeStep.Rejected(
-          "server %s is already a member, but joined with another data directory"
-                  .formatted(wanted.id())
+          "server %s is %s, but joined with another data directory"
+                  .formatted(wanted.id(), ALREADY_A_MEMBER)
               + "; the new directory may be missing votes and messages. Restore the old directory or,"
               + " if it is lost, replace the member with a new server that has an unused id");
     }
     if (!member.sameAddress(wanted) && wanted.key().isEmpty()) {
       return new ChangeStep.Rejected(
-          "server %s is already a member at %s:%d:%d; to change its address, use `holdfast move`"
-              .formatted(wanted.id(), member.host(), member.clientPort(), member.peerPort()));
+          "server %s is %s at %s:%d:%d; to change its address, use `holdfast move`"
+              .formatted(
+                  wanted.id(),
+                  ALREADY_A_MEMBER,
+                  member.host(),
+                  member.clientPort(),
+                  member.peerPort()));
     }
     Member next = member.movedTo(wanted.host(), wanted.clientPort(), wanted.peerPort());
     if (member.key().isEmpty() && wanted.key().isPresent()) {
@@ -149,8 +161,8 @@ public record MemberRules(
   private Optional<String> reasonNotToAdd(Member wanted) {
     if (current.isRetired(wanted.id())) {
       return Optional.of(
-          "the id %s belonged to a former member, and ids are never reused; choose a new id"
-              .formatted(wanted.id()));
+          "the id %s belonged to a %s, and ids are never reused; choose a new id"
+              .formatted(wanted.id(), FORMER_MEMBER));
     }
     if (current.members().size() >= Membership.MEMBERS_MAX) {
       return Optional.of(

@@ -198,7 +198,7 @@ public final class SnapshotInstall {
             .lastCommon(theirs)
             .orElseThrow(() ->
                 StoreException.rejected(
-                    "this server's log shares no entry with the log of the later timeline, so the writes that exist only on this server cannot be identified; keep a copy of this server's data directory, and replace the server with a new member")));
+                    "this server's log shares no entry with the log of the later timeline, so the writes that exist only on this server cannot be identified; keep this server's data directory, and see \"A split brain does not heal\" in REFERENCE.md")));
   }
 
   private static List<LogEntry> entriesAfter(Sqlite copy, long index) {

@@ -185,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
   public static StoreException corruptionError(Path file, String reason) {
     return new StoreException(
         Kind.REJECTED,
-        "%s is missing or corrupt (%s): this server may have lost a vote that it cast in an election, so it cannot safely continue. Do not delete its data directory. If a majority of the servers is running, replace this server (`holdfast replace`); otherwise see `restore`"
+        "%s is missing or corrupt (%s): this server may have lost a vote that it cast in an election, so it cannot safely continue. Do not delete its data directory. See `status`, and \"A disk is lost\" in REFERENCE.md"
             .formatted(file, reason));
   }
 

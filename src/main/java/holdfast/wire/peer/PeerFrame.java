@@ -1,6 +1,7 @@
 package holdfast.wire.peer;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.StatusCondition;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.StoredFile;
 import holdfast.replication.PeerMessage;
@@ -223,7 +225,13 @@ public sealed interface PeerFrame {
 
   /// The sender's warnings for operators. A primary includes warnings about the whole cluster. The
   /// frame is resent while the warnings apply, and an empty list clears them.
-  record Warnings(@JacksonInject("term") long term, List<String> warnings) implements PeerFrame {}
+  ///
+  /// @param conditions the same warnings with their codes, in the same order; empty before 1.4.0
+  record Warnings(
+      @JacksonInject("term") long term,
+      List<String> warnings,
+      @JsonInclude(NON_EMPTY) List<StatusCondition> conditions)
+      implements PeerFrame {}
 
   /// `account` is typing in `conversation`.
   record Typing(long term, long account, ConversationId conversation) implements PeerFrame {}

@@ -80,9 +80,12 @@ public record PeerIdentity(
 
   /// Names the server's cluster, for example `cluster ab12cd34`.
   public String clusterName() {
-    return clusterId
-        .map(id -> "cluster " + id.substring(0, Math.min(SHORT_ID, id.length())))
-        .orElse("a cluster that is being bootstrapped");
+    return clusterId.map(PeerIdentity::nameOf).orElse("a cluster that is being bootstrapped");
+  }
+
+  /// Names the cluster with the given id, for example `cluster ab12cd34`.
+  public static String nameOf(String clusterId) {
+    return "cluster " + clusterId.substring(0, Math.min(SHORT_ID, clusterId.length()));
   }
 
   /// Describes the server's cluster and data, for example `cluster ab12cd34 with 51,204 log entries

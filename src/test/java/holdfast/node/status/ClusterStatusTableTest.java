@@ -183,10 +183,9 @@ final class ClusterStatusTableTest {
   @Test
   void warningsOfOtherServersAreShownWhileTheyAreResent() {
     PeerConditions conditions = table.conditions();
-    conditions.onWarnings(TWO, new PeerFrame.Warnings(1, List.of("disk full at server 2")), 0);
-    assertEquals(
-        List.of(new Warning(Optional.empty(), "disk full at server 2")),
-        conditions.warnings(PeerConditions.EXPIRY_NANOS - 1));
+    Condition full = new Condition.DiskFull(TWO);
+    conditions.onWarnings(TWO, Warning.frame(1, List.of(full)), 0);
+    assertEquals(List.of(Warning.own(full)), conditions.warnings(PeerConditions.EXPIRY_NANOS - 1));
     assertEquals(List.of(), conditions.warnings(PeerConditions.EXPIRY_NANOS));
   }
 

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.ConditionCode;
+import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.chat.model.Registration;
 import holdfast.replication.Role;
@@ -67,7 +69,7 @@ final class ReplicaHeartbeatTest {
             2,
             0,
             false,
-            Optional.empty(),
+            List.of(),
             Optional.empty(),
             false,
             List.of(),
@@ -79,6 +81,8 @@ final class ReplicaHeartbeatTest {
     assertEquals(List.of(own.asUnreachable()), stalled.servers());
     assertFalse(stalled.servers().getFirst().up());
     assertEquals(0, stalled.failuresTolerated());
-    assertTrue(stalled.why().orElseThrow().contains("server 7 has been blocked for 12 s"));
+    OkPayload.Status status = stalled.status(List.of());
+    assertTrue(status.why().orElseThrow().contains("server 7 has been blocked for 12 s"));
+    assertTrue(status.has(ConditionCode.REPLICA_STALLED, new ServerId(7)));
   }
 }

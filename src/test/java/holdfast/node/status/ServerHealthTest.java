@@ -81,6 +81,8 @@ final class ServerHealthTest {
             0,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
+            Optional.of(List.of()),
             Optional.empty());
     ServerHealth health = ServerHealth.of(MEMBER, Optional.of(avoided), false);
     assertFalse(health.healthy());

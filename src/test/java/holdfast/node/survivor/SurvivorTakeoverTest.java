@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.ConditionCode;
 import holdfast.chat.Command;
 import holdfast.node.members.ChangeResult;
 import holdfast.node.status.Condition;
@@ -370,7 +371,9 @@ final class SurvivorTakeoverTest {
             new TestCore(SETTINGS, 1, "1 2 3"),
             new TestCore(SETTINGS, 1, "1 2 3", "1 2 3l"),
             new TestCore(SETTINGS, 2, "1 2 3", "1l 2 3"))) {
-      assertMentions(takeoverOf(core).advice().map(Condition::text), "`survivor continue 1`");
+      assertEquals(
+          Optional.of(ConditionCode.TAKEOVER_NEEDS_OPERATOR),
+          takeoverOf(core).advice().map(Condition::code));
     }
   }
 

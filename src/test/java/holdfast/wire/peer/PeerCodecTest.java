@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import holdfast.api.ConditionCode;
 import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.api.StatusCondition;
 import holdfast.api.TestPayloads;
 import holdfast.chat.Command;
 import holdfast.chat.model.ConversationId;
@@ -145,8 +147,12 @@ public class PeerCodecTest {
             TestEvents.heartbeatAck(7, 100, 43, 42),
             report(Optional.empty(), Optional.of(new PeerFrame.Rescue(12, 3)))),
         new PeerFrame.Forwarded(7, 3, 9, 44, 7, 5),
-        new PeerFrame.Warnings(7, List.of("disk full at server 2", "its clock is off")),
-        new PeerFrame.Warnings(7, List.of()),
+        new PeerFrame.Warnings(7, List.of("disk full at server 2", "its clock is off"), List.of()),
+        new PeerFrame.Warnings(7, List.of(), List.of()),
+        new PeerFrame.Warnings(
+            7,
+            List.of("full"),
+            List.of(StatusCondition.of(ConditionCode.DISK_FULL, new ServerId(2), "full"))),
         new PeerFrame.DiskFull(0, true),
         new PeerFrame.Typing(0, BIG, ConversationId.direct(4, BIG)),
         new PeerFrame.Typing(0, 4, ConversationId.room(9)),

@@ -1,0 +1,158 @@
+package holdfast.command;
+
+import holdfast.api.ServerStatus;
+import holdfast.config.ServerConfig;
+import holdfast.operate.ClusterChoice;
+import holdfast.operate.ClusterStatus;
+import holdfast.operate.ClusterStatus.Response;
+import holdfast.operate.UnreachableServers;
+import holdfast.replication.log.Member;
+import holdfast.replication.log.Timeline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// The only source of advice that needs a comparison of servers: to remove or replace one, to let
+/// one continue alone, or to set its data aside. It decides from codes, ids and numbers, and never
+/// reads a message. If a condition may lack its code, it advises none of these steps.
+///
+/// @param causes why servers are unreachable
+record ClusterAdvice(
+    ServerConfig config, ClusterStatus status, List<UnreachableServers.Cause> causes) {
+  private static final String OLDER_SERVERS =
+      "note: a server runs a release before 1.4.0, so the servers cannot be compared, and no irreversible step is advised. Do not follow older servers' advice to take one: upgrade them, or see \"When something is wrong\" in REFERENCE.md";
+
+  /// Returns the lines with which `status` ends.
+  List<String> lines() {
+    List<String> lines = new ArrayList<>(otherClusters());
+    if (status.choice().conflict().isEmpty()) {
+      Optional<String> splitBrain = splitBrain();
+      splitBrain.ifPresent(lines::add);
+      if (splitBrain.isEmpty() && status.acceptsWrites()) {
+        lines.addAll(memberSteps(_ -> true));
+      } else if (status.primary().isEmpty()) {
+        status.view().flatMap(this::survivorStep).ifPresent(lines::add);
+        status.view().flatMap(this::lostMajority).ifPresent(lines::add);
+      }
+    }
+    if (!status.hasAllCodes()) {
+      lines.add(OLDER_SERVERS);
+    }
+    return lines;
+  }
+
+  /// Returns the membership changes that lead back to a healthy cluster. There must be a primary.
+  ///
+  /// @param mayBeGone selects the members that may be taken for lost if they are down
+  List<String> memberSteps(Predicate<ServerStatus> mayBeGone) {
+    MemberAdvice advice = new MemberAdvice(config, status.view().orElseThrow().status());
+    if (!status.hasAllCodes()) {
+      return advice.steps(_ -> false);
+    }
+    List<String> lines =
+        new ArrayList<>(advice.steps(mayBeGone.and(row -> !StatusTable.runs(row, status, causes))));
+    lines.addAll(advice.unreadableLogs());
+    return lines;
+  }
+
+  private List<String> otherClusters() {
+    ClusterChoice choice = status.choice();
+    List<String> lines = new ArrayList<>();
+    if (choice.conflict().isEmpty() && !choice.others().isEmpty()) {
+      lines.add(
+          "warning: another cluster is running: %s. Commands on this machine ignore it, but users may reach it; see %s"
+              .formatted(ClusterChoice.describe(choice.others()), ClusterChoice.SECTION));
+    }
+    List<ServerStatus> taken =
+        status.view().filter(view -> view.status().primary().isEmpty()).stream()
+            .flatMap(view -> view.status().servers().stream())
+            .filter(row -> status.isForeign(row.member()))
+            .toList();
+    if (!taken.isEmpty() && status.hasAllCodes()) {
+      lines.add(
+          "this cluster has no primary, and another runs in place of its %s. If one was restored to succeed the other, keep the restored one: stop the old one's servers, and run the join lines that the restore printed, which rename the old data. Delete nothing"
+              .formatted(MemberAdvice.names(taken)));
+    }
+    return lines;
+  }
+
+  private Optional<String> splitBrain() {
+    List<Response> primaries = status.responses().stream().filter(Response::isPrimary).toList();
+    return primaries.stream().map(one -> Timeline.of(one.status().term())).distinct().count() > 1
+        ? Optional.of(
+            "warning: split brain: servers %s are each primary, and accept different writes. If that lasts although the network works, see \"A split brain does not heal\" in REFERENCE.md"
+                .formatted(primaries.stream().map(one -> one.member().id()).toList()))
+        : Optional.empty();
+  }
+
+  /// @param best the running server with the most data, if any server can continue alone
+  private Optional<String> survivorStep(Response best) {
+    if (best.willContinueAlone()) {
+      return Optional.of("if you cannot start the other voter, wait: no command is needed");
+    }
+    if (!best.offersToContinue()
+        || !status.hasAllCodes()
+        || !status.bestSurvivor().equals(Optional.of(best))) {
+      return Optional.empty();
+    }
+    boolean isOneSilent =
+        best.status().servers().stream()
+            .anyMatch(
+                row -> status.of(row.member()).isEmpty() && StatusTable.runs(row, status, causes));
+    return Optional.of(
+        isOneSilent
+            ? "a running server that does not answer may have more data: wait for it, or stop it, before you let another continue alone"
+            : "if the other servers cannot be started, `survivor continue %s` lets server %1$s continue with the data it has, which is the most among the running servers"
+                .formatted(best.member().id()));
+  }
+
+  /// Points to `restore` if too few voters answer with data to form a quorum.
+  private Optional<String> lostMajority(Response view) {
+    List<ServerStatus> voters =
+        view.status().servers().stream().filter(ServerStatus::voter).toList();
+    List<ServerStatus> missing =
+        voters.stream()
+            .filter(row -> status.of(row.member()).filter(ClusterAdvice::hasData).isEmpty())
+            .toList();
+    return hasData(view)
+            && view.status().primary().isEmpty()
+            && voters.size() - missing.size() < view.status().quorum()
+        ? Optional.of(
+            "if the data of %s is gone for good, keep every remaining data directory: `restore` creates a new cluster from them. See \"No majority is left\" in REFERENCE.md"
+                .formatted(MemberAdvice.names(missing)))
+        : Optional.empty();
+  }
+
+  private static boolean hasData(Response response) {
+    return response.own().filter(row -> row.lastIndex() > 0).isPresent();
+  }
+
+  /// Returns the warnings for an operator who lets `survivor` continue alone.
+  static List<String> beforeContinuing(ClusterStatus status, Member survivor) {
+    Optional<Response> chosen = status.of(survivor).filter(one -> one.status().primary().isEmpty());
+    if (chosen.isEmpty()) {
+      return List.of();
+    }
+    List<String> lines = new ArrayList<>();
+    status
+        .primary()
+        .or(() ->
+            status
+                .bestSurvivor()
+                .filter(best -> ClusterStatus.BY_DATA.compare(best, chosen.get()) > 0))
+        .map(best ->
+            "warning: server %s is running, and %s. Writes that server %s lacks are taken back, and replayed with new times; `status` shows the safer step."
+                .formatted(
+                    best.member().id(),
+                    best.isPrimary() ? "is primary" : "has more recent data",
+                    survivor.id()))
+        .ifPresent(lines::add);
+    if (!status.hasAllCodes()) {
+      lines.add(
+          "warning: a server runs a release before 1.4.0, so this command cannot tell whether another server is about to continue by itself, or whether server %s has its database."
+              .formatted(survivor.id()));
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,115 @@
+package holdfast.operate;
+
+import holdfast.client.HostPort;
+import holdfast.config.ServerConfig;
+import holdfast.operate.ClusterStatus.Response;
+import holdfast.replication.log.Member;
+import holdfast.server.LeftoverDirectories;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.wire.peer.PeerIdentity;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The cluster that a command uses. Several can answer, because a restore keeps the secret, and
+/// config files may list former members. Only cluster ids decide: a restore raises the term, so a
+/// higher term proves nothing. A missing id conflicts with nothing.
+///
+/// @param id the chosen cluster, if its id is known
+/// @param others the responses of all other clusters
+/// @param conflict why the chosen cluster is not known to be this machine's. It may then be read,
+///   but not changed
+public record ClusterChoice(Optional<String> id, List<Response> others, Optional<String> conflict) {
+  /// Accepts the responses of all clusters.
+  static final ClusterChoice ANY = new ClusterChoice(Optional.empty(), List.of(), Optional.empty());
+
+  /// Where to read what to do.
+  public static final String SECTION = "\"Two clusters\" in REFERENCE.md";
+
+  public ClusterChoice {
+    others = List.copyOf(others);
+  }
+
+  /// Chooses this machine's cluster. If that is unknown or silent, chooses the one with the most
+  /// reliable response.
+  static ClusterChoice of(ServerConfig config, List<Response> responses) {
+    List<String> own = ownIds(config, responses);
+    List<Response> identified =
+        responses.stream().filter(one -> one.status().clusterId().isPresent()).toList();
+    Optional<String> mine = own.stream().findFirst().filter(_ -> own.size() == 1);
+    List<Response> others = foreign(responses, mine);
+    if (identified.isEmpty() || (mine.isPresent() && others.size() < responses.size())) {
+      return new ClusterChoice(mine, others, Optional.empty());
+    }
+    Optional<String> shown =
+        ClusterStatus.view(identified).flatMap(one -> one.status().clusterId());
+    List<Response> rest = foreign(responses, shown);
+    if (own.isEmpty() && rest.isEmpty()) {
+      return new ClusterChoice(shown, rest, Optional.empty());
+    }
+    String conflict =
+        mine.isPresent()
+            ? "this machine belongs to %s, which does not answer, but %s. Start its servers, or see %s"
+                .formatted(PeerIdentity.nameOf(mine.get()), describe(identified), SECTION)
+            : "%s, and this machine has the data of %s. Use a machine that has a server of only one cluster, or see %s"
+                .formatted(
+                    describe(identified),
+                    own.isEmpty()
+                        ? "no cluster"
+                        : own.stream()
+                            .map(PeerIdentity::nameOf)
+                            .collect(Collectors.joining(" and ")),
+                    SECTION);
+    return new ClusterChoice(shown, rest, Optional.of(conflict));
+  }
+
+  /// Returns the ids that this machine's servers report, or else those in their data. An address
+  /// alone counts last, because on loopback it is also that of other installations' servers.
+  private static List<String> ownIds(ServerConfig config, List<Response> responses) {
+    List<Response> local = responses.stream().filter(one -> config.isLocal(one.member())).toList();
+    List<String> ids = reportedIds(local.stream().filter(one -> runsHere(config, one.member())));
+    if (ids.isEmpty()) {
+      ids =
+          LocalAddresses.localServers(config).stream()
+              .flatMap(one -> LeftoverDirectories.clusterOf(config.directory(one.id())).stream())
+              .distinct()
+              .toList();
+    }
+    return ids.isEmpty() ? reportedIds(local.stream()) : ids;
+  }
+
+  private static List<String> reportedIds(Stream<Response> responses) {
+    return responses.flatMap(one -> one.status().clusterId().stream()).distinct().toList();
+  }
+
+  private static boolean runsHere(ServerConfig config, Member server) {
+    try {
+      return DataDirectory.isLocked(config.directory(server.id()));
+    } catch (IOException e) {
+      // The directory belongs to another user.
+      return false;
+    }
+  }
+
+  private static List<Response> foreign(List<Response> responses, Optional<String> id) {
+    return responses.stream().filter(one -> differ(one.status().clusterId(), id)).toList();
+  }
+
+  /// Returns whether both ids are known, and differ.
+  static boolean differ(Optional<String> one, Optional<String> other) {
+    return one.isPresent() && other.isPresent() && !one.equals(other);
+  }
+
+  /// Says which clusters answer where, such as `cluster ab12cd34 answers at 10.0.0.1:8091`.
+  public static String describe(List<Response> responses) {
+    return reportedIds(responses.stream()).stream()
+        .map(id ->
+            responses.stream()
+                .filter(one -> one.status().clusterId().equals(Optional.of(id)))
+                .map(one -> new HostPort(one.member().host(), one.member().clientPort()).toString())
+                .collect(Collectors.joining(", ", PeerIdentity.nameOf(id) + " answers at ", "")))
+        .collect(Collectors.joining("; "));
+  }
+}
