@@ -12,6 +12,16 @@ groups:
           summary: Nobody can write. Run `status`; it names the servers to start.
           runbook: docs/REFERENCE.md#no-primary
 
+      - alert: HoldfastCannotCommit
+        # Looks back, because such a primary may lose and regain its role every few seconds.
+        expr: max by (job) (max_over_time(holdfast_condition{code="COMMIT_STALLED"}[90s])) == 1
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: There is a primary, but it cannot commit writes. Run `status`; it says why.
+          runbook: docs/REFERENCE.md#when-something-is-wrong
+
       - alert: HoldfastNoFailureTolerated
         # Clusters of one or two servers never tolerate a failure.
         expr: >-
@@ -30,7 +40,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Server {{ $labels.server }} is not responding to the primary. Start it; if its disk or machine is lost, replace it with `holdfast replace`.
+          summary: Server {{ $labels.server }} is not responding to the primary. Start it; if its disk or machine is lost, `status` shows what to do.
           runbook: docs/REFERENCE.md#a-disk-is-lost
 
       - alert: HoldfastPrimaryChangesOften
@@ -93,6 +103,16 @@ groups:
         annotations:
           summary: No backup has completed in the last 26 hours. Run `status` or check the server logs for the reason.
           runbook: docs/OPERATING.md#backups
+
+      - alert: HoldfastError
+        # Every server reports the others' conditions too, so this is one alert per code.
+        expr: max by (job, code) (holdfast_condition{level="error", code!="COMMIT_STALLED"}) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The cluster has reported {{ $labels.code }} for 15 minutes. Run `status`; it says what is wrong and what to do.
+          runbook: docs/REFERENCE.md#conditions
 
       - alert: HoldfastWarning
         # Covers conditions without their own alert, such as an unreadable certificate, a web port that failed to open,

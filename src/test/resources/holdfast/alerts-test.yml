@@ -75,7 +75,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: holdfast, server: "3", severity: warning}
             exp_annotations:
-              summary: Server 3 is not responding to the primary. Start it; if its disk or machine is lost, replace it with `holdfast replace`.
+              summary: Server 3 is not responding to the primary. Start it; if its disk or machine is lost, `status` shows what to do.
               runbook: docs/REFERENCE.md#a-disk-is-lost
 
   - name: a single server tolerates no failure, which is no news
@@ -185,3 +185,39 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 70m
         exp_samples: [{labels: '{alertname="HoldfastWarning"}', value: 1}]
+
+  - name: a primary that cannot commit is critical, also if it keeps losing its role, but not if it recovers at once
+    interval: 30s
+    input_series:
+      - series: 'holdfast_condition{job="holdfast", instance="a", code="COMMIT_STALLED", level="error"}'
+        values: '1 stale _x18 1 stale 1 stale 1 stale 1 stale 1x40 stale'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 13m
+        exp_samples: [{labels: '{alertname="HoldfastCannotCommit", severity="critical"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 33m
+        exp_samples: [{labels: '{alertname="HoldfastCannotCommit"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 37m
+        exp_samples: []
+
+  - name: any other error raises one warning per code after 15 minutes
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_condition{job="holdfast", instance="a", code="DISK_FULL", level="error"}', values: '1x20'}
+      - {series: 'holdfast_condition{job="holdfast", instance="b", code="DISK_FULL", level="error"}', values: '1x20'}
+      - {series: 'holdfast_condition{job="holdfast", instance="b", code="ALONE", level="error"}', values: '1x20'}
+      - {series: 'holdfast_condition{job="holdfast", instance="b", code="DISK_LOW", level="warning"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples: []
+      - expr: count by (alertname, code, severity) (ALERTS{alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="HoldfastError", code="DISK_FULL", severity="warning"}', value: 1}
+          - {labels: '{alertname="HoldfastError", code="ALONE", severity="warning"}', value: 1}
