@@ -512,6 +512,36 @@ final class FilesTest {
 
   @Tag("slow")
   @Test
+  void removalThatLacksAQuorumIsRejectedAsWithoutFiles(@TempDir Path ownDir) throws Exception {
+    try (TestServers cluster = TestServers.start(ownDir, 3)) {
+      TestUser alice = cluster.newUser("alice");
+      try (RawClient client = cluster.as(alice, 1)) {
+        send(client, "@" + alice.name(), image(1_000));
+      }
+      cluster.server(3).close();
+      try (RawClient operator = cluster.operator(1)) {
+        await()
+            .until(
+                () -> operator.ok("STATUS", "{}").path("servers").findValuesAsString("up"),
+                List.of("true", "true", "false")::equals);
+        String real =
+            operator
+                .error("BAD_REQUEST", "REMOVE_SERVER", "{'server_id':'2','lose_files':true}")
+                .path("message")
+                .asString();
+        assertTrue(real.contains("server 3"), real);
+        assertEquals(
+            real,
+            operator
+                .error("BAD_REQUEST", "REMOVE_SERVER", "{'server_id':'2'}")
+                .path("message")
+                .asString());
+      }
+    }
+  }
+
+  @Tag("slow")
+  @Test
   void quotasAreEnforcedAndUnsentFilesAreDeleted(@TempDir Path ownDir) throws Exception {
     ChatLimits dayOf48Seconds = new ChatLimits(48_000, 1_000, 10, 10);
     try (TestServers one =

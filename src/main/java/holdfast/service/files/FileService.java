@@ -9,10 +9,13 @@ import holdfast.chat.model.StoredFile;
 import holdfast.node.ReadConsistency;
 import holdfast.node.host.WorkerThread;
 import holdfast.node.host.Workers;
+import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
+import holdfast.replication.member.MemberChange;
+import holdfast.replication.member.MemberRules;
 import holdfast.session.limits.WorkerPool;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
@@ -26,8 +29,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,12 +120,14 @@ public final class FileService {
   ///
   /// @param limitBytes the setting `files.limit`; 0 disables uploads
   /// @param unsentRetention how long a file is kept if no message refers to it
+  /// @param survivor whether `survivor.takeover` is on
   public record Settings(
       ServerId self,
       Path dataDirectory,
       long limitBytes,
       Duration unsentRetention,
-      InstantSource clock) {
+      InstantSource clock,
+      boolean survivor) {
     boolean isNearlyFull(long bytes) {
       return limitBytes > 0 && bytes >= nearlyFullBytes();
     }
@@ -415,21 +423,58 @@ public final class FileService {
     long asOf = reads.appliedId();
     long deadline = deadline(REMOVAL_WAIT);
     while (true) {
-      List<String> gaps = new ArrayList<>();
+      Map<ServerId, PeerFrame.FileReport> reports = new TreeMap<>();
       for (ServerId voter : after.voters()) {
-        gapOf(voter, asOf).ifPresent(gaps::add);
+        reportOf(voter).ifPresent(report -> reports.put(voter, report));
       }
+      List<String> gaps =
+          after.voters().stream()
+              .flatMap(
+                  voter -> gapOf(voter, Optional.ofNullable(reports.get(voter)), asOf).stream())
+              .toList();
       if (after.voters().size() - gaps.size() >= after.quorum()) {
         return;
       }
       if (System.nanoTime() - deadline >= 0) {
+        reportOf(leaving).ifPresent(report -> reports.put(leaving, report));
         throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST,
-            "server %s may have the last copy of a file: %s. Run the command again when `status` shows no missing files, or accept the loss with --lose-files"
-                .formatted(leaving, String.join(", ", gaps)));
+            missingQuorum(before, leaving, reports)
+                .orElse(
+                    "server %s may have the last copy of a file: %s. Run the command again when `status` shows no missing files, or accept the loss with --lose-files"
+                        .formatted(leaving, String.join(", ", gaps))));
       }
       TimeUnit.NANOSECONDS.sleep(POLL_INTERVAL.toNanos());
     }
+  }
+
+  /// Returns why `leaving` could not be removed even if no file were missing. The primary is not
+  /// asked, because it would remove the server unchecked if a voter returned meanwhile.
+  ///
+  /// @param reports those of the servers that respond
+  private Optional<String> missingQuorum(
+      Membership members, ServerId leaving, Map<ServerId, PeerFrame.FileReport> reports) {
+    ClusterView view = views.current();
+    if (view.primary().isEmpty()) {
+      return Optional.of(
+          "server %s cannot be removed while there is no primary; see `status`".formatted(leaving));
+    }
+    Predicate<ServerId> inSync =
+        id ->
+            reports.containsKey(id)
+                && view.servers().stream()
+                    .anyMatch(row -> row.member().id().equals(id) && row.isInSync());
+    MemberRules rules =
+        new MemberRules(
+            settings.self(), members, reports::containsKey, inSync, inSync, settings.survivor());
+    return rules.nextStep(new MemberChange.Remove(leaving))
+            instanceof MemberRules.ChangeStep.Rejected(String reason)
+        ? Optional.of(reason)
+        : Optional.empty();
+  }
+
+  private Optional<PeerFrame.FileReport> reportOf(ServerId server) throws InterruptedException {
+    return server.equals(settings.self()) ? Optional.of(keeper.report()) : peers.report(server);
   }
 
   /// Returns true if any message has a file. If there is a primary, confirms a read index first.
@@ -452,9 +497,8 @@ public final class FileService {
   /// Checks whether `server` has the files of all commands whose id is at most `asOf`. Returns
   /// empty if it has them all. Otherwise, returns a description of the problem for an error
   /// message.
-  private Optional<String> gapOf(ServerId server, long asOf) throws InterruptedException {
-    Optional<PeerFrame.FileReport> report =
-        server.equals(settings.self()) ? Optional.of(keeper.report()) : peers.report(server);
+  private static Optional<String> gapOf(
+      ServerId server, Optional<PeerFrame.FileReport> report, long asOf) {
     if (report.isEmpty()) {
       return Optional.of("server %s does not respond".formatted(server));
     }
