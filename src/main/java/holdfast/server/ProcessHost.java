@@ -136,7 +136,7 @@ final class ProcessHost implements Host {
   public void onDatabaseLost() {
     if (exit.complete(Server.REMOVED)) {
       log.error(
-          "this server must stop: it has lost its database, and no other server has a database that matches its log. Copy the newest backup{} to holdfast.db in {}, with `cp -p` so that it keeps its owner. If you have already done that, the backup is older than the log: run `restore` with it. Without a backup, run `restore` with the damaged-….db file in that directory to salvage the readable data",
+          "this server must stop: it has lost its database, and no other server has a database that matches its log. Copy the newest backup{} to holdfast.db in {}, with `cp -p` so that it keeps its owner. If you have already done that, the backup is older than the log: run `restore` with it. Without a backup, run `restore` with the damaged-….db file in that directory to salvage the readable data. See \"A database is lost\" in REFERENCE.md",
           config.backups().map(schedule -> " in " + schedule.directory()).orElse(""),
           config.directory(self));
     }
@@ -145,8 +145,14 @@ final class ProcessHost implements Host {
   @Override
   public void onRejected(PeerLinks.Rejection rejection) {
     if (exit.complete(Server.REMOVED)) {
-      log.error("this server must stop: {}", rejection.sentence());
-      if (rejection.code().equals(PeerLinks.Rejection.REMOVED)) {
+      boolean isRemoved = rejection.code().equals(PeerLinks.Rejection.REMOVED);
+      log.error(
+          "this server must stop: {}. {}",
+          rejection.sentence(),
+          isRemoved
+              ? RemovalMarker.advice(config, self)
+              : "See \"A disk is lost\" in REFERENCE.md");
+      if (isRemoved) {
         RemovalMarker.write(config.directory(self), rejection.sentence());
       }
     }

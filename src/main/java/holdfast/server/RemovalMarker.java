@@ -1,5 +1,7 @@
 package holdfast.server;
 
+import holdfast.config.ServerConfig;
+import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -19,6 +21,12 @@ final class RemovalMarker {
   private static final String FILE = "removed";
 
   private RemovalMarker() {}
+
+  /// Says what is left to do on the machine of the removed server `id`.
+  static String advice(ServerConfig config, ServerId id) {
+    return "Delete the line server.%s from %s, or `up` keeps starting this server; see \"Add and remove servers\" in OPERATING.md"
+        .formatted(id, config.file());
+  }
 
   /// Writes the marker file into `directory`.
   ///

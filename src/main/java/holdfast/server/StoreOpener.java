@@ -56,7 +56,7 @@ final class StoreOpener {
       throw new StartException(
           StartException.FAILED, "an interrupted restore cannot be completed: " + e.getMessage());
     }
-    checkNotRemoved(config.directory(self));
+    checkNotRemoved(config, self);
     Optional<StartingPeerPort> peerPort = StartingPeerPort.open(config, self, secret, clock);
     try {
       SqliteStore store = open(config, self, clock, sizes);
@@ -104,12 +104,15 @@ final class StoreOpener {
     }
   }
 
-  private static void checkNotRemoved(Path directory) throws StartException {
+  private static void checkNotRemoved(ServerConfig config, ServerId self) throws StartException {
+    Path directory = config.directory(self);
     try {
       Optional<String> removal = RemovalMarker.read(directory);
       if (removal.isPresent()) {
         throw new StartException(
-            StartException.REJECTED, "data directory %s: %s".formatted(directory, removal.get()));
+            StartException.REJECTED,
+            "data directory %s: %s. %s"
+                .formatted(directory, removal.get(), RemovalMarker.advice(config, self)));
       }
     } catch (IOException e) {
       throw new StartException(StartException.FAILED, FileOwner.describe(e));

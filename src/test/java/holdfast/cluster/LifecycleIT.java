@@ -75,6 +75,20 @@ final class LifecycleIT {
     }
   }
 
+  @Test
+  void removeAndUpSayToDeleteTheLineOfARemovedServer() throws Exception {
+    try (ServerProcesses servers =
+        ServerProcesses.create(2, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+      servers.startAll();
+      servers.awaitPrimary();
+      assertMentions(Commands.ok(servers, "remove", "2", "--yes"), "line server.2");
+      assertEquals(4, servers.awaitExit(2));
+      assertMentions(servers.logText(2), "line server.2");
+      assertMentions(Commands.run(servers, "up", "2").text(), "line server.2");
+      servers.passed();
+    }
+  }
+
   @Tag("nightly")
   @Test
   void serverListedOnlyInTheConfigFileIsNotAMember() throws Exception {
