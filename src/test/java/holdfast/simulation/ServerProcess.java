@@ -79,6 +79,10 @@ final class ServerProcess implements Peers, LocalClients, Host {
   /// Whether a wake-up arrived while the process was paused.
   private boolean due;
 
+  /// Whether a worker is running its first step. A snapshot offer is then a new attempt, not a
+  /// retransmission.
+  private boolean inFirstStep;
+
   ServerProcess(World world, Server server, RandomGenerator random) {
     this.world = world;
     this.server = server;
@@ -270,6 +274,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   @Override
   public boolean send(ServerId to, PeerFrame frame) {
     world.invariants().observe(this);
+    recordAttempt(to, frame);
     if (!linked.containsKey(to)) {
       return false;
     }
@@ -280,6 +285,16 @@ final class ServerProcess implements Peers, LocalClients, Host {
     message.ifPresent(m -> world.invariants().sent(id(), new Envelope(to, m)));
     world.deliver(this, to, linked.get(to).memberKey(), frame);
     return true;
+  }
+
+  private void recordAttempt(ServerId to, PeerFrame frame) {
+    switch (frame) {
+      case PeerFrame.Core(PeerMessage.RequestVote request) when !request.preVote() ->
+          world.timeBounds().onVoteRequested(request.term(), id());
+      case PeerFrame.SnapshotOffer offer when inFirstStep ->
+          world.timeBounds().onSnapshotStarted(offer.term(), to);
+      default -> {}
+    }
   }
 
   private static String text(PeerFrame frame, Optional<PeerMessage> message) {
@@ -481,6 +496,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
       if (ended) {
         return;
       }
+      inFirstStep = steps == 0;
       steps++;
       try {
         long rest = work.step();
@@ -491,6 +507,8 @@ final class ServerProcess implements Peers, LocalClients, Host {
         }
       } catch (InterruptedException e) {
         throw new IllegalStateException(e);
+      } finally {
+        inFirstStep = false;
       }
     }
 

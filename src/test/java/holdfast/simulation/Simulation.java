@@ -23,8 +23,6 @@ import java.util.stream.Stream;
 /// 4. One more event with a known maximum cost is injected into the idle cluster.
 /// 5. If the plan changes members, a voter misses some changes, and phases 2 and 3 are repeated.
 final class Simulation {
-  private static final long PROGRESS_US = 20 * Scheduler.SECOND;
-
   /// Every seed that is a multiple of this number runs in survivor mode.
   static final long SURVIVORS_EVERY = 4;
 
@@ -48,10 +46,6 @@ final class Simulation {
   private static final int SILENCES = 5;
 
   private static final long SILENCE_US_MAX = 6 * Scheduler.SECOND;
-
-  /// The maximum time without a commit after a primary is paused: the maximum election timeout,
-  /// plus one more election attempt. The typical time is half of that.
-  private static final long SILENCE_COST_US_MAX = 2 * Scheduler.SECOND;
 
   /// The maximum number of membership changes that a voter misses in the last phase.
   private static final int MISSED_CHANGES_MAX = 6;
@@ -245,8 +239,7 @@ final class Simulation {
     List<Membership> known =
         majority.stream().map(s -> s.disk().log().membership(s.configured())).toList();
     Client prober = world.newClient();
-    boolean serves =
-        world.scheduler().runUntil(prober::registered, world.scheduler().now() + PROGRESS_US);
+    boolean serves = world.timeBounds().awaitProgress(prober::registered);
     prober.stop();
     if (!serves) {
       Optional<LivenessCheck> reason = impossibility(majority);
@@ -323,14 +316,14 @@ final class Simulation {
   /// Requires that a new client can sign up.
   private void requireProgress() {
     Client prober = world.newClient();
-    await("a new client signs up", PROGRESS_US, prober::registered);
+    await("a new client signs up", prober::registered);
     prober.stop();
   }
 
   private void requireConvergence() {
-    await("all requests complete", PROGRESS_US, this::clientsSatisfied);
-    await("all membership changes complete", PROGRESS_US, operator::idle);
-    await("all servers converge", PROGRESS_US, this::converged);
+    await("all requests complete", this::clientsSatisfied);
+    await("all membership changes complete", operator::idle);
+    await("all servers converge", this::converged);
     world.invariants().converged();
   }
 
@@ -352,9 +345,15 @@ final class Simulation {
             .allMatch(s -> s.process().isPresent() && s.disk().appliedIndex() == last);
   }
 
-  private void await(String what, long within, BooleanSupplier done) {
-    boolean happened = world.scheduler().runUntil(done, world.scheduler().now() + within);
-    ViolationException.unless(happened, "not within %d s: %s", within / Scheduler.SECOND, what);
+  private void await(String what, BooleanSupplier done) {
+    requireInTime(what, () -> world.timeBounds().awaitProgress(done));
+  }
+
+  private void requireInTime(String what, BooleanSupplier wait) {
+    long start = world.scheduler().now();
+    boolean happened = wait.getAsBoolean();
+    long waitedMs = (world.scheduler().now() - start) / Scheduler.MS;
+    ViolationException.unless(happened, "not within %d ms: %s", waitedMs, what);
   }
 
   // ---- the idle cluster
@@ -450,10 +449,10 @@ final class Simulation {
       long since = world.scheduler().now();
       long committed = world.invariants().committedLength();
       chaos.pause(world.server(world.primary().orElseThrow().id()));
-      await(
+      BooleanSupplier commits = () -> world.invariants().committedLength() > committed;
+      requireInTime(
           "a commit after the primary fell silent",
-          SILENCE_COST_US_MAX,
-          () -> world.invariants().committedLength() > committed);
+          () -> world.timeBounds().awaitFailover(commits));
       world.scheduler().runUntil(since + random.nextLong(SILENCE_US_MAX));
       chaos.heal(world.servers());
       world.scheduler().runUntil(world.scheduler().now() + random.nextLong(QUIET_US));

@@ -51,6 +51,7 @@ final class World {
   private long beginMs = BEGIN_MS;
   private long leapUs;
   private final Scheduler scheduler = new Scheduler();
+  private final TimeBounds timeBounds = new TimeBounds(scheduler);
   private Invariants invariants;
   private final Network network;
   private final KnownIds knownIds = new KnownIds();
@@ -110,6 +111,10 @@ final class World {
 
   Scheduler scheduler() {
     return scheduler;
+  }
+
+  TimeBounds timeBounds() {
+    return timeBounds;
   }
 
   /// Returns the true time, in milliseconds since the epoch.
