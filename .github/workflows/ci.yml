@@ -7,7 +7,7 @@ on:
   workflow_call:
     inputs:
       tier:
-        description: The argument of .ci/run. "all" runs every check.
+        description: The argument of .ci/run. "all" runs every check, and "fresh" does so with fresh seeds.
         type: string
         default: ""
 
@@ -17,7 +17,8 @@ permissions:
 jobs:
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    # Twice the measured time of "all".
+    timeout-minutes: 222
     container:
       # .ci/run installs Debian's packages. Tests create network namespaces, and rely on an init that reaps killed servers.
       image: node:20-bookworm
@@ -26,14 +27,14 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-          # "all" builds the last release, to upgrade from it.
-          fetch-depth: ${{ inputs.tier == 'all' && '0' || '1' }}
+          # "all" and "fresh" build the last release, to upgrade from it.
+          fetch-depth: ${{ inputs.tier && '0' || '1' }}
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
       # .ci/run installs geckodriver with it.
-      - if: inputs.tier == 'all'
+      - if: inputs.tier
         uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -1,4 +1,4 @@
-# Runs every check once a day, with fresh seeds. A push runs only a sample.
+# Runs every check once a day and on request, with fresh seeds. A push runs only a sample.
 name: Nightly
 
 on:
@@ -13,7 +13,7 @@ jobs:
   ci:
     uses: ./.github/workflows/ci.yml
     with:
-      tier: all
+      tier: fresh
 
   keycloak:
     runs-on: ubuntu-24.04

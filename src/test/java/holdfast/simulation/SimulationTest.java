@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SimulationTest {
   private static final int SEEDS = Cases.of(300);
   private static final int MORE_SEEDS = Cases.of(3_000);
-  private static final int FRESH_SEEDS = 300;
+  private static final int FURTHER_SEEDS = 300;
 
   private static final Set<String> MUST_TAKE_EFFECT =
       Set.of(
@@ -51,25 +51,26 @@ final class SimulationTest {
 
   @Test
   void noSeedViolatesAnInvariant() {
-    assertInvariantsHold(1, SEEDS);
+    assertCoverage(assertInvariantsHold(1, SEEDS));
   }
 
   @Tag("slow")
   @Test
   void noneOfManySeedsViolatesAnInvariant() {
-    assertInvariantsHold(SEEDS + 1, MORE_SEEDS);
+    assertCoverage(assertInvariantsHold(SEEDS + 1, MORE_SEEDS));
   }
 
+  /// Does not check coverage, which fresh seeds could miss by chance.
   @Tag("nightly")
   @Test
-  void noRandomSeedViolatesAnInvariant() {
-    assertInvariantsHold(Cases.seed(), FRESH_SEEDS);
+  void noFurtherSeedViolatesAnInvariant() {
+    assertInvariantsHold(SEEDS + MORE_SEEDS + Cases.seed(), FURTHER_SEEDS);
   }
 
   /// Seeds that once failed. Each covers its scenario only until the simulation's random choices
   /// change.
   @ParameterizedTest
-  @ValueSource(longs = {1098, 813_735_646, 827_844_608, 827_844_765})
+  @ValueSource(longs = {1098, 813_735_646, 827_844_608, 827_844_765, 1_798_900_098, 1_798_901_047})
   void seedsThatOnceFailedPass(long seed) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
     assertTrue(run(seed, failures).isPresent(), failures::toString);
@@ -89,7 +90,7 @@ final class SimulationTest {
     assertEquals(2, runs);
   }
 
-  private static void assertInvariantsHold(long from, long count) {
+  private static List<Simulation.Report> assertInvariantsHold(long from, long count) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
     List<Simulation.Report> reports =
         LongStream.range(from, from + count)
@@ -98,7 +99,12 @@ final class SimulationTest {
             .flatMap(Optional::stream)
             .toList();
     assertEquals("", String.join("\n", failures));
-    // Check coverage: the runs must actually exercise snapshots and these commands.
+    return reports;
+  }
+
+  /// Checks that the runs have exercised snapshots, the commands and the liveness checks.
+  private static void assertCoverage(List<Simulation.Report> reports) {
+    int count = reports.size();
     long installs = reports.stream().mapToLong(Simulation.Report::installs).sum();
     assertTrue(installs > count / 3, installs + " snapshots were installed");
     Set<String> unmet = new TreeSet<>(MUST_TAKE_EFFECT);

@@ -2,6 +2,7 @@ package holdfast.tools;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import holdfast.util.Cases;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,9 +19,9 @@ import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -418,8 +419,9 @@ public final class Flood {
 
   private static void sendNoise(OutputStream out) throws IOException {
     byte[] noise = new byte[NOISE_BYTES];
+    SplittableRandom random = new SplittableRandom(Cases.seed());
     while (true) {
-      ThreadLocalRandom.current().nextBytes(noise);
+      random.nextBytes(noise);
       for (int i = 0; i < noise.length; i += NOISE_LINE_BYTES) {
         noise[i] = '\n';
       }

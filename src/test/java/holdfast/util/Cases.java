@@ -1,7 +1,6 @@
 package holdfast.util;
 
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /// Selects the cases of randomized and long parameterized tests. `mvn verify` and `.ci/run` run a
@@ -9,11 +8,6 @@ import java.util.stream.IntStream;
 public final class Cases {
   private static final boolean ALL = Boolean.getBoolean("test.all");
   private static final int STRIDE = ALL ? 1 : 5;
-
-  /// Random seeds are larger than all fixed seeds.
-  private static final int FRESH_SEED_MIN = 1_000_000;
-
-  private static final int FRESH_SEED_MAX = 1_000_000_000;
 
   private Cases() {}
 
@@ -32,9 +26,9 @@ public final class Cases {
     return IntStream.range(0, of(all.size())).mapToObj(i -> all.get(i * STRIDE)).toList();
   }
 
-  /// Returns a random seed in the full run, and a fixed one otherwise. A test that fails must
-  /// report its seed.
+  /// Returns the seed in the environment variable `TEST_SEED`, or else 1. Only `.ci/run fresh` sets
+  /// it, so that a release does not depend on chance. A test that fails must report its seed.
   public static int seed() {
-    return ALL ? ThreadLocalRandom.current().nextInt(FRESH_SEED_MIN, FRESH_SEED_MAX) : 1;
+    return Integer.parseInt(System.getenv().getOrDefault("TEST_SEED", "1"));
   }
 }
