@@ -231,14 +231,21 @@ final class Chaos {
         world.trace().line(world.scheduler().now(), "%s loses its database", server.id());
         server.disk().loseDatabase();
       }
-      // Only one server at a time, so that the others can elect a primary without an operator.
       if (world.plan().corruptsLogs()
-          && world.servers().stream().noneMatch(one -> one.disk().mayHaveLostEntries())
+          && othersCanElect(server)
           && server.disk().corruptLastRecord()) {
         world.trace().line(world.scheduler().now(), "%s has a corrupt last record", server.id());
       }
       later(durationUs, () -> restart(server));
     }
+  }
+
+  /// Returns whether the other servers can elect a primary without an operator, if the last record
+  /// of `server` is corrupt. They must have lost nothing, and one of them must have an entry,
+  /// because an empty server starts no election once a cluster exists.
+  private boolean othersCanElect(Server server) {
+    return world.servers().stream().noneMatch(one -> one.disk().mayHaveLostEntries())
+        && world.servers().stream().anyMatch(one -> one != server && one.disk().hasSyncedEntry());
   }
 
   /// Returns whether another server has a database that is recent enough to be completed from any

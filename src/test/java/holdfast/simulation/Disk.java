@@ -402,6 +402,11 @@ class Disk implements Store {
     return lostTailTerm > 0;
   }
 
+  /// Returns whether the log is certain not to be empty after a crash.
+  boolean hasSyncedEntry() {
+    return firstUnsynced > 1;
+  }
+
   /// Returns whether a log that ends at `last` has everything that this server may have
   /// acknowledged.
   boolean isCoveredBy(LogPosition last) {

@@ -70,7 +70,8 @@ final class SimulationTest {
   /// Seeds that once failed. Each covers its scenario only until the simulation's random choices
   /// change.
   @ParameterizedTest
-  @ValueSource(longs = {1098, 813_735_646, 827_844_608, 827_844_765, 1_798_900_098, 1_798_901_047})
+  @ValueSource(
+      longs = {1098, 3342, 813_735_646, 827_844_608, 827_844_765, 1_798_900_098, 1_798_901_047})
   void seedsThatOnceFailedPass(long seed) {
     Queue<String> failures = new ConcurrentLinkedQueue<>();
     assertTrue(run(seed, failures).isPresent(), failures::toString);
