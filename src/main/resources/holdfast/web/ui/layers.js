@@ -61,7 +61,7 @@ addEventListener('popstate', ({ state }) => {
   closeDialog();
 });
 
-/** Shows a dialog. Escape or a click outside it closes it. */
+/** Shows a dialog. Escape closes it. So does a click beside it, unless it `holdsInput`. */
 export const openDialog = (title, content, { wide = false } = {}) => set('dialog', { title, content, wide });
 /** Closes the dialog and restores the previous focus and caret. */
 export function closeDialog() {
@@ -125,18 +125,41 @@ export function Layers() {
     ${!dialog && message}`;
 }
 
+/** A `ref` for a field that appears in an open dialog, where browsers ignore `autofocus`. */
+export const focusOnMount = field => field?.focus();
+
+const PASSWORD = 'input[type=password]';
+
+/** Returns whether a dialog shows a password field, a form with unsaved text, or a secret that is shown only once. */
+const holdsInput = dialog =>
+  [...dialog.querySelectorAll('form .input, .input[readonly]')].some(
+    field => field.matches(PASSWORD) || field.value !== field.defaultValue,
+  );
+
 function Dialog({ title, content, wide, message }) {
   const element = useRef();
   useLayoutEffect(() => {
     element.current.showModal();
     element.current.querySelector('[autofocus]')?.focus();
   }, []);
-  const beside = event => event.target === element.current && closeDialog();
+  const isBeside = event => event.target === element.current;
+  const onPointerDown = event => isBeside(event) && !holdsInput(element.current) && closeDialog();
+  const lastPassword = useRef();
+  const onFocusIn = ({ target }) => target.matches(PASSWORD) && (lastPassword.current = target);
+  // The click may only have activated the window, with a password to follow. The focus stays in its field, or else moves
+  // to a password field: on a button, a space would close the dialog, and the rest would go to the message box.
+  const onMouseDown = event => {
+    if (!isBeside(event)) return;
+    event.preventDefault();
+    if (isInField() || !hasMouse()) return;
+    const field = lastPassword.current?.isConnected ? lastPassword.current : element.current.querySelector(PASSWORD);
+    field?.focus();
+  };
   // The close event is asynchronous, so another dialog may be open by the time it fires.
   const onClose = event => event.currentTarget.isConnected && closeDialog();
   return html`
     <dialog ref=${element} class="dialog ${wide ? 'wide' : ''}" aria-labelledby="dialog-title" onClose=${onClose}
-      onPointerDown=${beside}>
+      onPointerDown=${onPointerDown} onMouseDown=${onMouseDown} onfocusin=${onFocusIn}>
       <div class="dialog-inside">
         <header class="dialog-head"><h2 id="dialog-title">${title}</h2><${IconButton} icon="close" label="Close"
           onClick=${closeDialog} /></header>

@@ -1,6 +1,6 @@
 // Finding users by username or real name, and starting a conversation with them.
 
-import { html, useEffect, useState } from '/lib/preact.js';
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, realName, errorMessage, useChat } from './client.js';
 import { beginNavigation, conversationAddress, go } from './address.js';
 import { closeDialog, toast } from './layers.js';
@@ -76,7 +76,13 @@ export function PersonForm({ label, action, run }) {
   const { users } = usePeople(text.trim() || null);
   const word = searchTerm(text);
   const suggested = users?.some(user => user.username === word) ? [] : (users?.slice(0, SUGGESTIONS_MAX) ?? []);
-  const choose = async username => (await run(username)) && setText('');
+  const field = useRef();
+  // The field is ready for the next name at once. Without the focus, that name would go to the message box.
+  const choose = async username => {
+    field.current.focus();
+    setText('');
+    if (!(await run(username))) setText(next => next || text);
+  };
   const submit = event => {
     event.preventDefault();
     if (/^[a-z0-9_.-]+$/.test(word)) choose(word);
@@ -85,7 +91,7 @@ export function PersonForm({ label, action, run }) {
   };
   return html`
     <form class="with-button" onSubmit=${submit}>
-      <input class="input" aria-label=${label} placeholder="Name" autocapitalize="none" autocomplete="off" spellcheck=${false}
+      <input ref=${field} class="input" aria-label=${label} placeholder="Name" autocapitalize="none" autocomplete="off" spellcheck=${false}
         value=${text} onInput=${event => setText(event.target.value)} />
       <button class="button">${action}</button>
     </form>

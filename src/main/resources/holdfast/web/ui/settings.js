@@ -4,7 +4,7 @@ import { html, useEffect, useState } from '/lib/preact.js';
 import { client, errorMessage, useChat } from './client.js';
 import { Switch } from './about.js';
 import { askToConfirm } from './confirm.js';
-import { closeDialog, toast } from './layers.js';
+import { closeDialog, focusOnMount, toast } from './layers.js';
 import { attempt } from './message.js';
 import { canNotify, needsHomeScreen, notifies, reach, setNotifications, showsText, syncPush } from './notifications.js';
 import { useRequest } from './panel.js';
@@ -203,7 +203,7 @@ function Password({ me, onChanged }) {
       <${Username} name=${me} />
       ${error && html`<p class="notice bad" role="alert">${error}</p>`}
       <div class="field"><label for="old-password">Current password</label><input id="old-password" name="old" class="input"
-        type="password" autocomplete="current-password" required maxlength="256" autofocus /></div>
+        type="password" autocomplete="current-password" required maxlength="256" ref=${focusOnMount} /></div>
       <div class="field"><label for="next-password">New password</label><input id="next-password" name="next" class="input"
         type="password" autocomplete="new-password" required minlength="8" maxlength="256" /><p
         class="hint">At least 8 characters. All other devices are signed out.</p></div>
@@ -263,7 +263,7 @@ function DeleteAccount({ me, isSso }) {
       ${!isSso && html`
         <${Username} name=${me} />
         <div class="field"><label for="delete-password">Your password</label><input id="delete-password" name="password" class="input"
-          type="password" autocomplete="current-password" required maxlength="256" autofocus /></div>`}
+          type="password" autocomplete="current-password" required maxlength="256" ref=${focusOnMount} /></div>`}
       <div class="buttons"><button class="button danger">Delete for good</button><button type="button" class="button quiet"
         onClick=${() => setOpen(false)}>Cancel</button></div>
     </form>`;
