@@ -164,7 +164,7 @@ class Link {
     });
   }
 
-  onFrame({ type, id, request_id: requestId, since, payload = {} }) {
+  onFrame({ type, id, request_id: requestId, since, read, payload = {} }) {
     if (this.isGone) return;
     const { cluster } = this;
     cluster.requests.push({ type, payload, requestId, server: this.server.id });
@@ -178,6 +178,8 @@ class Link {
     if (!this.account && type !== 'REGISTER') return respond({ error: LOGGED_OUT });
     if (type === 'LOGOUT') return this.#logOut(payload, respond);
     if (type === 'TYPING') return respond({ payload: {} });
+    if (read === 'linearizable' && !this.server.hasPrimary)
+      return cluster.clock.setTimeout(() => respond({ error: NO_PRIMARY }), HOLD_MS);
     if (READS.has(type)) return this.#read(type, payload, injected, respond);
     this.#write({ type, payload, requestId, since }, injected, respond);
   }

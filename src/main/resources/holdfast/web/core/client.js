@@ -457,7 +457,7 @@ class Client {
     // An unconfirmed change is newer than the value in the event.
     if (type === 'PREFERENCE' && this.#preferenceWrites.has(event.name)) return;
     // Other messages may have arrived while the user's own was on its way, or was waiting for a connection.
-    if (type === 'MESSAGE' && this.#writes.claim(event)) this.#keepUnread(event.conversation);
+    if (type === 'MESSAGE' && this.#writes.onMessage(event)) this.#keepUnread(event.conversation);
     this.#sync.onEvent(type, event);
     this.#mentions.onEvent(type, event);
     this.#alerts.onEvent(type, event);
@@ -665,7 +665,9 @@ class Client {
   }
 
   async discard(key) {
-    return this.#writes.discard(key);
+    const text =
+      'The message may still arrive. If it does, it is deleted as soon as this browser is connected to the chat.';
+    if (this.#writes.discard(key)) this.#store.change({ notice: { text } });
   }
 
   edit(conversation, seq, text) {

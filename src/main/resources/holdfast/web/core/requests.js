@@ -64,7 +64,7 @@ export class Requests {
   // - backoffMaxMs: the request fails instead of waiting longer than this for a retry.
   add(request) {
     return new Promise((resolve, reject) => {
-      Object.assign(request, { resolve, reject, state: 'waiting', attempts: 0, unresolved: 0 });
+      Object.assign(request, { resolve, reject, state: 'waiting', attempts: 0 });
       if (request.timeoutMs) {
         request.timer = this.#env.setTimeout(() => this.#onExpired(request), request.timeoutMs);
       }
@@ -78,19 +78,13 @@ export class Requests {
     return this.#queue.some(request => request.requestId);
   }
 
-  // Tries to cancel a write. The write fails with WITHDRAWN once it is certain that no server has applied it. If a
-  // server has already applied it, the write succeeds as usual.
+  // Fails a write with WITHDRAWN, and never sends it again. A server that has received it may still apply it. The client
+  // leaves that server, for the reason given at `#onExpired`.
   withdraw(requestId) {
     const request = this.#queue.find(each => each.requestId === requestId);
     if (!request) return;
-    request.isWithdrawn = true;
-    this.#endWithdrawn(request);
-  }
-
-  #endWithdrawn(request) {
-    const isOver = request.isWithdrawn && request.unresolved === 0;
-    if (isOver) this.#settle(request, () => request.reject(new RequestError({ code: 'WITHDRAWN', message: '' })));
-    return isOver;
+    this.#settle(request, () => request.reject(new RequestError({ code: 'WITHDRAWN', message: '' })));
+    if (request.sentOn === this.#connection) this.#listener.onLeave();
   }
 
   // Fails all pending requests, for example on sign-out.
@@ -151,7 +145,6 @@ export class Requests {
   #attempt(request, connection) {
     request.sentOn = connection;
     const attempt = ++request.attempts;
-    request.unresolved++; // Attempts that a server may have applied.
     request.state = 'sent';
     let header;
     if (request.read) header = { read: request.read };
@@ -164,7 +157,6 @@ export class Requests {
       if (!response || !this.#queue.includes(request)) return;
       // An error before the connection is in use may only mean that its LOGIN has failed.
       if (response.error && connection === this.#candidate) return void (request.state = 'waiting');
-      if (response.error?.code === 'NO_PRIMARY') request.unresolved--;
       if (response.payload) {
         if (request.requestId) this.#onWritten(response.payload.index);
         this.#settle(request, () => request.resolve(response.payload));
@@ -172,8 +164,6 @@ export class Requests {
         request.state = 'held';
       } else if (!response.error.retry) {
         this.#settle(request, () => request.reject(new RequestError(response.error)));
-      } else if (this.#endWithdrawn(request)) {
-        this.#listener.onLeave();
       } else if (attempt === request.attempts) {
         this.#onFailure(request, response.error);
       }

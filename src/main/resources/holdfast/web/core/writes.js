@@ -8,8 +8,15 @@ const UNREACHED_MAX = 20; // Messages.
 const SEARCH_PAGE = 200;
 const SEARCH_PAGES_MAX = 25;
 
+// How long a discarded message is looked for. A stalled server can pass it on at any time, but servers reject a write
+// that is older than this with FORGOTTEN.
+const UNWANTED_KEPT_MS = 24 * 3_600_000;
+
 // Sends the user's messages and other small writes. Each stays in the outbox and is retried until a server reports its
 // outcome.
+//
+// Two flags of an outbox record concern discarding. `isUntried`: no page has sent this message yet. `isUnwanted`: the
+// record stands for a discarded message that may still arrive. It has no text, and is never sent.
 export class Writes {
   #env;
   #store;
@@ -32,18 +39,24 @@ export class Writes {
   }
 
   unsentOf(name) {
-    return this.#outbox.records
-      .filter(record => record.type === 'SEND' && record.payload.to === name && !record.isUnwanted)
+    return this.#unsent
+      .filter(record => record.payload.to === name)
       .map(record => fromOutbox(record, this.#store.state.me));
   }
 
-  // Returns whether a MESSAGE event is the first for a message that this tab has sent.
-  claim(event) {
+  get #unsent() {
+    return this.#outbox.records.filter(record => record.type === 'SEND' && !record.isUnwanted);
+  }
+
+  // Handles a MESSAGE event. Returns whether it is the first for a message that this tab has sent.
+  onMessage(event) {
+    const unwanted = this.#outbox.records.find(record => record.isUnwanted && record.requestId === event.request_id);
+    if (unwanted) this.#deleteUnwanted(unwanted, event.seq);
     return this.#awaited.delete(event.request_id);
   }
 
   send(name, text, { replyTo, isBroadcast, attachments }) {
-    if (this.#outbox.records.length >= UNSENT_MAX) {
+    if (this.#outbox.records.filter(record => !record.isUnwanted).length >= UNSENT_MAX) {
       throw new RequestError({
         code: 'LIMIT',
         message: `${UNSENT_MAX} messages are already waiting for a connection.`,
@@ -58,7 +71,7 @@ export class Writes {
       broadcast: isBroadcast || undefined,
       files,
     };
-    this.#submit(this.#record('SEND', payload, afterSeq)).catch(() => {});
+    this.#submit({ ...this.#record('SEND', payload, afterSeq), isUntried: true }).catch(() => {});
   }
 
   // Resolves once a server has confirmed the change.
@@ -74,14 +87,35 @@ export class Writes {
     this.#submit(again).catch(() => {});
   }
 
-  // Discards an unsent message. If a server turns out to have applied it, the message is then deleted.
+  // Discards an unsent message. Returns true if it may still arrive. This page or a later one then deletes it.
   discard(key) {
     const record = this.#outbox.records.find(each => each.key === key);
-    if (!record) return;
-    if (record.error) this.#end(record);
-    else this.#outbox.change(key, { isUnwanted: true });
+    if (!record) return false;
+    const { requestId, payload, afterSeq, error, isUntried } = record;
+    const mayArrive = !error && !isUntried;
+    this.#end(record);
+    this.#requests.withdraw(requestId);
+    if (mayArrive) {
+      const unwanted = { ...this.#record('SEND', { to: payload.to }, afterSeq), requestId, isUnwanted: true };
+      this.#findUnwanted(this.#outbox.add(unwanted)).catch(() => {});
+    }
     this.show();
-    this.#requests.withdraw(record.requestId);
+    return mayArrive;
+  }
+
+  // Deletes a discarded message if it has arrived. Otherwise its record stays, for `onMessage` and for the next page.
+  async #findUnwanted(record) {
+    const found = await this.#find(record).catch(error => {
+      if (error.code === 'NOT_LOGGED_IN') throw error;
+    });
+    if (!this.#has(record.key)) return;
+    if (found) this.#deleteUnwanted(record, found.seq);
+    else if (this.#env.now() - record.time > UNWANTED_KEPT_MS) this.#end(record);
+  }
+
+  #deleteUnwanted(record, seq) {
+    this.write('DELETE', { conversation: record.payload.to, seq, for: 'everyone' }).catch(() => {});
+    this.#end(record);
   }
 
   #end({ key, payload }) {
@@ -89,19 +123,19 @@ export class Writes {
     this.#files.forget(payload.files);
   }
 
-  #isUnwanted = key => this.#outbox.records.some(record => record.key === key && record.isUnwanted);
+  #has = key => this.#outbox.records.some(record => record.key === key);
 
   // Resends the writes left behind by a reload or by another tab. Calls onSettingLost(error) if a preference is rejected.
   resume(records, onSettingLost) {
     for (const record of records.filter(one => !one.error)) {
-      const attempt = record.isUnwanted ? this.#onForgotten(record, {}) : this.#attempt(record);
+      const attempt = record.isUnwanted ? this.#findUnwanted(record) : this.#attempt(record);
       attempt.catch(error => record.type === 'SET_PREFERENCE' && onSettingLost(error));
     }
     this.show();
   }
 
   show() {
-    const messages = this.#outbox.records.filter(record => record.type === 'SEND' && !record.isUnwanted);
+    const messages = this.#unsent;
     const failedLast = [...messages, ...messages.filter(record => record.error)];
     const entries = failedLast.map(record => [record.payload.to, fromOutbox(record, this.#store.state.me)]);
     this.#store.change({ unsent: Object.fromEntries(entries) });
@@ -133,8 +167,9 @@ export class Writes {
   }
 
   async #attempt(record) {
-    const { key, type, payload, requestId, since, time } = record;
-    const onFirstAttempt = sent => sent !== since && this.#outbox.change(key, { since: sent });
+    const { key, type, payload, requestId, since, time, isUntried } = record;
+    const onFirstAttempt = sent =>
+      (isUntried || sent !== since) && this.#outbox.change(key, { since: sent, isUntried: false });
     // A message moves its sender's read position, so it waits until the client knows what must be kept unread.
     const isReady = () => {
       const { state } = this.#store;
@@ -159,11 +194,8 @@ export class Writes {
   // the message before the upload would make later text messages wait for the upload.
   async #afterUpload({ key, payload }, request) {
     const check = () => {
-      if (!this.#outbox.records.some(record => record.key === key))
-        throw new RequestError({ code: 'NOT_LOGGED_IN', message: '' });
-      // The user has discarded the message, but an earlier attempt may have been applied. Throwing FORGOTTEN makes the
-      // caller search the history for it.
-      if (this.#isUnwanted(key)) throw new RequestError({ code: 'FORGOTTEN', message: '' });
+      // The user has discarded the message or signed out.
+      if (!this.#has(key)) throw new RequestError({ code: 'NOT_LOGGED_IN', message: '' });
     };
     for (;;) {
       await this.#files.upload(key, payload.files, check);
@@ -178,12 +210,7 @@ export class Writes {
   }
 
   #onSent(record, { conversation, seq, time }) {
-    const isUnwanted = this.#isUnwanted(record.key);
     this.#end(record);
-    if (isUnwanted) {
-      this.write('DELETE', { conversation, seq, for: 'everyone' }).catch(() => {});
-      return;
-    }
     const message = {
       ...fromServer({ ...record.payload, seq, time, sender: this.#store.state.me }),
       key: record.key,
@@ -223,7 +250,7 @@ export class Writes {
     const { key, type } = record;
     if (error.code === 'NOT_LOGGED_IN') return;
     const { code, message } = error;
-    if (type === 'SEND' && !this.#isUnwanted(key)) this.#outbox.change(key, { error: { code, message } });
+    if (type === 'SEND') this.#outbox.change(key, { error: { code, message } });
     else this.#end(record);
     this.show();
   }
@@ -240,9 +267,9 @@ export class Writes {
       this.#onRejected(record, error);
       throw error;
     }
-    if (this.#isUnwanted(record.key)) return this.#end(record);
     // Send a PING to learn the current log `index`. A retry with the old `since` would get FORGOTTEN again.
     await this.#requests.add({ type: 'PING' });
+    if (!this.#has(record.key)) return null; // The user has discarded it meanwhile.
     const renewed = { requestId: this.#env.randomId(), since: this.#requests.index };
     this.#outbox.change(record.key, renewed);
     this.show();
@@ -250,12 +277,13 @@ export class Writes {
   }
 
   // Searches the conversation's history for the message of an outbox record. Returns the message if it is found, null
-  // if no server applied it, or undefined if the search gives up after SEARCH_PAGES_MAX pages.
+  // if no server applied it, or undefined if the search gives up after SEARCH_PAGES_MAX pages. The read is
+  // linearizable, so it waits for a primary: until then, the message may be in a log without being in the history.
   async #find(record) {
     let after = record.afterSeq;
     for (let page = 0; page < SEARCH_PAGES_MAX; page++) {
       const range = { conversation: record.payload.to, after, limit: SEARCH_PAGE };
-      const { messages, more } = await this.#read('HISTORY', range);
+      const { messages, more } = await this.#requests.add({ type: 'HISTORY', payload: range, read: 'linearizable' });
       const found = messages.find(message => message.request_id === record.requestId);
       if (found || !more) return found ?? null;
       after = messages.at(-1).seq;
