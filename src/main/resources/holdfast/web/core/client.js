@@ -40,6 +40,9 @@ const PREFERENCES_DELAY_MS = 200;
 const ROOM_REFRESH_DELAY_MS = 100;
 const TYPING_INTERVAL_MS = 3_000;
 
+// What the user is told if a write that nothing waits for is rejected.
+const FAILED = { SET_PREFERENCE: 'A setting could not be stored.', EDIT: 'Your edit was not saved.' };
+
 // Creates the chat client that the UI uses. Tests pass `replacements` for parts of the browser environment.
 /** @param {Partial<Environment>} replacements */
 export function createClient(replacements = {}) {
@@ -105,7 +108,7 @@ class Client {
     const read = (type, payload, apply) => this.#sync.read(type, payload, apply);
     const write = (type, payload) => this.#writes.write(type, payload);
     this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records =>
-      this.#writes.resume(records, error => this.#warn('A setting could not be stored.', error)),
+      this.#writes.resume(records, (type, error) => FAILED[type] && this.#warn(FAILED[type], error)),
     );
     this.#files = new Files(env, this.#store, this.#requests);
     this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read, this.#files);
@@ -670,8 +673,14 @@ class Client {
     if (this.#writes.discard(key)) this.#store.change({ notice: { text } });
   }
 
-  edit(conversation, seq, text) {
-    return this.#writes.write('EDIT', { conversation, seq, text });
+  // Edits a message. The edit is in `state.edits` until a server confirms it. If it fails, it stays there with its error.
+  async edit(conversation, seq, text) {
+    this.dismissEdit(conversation, seq);
+    await this.#writes.write('EDIT', { conversation, seq, text }).catch(error => this.#warn(FAILED.EDIT, error));
+  }
+
+  dismissEdit(conversation, seq) {
+    this.#writes.dismissEdit(conversation, seq);
   }
 
   async remove(conversation, seq, whom = 'everyone') {

@@ -52,6 +52,9 @@ export const INITIAL = {
   titles: {},
   /** @type {Record<string, Message>} Each conversation's last failed message, or else its last pending one. */
   unsent: {},
+  // The outbox record of each message's latest edit that is unconfirmed or has failed, by `conversation/seq`.
+  /** @type {Record<string, { key: string, payload: { conversation: string, seq: number, text: string }, error: any }>} */
+  edits: {},
   // Upload progress by message key: bytes uploaded, and the number of servers that have a copy.
   /** @type {Record<string, { held: number, size: number, copies: number, needed: number }>} */
   uploads: {},

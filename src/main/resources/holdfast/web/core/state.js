@@ -61,6 +61,10 @@ export function withReply(state, name, message, isUnwatched = false) {
   return { ...state, open: { ...state.open, thread: { ...next, firstUnread } } };
 }
 
+// Returns the edit of a message that is unconfirmed or has failed, if any.
+/** @param {State} state */
+export const editOf = (state, conversation, seq) => state.edits[`${conversation}/${seq}`];
+
 /** @type {WeakMap<Conversation[], Map<string, Conversation>>} An index, because every row of the list looks up names. */
 const byName = new WeakMap();
 

@@ -1,7 +1,7 @@
 import { namesOf } from './files.js';
 import { fromOutbox, fromServer, isInMainView, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
-import { conversationOf, inMessages, isListed, loadedOf, withReply } from './state.js';
+import { conversationOf, editOf, inMessages, isListed, loadedOf, withReply } from './state.js';
 
 const UNSENT_MAX = 500;
 const UNREACHED_MAX = 20; // Messages.
@@ -87,6 +87,12 @@ export class Writes {
     this.#submit(again).catch(() => {});
   }
 
+  // Forgets the edit of a message, if it has failed.
+  dismissEdit(conversation, seq) {
+    const edit = editOf(this.#store.state, conversation, seq);
+    if (edit?.error) this.discard(edit.key);
+  }
+
   // Discards an unsent message. Returns true if it may still arrive. This page or a later one then deletes it.
   discard(key) {
     const record = this.#outbox.records.find(each => each.key === key);
@@ -125,11 +131,11 @@ export class Writes {
 
   #has = key => this.#outbox.records.some(record => record.key === key);
 
-  // Resends the writes left behind by a reload or by another tab. Calls onSettingLost(error) if a preference is rejected.
-  resume(records, onSettingLost) {
+  // Resends the writes left behind by a reload or by another tab. Calls onRejected(type, error) if one is rejected.
+  resume(records, onRejected) {
     for (const record of records.filter(one => !one.error)) {
       const attempt = record.isUnwanted ? this.#findUnwanted(record) : this.#attempt(record);
-      attempt.catch(error => record.type === 'SET_PREFERENCE' && onSettingLost(error));
+      attempt.catch(error => onRejected(record.type, error));
     }
     this.show();
   }
@@ -138,7 +144,10 @@ export class Writes {
     const messages = this.#unsent;
     const failedLast = [...messages, ...messages.filter(record => record.error)];
     const entries = failedLast.map(record => [record.payload.to, fromOutbox(record, this.#store.state.me)]);
-    this.#store.change({ unsent: Object.fromEntries(entries) });
+    const edits = this.#outbox.records
+      .filter(record => record.type === 'EDIT')
+      .map(record => [`${record.payload.conversation}/${record.payload.seq}`, record]);
+    this.#store.change({ unsent: Object.fromEntries(entries), edits: Object.fromEntries(edits) });
     const { open } = this.#store.state;
     if (!open) return;
     this.#store.set(
@@ -181,6 +190,7 @@ export class Writes {
       const response = await (payload.files ? this.#afterUpload(record, request) : request());
       if (type === 'SEND') this.#onSent(record, response);
       else this.#outbox.remove(key);
+      if (type === 'EDIT') this.show();
       return response;
     } catch (error) {
       this.#awaited.delete(requestId);
@@ -245,12 +255,13 @@ export class Writes {
   }
 
   // Handles a rejected write. If the error is NOT_LOGGED_IN, the write stays in the outbox and is resent after the next
-  // sign-in.
+  // sign-in. The user's text is kept with the error, unless a later edit has replaced it.
   #onRejected(record, error) {
-    const { key, type } = record;
+    const { key, type, payload } = record;
     if (error.code === 'NOT_LOGGED_IN') return;
     const { code, message } = error;
-    if (type === 'SEND') this.#outbox.change(key, { error: { code, message } });
+    const isLatestEdit = editOf(this.#store.state, payload.conversation, payload.seq)?.key === key;
+    if (type === 'SEND' || isLatestEdit) this.#outbox.change(key, { error: { code, message } });
     else this.#end(record);
     this.show();
   }

@@ -2,7 +2,7 @@
 
 /** @import { Message } from '../core/messages.js' */
 import { isInMainView } from '../core/messages.js';
-import { belongsTo, conversationOf } from '../core/state.js';
+import { belongsTo, conversationOf, editOf } from '../core/state.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { Completion, complete } from './completion.js';
@@ -25,15 +25,18 @@ const LENGTH_SHOWN = 7500; // From this length on, the number of remaining chara
 const edits = new Map();
 
 /**
- * Tracks which message in a list is being replied to or edited. `box` is the id of the list's message box, and
- * `place` names its conversation or thread.
+ * Tracks which message in a list is being replied to or edited. `box` is the id of the list's message box, `name`
+ * is its conversation, and `place` names its conversation or thread. A failed edit is offered again while no other
+ * edit is open.
  *
  * @param {Message[]} messages
  */
-export function useWriting(messages, box, place) {
+export function useWriting(messages, box, name, place = name) {
   const key = `${client.state.me} ${place}`;
   const [replyTo, setReplyTo] = useState(null);
-  const [editing, setEditing] = useState(edits.get(key)?.seq ?? null);
+  const [chosen, setEditing] = useState(edits.get(key)?.seq ?? null);
+  const failed = useChat(state => messages.find(one => editOf(state, name, one.seq)?.error)?.seq ?? null);
+  const editing = chosen ?? failed;
   // Memoized, so that a new object does not make every message render again.
   const actions = useMemo(
     () => ({
@@ -42,13 +45,17 @@ export function useWriting(messages, box, place) {
         focusMessageBox(box);
       },
       edit: message => setEditing(message.seq),
-      keepEdit: (seq, text) => edits.set(key, { seq, text }),
+      editBox: `${box}-edit`,
+      keepEdit: (seq, text) => {
+        edits.set(key, { seq, text });
+        setEditing(seq);
+      },
       keptEdit: seq => (edits.get(key)?.seq === seq ? edits.get(key).text : null),
-      // A late response must neither end a newer edit nor take the focus from another box.
-      endEdit: (seq, hasFocus) => {
+      endEdit: seq => {
         if (edits.get(key)?.seq === seq) edits.delete(key);
-        setEditing(now => (now === seq ? null : now));
-        if (hasFocus) focusMessageBox(box);
+        client.dismissEdit(name, seq);
+        setEditing(null);
+        focusMessageBox(box);
       },
     }),
     [],
@@ -63,7 +70,11 @@ export function useWriting(messages, box, place) {
     const isNewer = one => isHere(one) && !(one.error && one.afterSeq < last?.seq);
     const isWaiting = [...messages, ...unsent].some(one => !one.seq && isNewer(one));
     if (isWaiting) toast('You can edit your last message once it has been sent.');
-    else if (last) setEditing(last.seq);
+    else if (last) {
+      setEditing(last.seq);
+      // The edit box may be open already, or be a failed edit, which does not take the focus by itself.
+      queueMicrotask(() => focusMessageBox(actions.editBox));
+    }
   };
   // The message may have been edited or deleted since the user chose to reply to it.
   const current = replyTo && (messages.find(one => one.seq === replyTo.seq) ?? replyTo);

@@ -3,6 +3,7 @@
 /** @import { Message as MessageData } from '../core/messages.js' */
 import { namesOf } from '../core/files.js';
 import { isFor, own } from '../core/messages.js';
+import { editOf } from '../core/state.js';
 import { isIgnored, unreadReplies } from '../core/unread.js';
 import { Component, h, html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isRoom, ownRoomTitle, senderName, errorMessage, title, useChat } from './client.js';
@@ -66,7 +67,10 @@ function MessageRow({
   const [hasPopup, setPopup] = useState(false); // The message's menu or emoji picker is open.
   const hasParser = useParser();
   const [isUnfolded, setUnfolded] = useState(false);
-  const { seq, sender, text, time, edited, status } = message;
+  const edit = useChat(state => editOf(state, conversation, message.seq));
+  const isSaving = edit && !edit.error && message.text !== null;
+  const shown = isSaving ? { ...message, text: edit.payload.text, status: 'saving' } : message;
+  const { seq, sender, text, time, edited, status } = shown;
   const own = sender === me;
   const isFolded = !isUnfolded && !isTarget && !isEditing && text !== null && isLong(text, innerWidth);
   // Mentions are not highlighted in a thread, because nearly every reply there notifies the user.
@@ -105,9 +109,9 @@ function MessageRow({
           <p class="message-head"><span class="sender"><${NameButton} of=${sender} /></span>
             ${senderNote(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
         ${message.replyTo && message.replyTo !== root && html`<${Quote} conversation=${conversation} reply=${message} original=${original} />`}
-        ${isEditing ? html`<${EditBox} conversation=${conversation} message=${message} actions=${actions} />`
+        ${isEditing ? html`<${EditBox} conversation=${conversation} message=${shown} failed=${edit?.error && edit} actions=${actions} />`
           : text === null ? html`<p class="text deleted">${isFromIgnored ? 'This message is hidden because you ignore its sender' : 'This message was deleted'}</p>`
-          : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${text}`} message=${message} me=${me} />`}
+          : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${text}`} message=${shown} me=${me} />`}
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
         ${message.files.length > 0 && html`<${Attachments} message=${message} />`}
         <${Reactions} conversation=${conversation} message=${message} me=${me} />
@@ -170,6 +174,7 @@ class Text extends Component {
         ${edited && html` <small class="edited" title="Edited: ${full(edited)}">edited</small>`}
         ${status === 'sending' && files.length === 0 && html` <small class="waiting">waiting to be sent <button type="button" class="link-button"
           onClick=${singleClick(() => client.discard(key))}>Discard</button></small>`}
+        ${status === 'saving' && html` <small class="waiting">waiting to be saved</small>`}
       </div>`;
   }
 }
@@ -347,31 +352,25 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
     </a>`;
 }
 
-/** @param {{ conversation: string, message: MessageData, actions: any }} props */
-function EditBox({ conversation, message, actions: { endEdit, keepEdit, keptEdit } }) {
-  const [kept] = useState(keptEdit(message.seq));
+/**
+ * The box in which a message is edited. Saving closes it without waiting for a server, so that the next key goes to the
+ * message box. It opens again with the text of an edit that has `failed`.
+ *
+ * @param {{ conversation: string, message: MessageData, failed: any, actions: any }} props
+ */
+function EditBox({ conversation, message, failed, actions: { editBox, endEdit, keepEdit, keptEdit } }) {
+  const [kept] = useState(keptEdit(message.seq) ?? failed?.payload.text ?? null);
   const box = useRef();
-  const end = () => {
-    const focused = document.activeElement;
-    endEdit(message.seq, box.current && (focused === document.body || box.current.form.contains(focused)));
-  };
+  const end = () => endEdit(message.seq);
   useLayoutEffect(() => {
+    box.current.value = kept ?? message.text; // This also puts the caret at the end.
     autoResize(box.current);
-    if (kept !== null) return; // The user may be writing a new message by now.
-    box.current.focus();
-    box.current.setSelectionRange(message.text.length, message.text.length);
+    if (kept === null) box.current.focus(); // Otherwise the user may be writing a new message by now.
   }, []);
-  const save = async event => {
-    event?.preventDefault();
+  const save = event => {
+    event.preventDefault();
     const text = box.current.value.trimEnd();
-    if (text && text !== message.text) {
-      try {
-        await client.edit(conversation, message.seq, withEmoji(text));
-      } catch (error) {
-        toast(errorMessage(error));
-        return;
-      }
-    }
+    if (text && text !== message.text) client.edit(conversation, message.seq, withEmoji(text));
     end();
   };
   const onInput = ({ target }) => {
@@ -387,8 +386,9 @@ function EditBox({ conversation, message, actions: { endEdit, keepEdit, keptEdit
   };
   return html`
     <form class="edit-box" onSubmit=${save}>
-      <textarea ref=${box} class="input" aria-label="Edited text" dir="auto" rows="1" onInput=${onInput}
-        onKeyDown=${onKeyDown} defaultValue=${kept ?? message.text} />
+      <textarea ref=${box} id=${editBox} class="input" aria-label="Edited text" dir="auto" rows="1" onInput=${onInput}
+        onKeyDown=${onKeyDown} />
+      ${failed && html`<p class="failure">Not saved. ${errorMessage(failed.error)}</p>`}
       <div class="buttons"><button class="button primary">Save</button><button type="button" class="button quiet"
         onClick=${end}>Cancel</button></div>
     </form>`;

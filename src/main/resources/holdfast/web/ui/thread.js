@@ -43,7 +43,7 @@ export function ThreadPanel({ open, address, ignored }) {
       isReady ? [...thread.messages, ...open.messages.filter(one => one.seq === null && belongsTo(thread, one))] : [],
     [isReady, thread?.messages, open.messages],
   );
-  const { replyTo, endReply, editing, editLast, actions } = useWriting(messages, REPLY_BOX, `${open.name}/${root}`);
+  const { replyTo, endReply, editing, editLast, actions } = useWriting(messages, REPLY_BOX, name, `${name}/${root}`);
   const target = useMemo(() => ({ seq: reply }), [reply]);
   const { hasOlder = false, hasNewer = false, isLoading = true, firstUnread = null } = thread ?? {};
   const shown = {

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { editOf } from '../../main/resources/holdfast/web/core/state.js';
+import { ROOM, textsInChat, twoPeople } from './fakes/scenario.js';
+
+const FORBIDDEN = { code: 'FORBIDDEN', message: '', retry: false };
+
+// Alice has sent a message. Edits to the text 'bad' are rejected.
+async function withMessage() {
+  const scenario = await twoPeople();
+  scenario.alice.send('first');
+  await scenario.clock.advance(100);
+  scenario.cluster.fail = (type, { text }) => (type === 'EDIT' && text === 'bad' ? FORBIDDEN : undefined);
+  return scenario;
+}
+
+test('an edit that waits for a server and fails after a reload keeps its text until it is dismissed', async () => {
+  const { clock, cluster, alice } = await withMessage();
+  cluster.servers.forEach(server => server.kill());
+  alice.edit(ROOM, 1, 'bad');
+  const page = alice.reload();
+  assert.equal(editOf(page.state, ROOM, 1).error, null);
+  cluster.servers.forEach(server => server.start());
+  await clock.until(() => page.state.notice, 'the notice');
+  const last = page.reload();
+  const { payload, error } = editOf(last.state, ROOM, 1);
+  assert.deepEqual([payload.text, error.code], ['bad', 'FORBIDDEN']);
+  last.dismissEdit(ROOM, 1);
+  assert.deepEqual(last.state.edits, {});
+});
+
+test('a later edit replaces one that has failed or is about to fail', async () => {
+  const { cluster, alice, within } = await withMessage();
+  await within(alice.edit(ROOM, 1, 'bad'));
+  alice.edit(ROOM, 1, 'bad');
+  await within(alice.edit(ROOM, 1, 'good'));
+  assert.deepEqual(alice.state.edits, {});
+  assert.deepEqual(textsInChat(cluster), ['good']);
+});
