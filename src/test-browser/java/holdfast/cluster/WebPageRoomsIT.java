@@ -46,6 +46,7 @@ final class WebPageRoomsIT {
 
   private ChatPage ann;
   private RawClient bob;
+  private int clientPort;
 
   @Test
   void noHistoryIsDeletedUnannouncedAndNoTextIsRedirected() throws Exception {
@@ -56,7 +57,8 @@ final class WebPageRoomsIT {
       visitor.grantPermissions(List.of("notifications"));
       ann = new ChatPage(browsers.open(visitor, WebPageIT.address(servers, 1)));
       ann.createAccount("ann");
-      try (RawClient other = RawClient.connect(servers.clientPort(1))) {
+      clientPort = servers.clientPort(1);
+      try (RawClient other = RawClient.connect(clientPort)) {
         bob = other;
         bob.ok("REGISTER", TestServers.credentials("bob"));
         bob.ok("LOGIN", TestServers.credentials("bob"));
@@ -77,6 +79,12 @@ final class WebPageRoomsIT {
         theListShowsARejectedMessage();
         typingReachesARoomThatIsJoinedByMouse();
         aLinkedMessageTakesTheFocusUnlessTheUserIsTyping();
+        aPasswordStaysInItsDialog();
+        onlyUnsavedTextKeepsADialogOpen();
+        choosingASuggestionReturnsTheFocus();
+        typingAfterAnEditReachesTheSameBox();
+        aFailedEditIsOfferedAgain();
+        aDiscardedMessageIsDeletedByTheNextPage();
       }
       assertEquals(List.of(), browsers.problems());
       servers.passed();
@@ -364,6 +372,134 @@ final class WebPageRoomsIT {
     linked.waitFor();
     type(" more\n");
     ann.seesConfirmed("once more");
+  }
+
+  private void aPasswordStaysInItsDialog() {
+    ann.button("Settings of ann").click();
+    ann.textbox("Your password").waitFor();
+    clickBesideTheDialog();
+    type("top secret");
+    assertThat(ann.textbox("Your password")).hasValue("top secret");
+
+    ann.button("Change the password").click();
+    type("a");
+    clickBesideTheDialog();
+    type("b");
+    text("At least 8 characters").click();
+    clickBesideTheDialog();
+    type("c");
+    assertThat(ann.textbox("Current password")).hasValue("abc");
+
+    ann.button("Delete the account").click();
+    assertThat(ann.page().locator("#delete-password")).isFocused();
+    press("Escape");
+    assertThat(ann.page().locator("dialog")).hasCount(0);
+    assertThat(ann.textbox("Message")).hasValue("");
+  }
+
+  private void onlyUnsavedTextKeepsADialogOpen() {
+    ann.button("Join a room").click();
+    ann.button("Create a room").click();
+    ann.textbox("Topic").fill("half a");
+    clickBesideTheDialog();
+    type(" topic");
+    assertThat(ann.textbox("Topic")).hasValue("half a topic");
+    ann.textbox("Topic").clear();
+    clickBesideTheDialog();
+    assertThat(ann.page().locator("dialog")).hasCount(0);
+  }
+
+  private void choosingASuggestionReturnsTheFocus() throws IOException {
+    bob.ok("LEAVE_ROOM", "{'room':'#quay'}");
+    go("quay/about");
+    ann.textbox("Name to invite").fill("bo");
+    hold("INVITE", ann.page().getByLabel("Suggestions").locator("button"));
+    type("cat");
+    release();
+    ann.button("Withdraw the invitation of bob").waitFor();
+    assertThat(ann.textbox("Name to invite")).hasValue("cat");
+    assertThat(ann.textbox("Name to invite")).isFocused();
+  }
+
+  private void typingAfterAnEditReachesTheSameBox() throws IOException {
+    long root = bob.ok("SEND", "{'to':'#town','text':'when?'}").path("seq").asLong();
+    go("town/thread/" + root);
+    for (String box : List.of("Reply", "Message")) {
+      Locator pane = ann.page().locator(box.equals("Reply") ? ".thread" : ".conversation");
+      Locator last = pane.locator(".message[data-seq]").last();
+      ann.textbox(box).click();
+      type("at 5\n");
+      assertThat(last).containsText("at 5");
+      hold("EDIT");
+      press("ArrowUp");
+      type(" pm\n");
+      press("ArrowUp");
+      type(" sharp\nno cake");
+      assertThat(ann.textbox(box)).hasValue("no cake");
+      assertThat(last).containsText("at 5 pm sharp waiting to be saved");
+      release();
+      assertThat(last.locator(".text")).hasText("at 5 pm sharp edited");
+      assertThat(ann.textbox(box)).isFocused();
+      ann.textbox(box).clear();
+    }
+  }
+
+  private void aFailedEditIsOfferedAgain() throws IOException {
+    Locator edit = ann.textbox("Edited text");
+    link("@bob").click();
+    ann.sees("now it works");
+    ann.textbox("Message").clear();
+    bob.ok("BLOCK", "{'username':'ann'}");
+    hold("EDIT");
+    press("ArrowUp");
+    type(" again\nnext");
+    release();
+    assertThat(edit).hasValue("now it works again");
+    type(" words");
+    assertThat(ann.textbox("Message")).hasValue("next words");
+
+    // It fails again while another message is being edited, and waits for that edit to end.
+    hold("EDIT", ann.button("Save"));
+    ann.log().getByText("after leaving").hover();
+    ann.button("Edit").click();
+    release();
+    assertThat(text("waiting to be saved")).hasCount(0);
+    type("!");
+    assertThat(edit).hasValue("after leaving!");
+    press("Escape");
+    assertThat(edit).hasValue("now it works again");
+    assertThat(ann.textbox("Message")).isFocused();
+
+    bob.ok("UNBLOCK", "{'username':'ann'}");
+    ann.textbox("Message").clear();
+    ann.page().reload();
+    assertThat(edit).hasValue("now it works again");
+    ann.textbox("Message").press("ArrowUp");
+    type("!\n");
+    ann.log().getByText("now it works again! edited").waitFor();
+    assertThat(edit).hasCount(0);
+  }
+
+  private void aDiscardedMessageIsDeletedByTheNextPage() throws IOException {
+    hold("SEND");
+    type("the door code\n");
+    Locator pending = ann.log().locator(".sending");
+    String requestId = pending.getAttribute("data-key");
+    ann.button("Discard").click();
+    text("may still arrive").waitFor();
+    String address = ann.page().url();
+    ann.page().navigate("about:blank");
+    try (RawClient stalled = RawClient.connect(clientPort)) {
+      stalled.ok("LOGIN", "{'username':'ann','password':'%s'}".formatted(ChatPage.PASSWORD));
+      stalled.ok(
+          "SEND", "{'to':'@bob','text':'the door code'}", "'request_id':'%s'".formatted(requestId));
+    }
+    ann.page().navigate(address);
+    assertThat(ann.log().locator(".message").last()).containsText("This message was deleted");
+  }
+
+  private void clickBesideTheDialog() {
+    ann.page().mouse().click(1, 1);
   }
 
   private void type(String text) {
