@@ -38,6 +38,7 @@ final class Chat {
   private final Preferences preferences;
   private final Questions questions;
   private final Conversations conversations;
+  private final Withdrawals withdrawals;
   private final Outbox outbox;
   private final Activity activity;
   private final Pager pager;
@@ -63,7 +64,8 @@ final class Chat {
         new Conversations(ui, requests, preferences, names, selection, this::onDiscarded);
     var printer = new MessagePrinter(ui, requests, preferences, names, conversations, replyGuard);
     var search = new Search(ui, requests, printer, replyGuard);
-    outbox = new Outbox(ui, lock, requests, lookups, conversations, printer, lastSent);
+    withdrawals = new Withdrawals(ui, requests);
+    outbox = new Outbox(ui, lock, requests, lookups, conversations, printer, lastSent, withdrawals);
     activity = new Activity(ui, requests, conversations);
     pager = new Pager(ui, requests, selection, conversations, outbox, printer, search);
     navigator = new Navigator(selection, conversations, outbox, activity, pager);
@@ -150,6 +152,7 @@ final class Chat {
           names::learn);
     }
     outbox.restore(saved.unsent());
+    saved.withdrawn().forEach(withdrawals::add);
     if (!ui.isScript() && !opened.isEmpty()) {
       navigator.enter(opened);
     }
@@ -175,12 +178,16 @@ final class Chat {
     ui.terminal()
         .ifPresent(
             full -> full.configure(names.completion(), input::editCommand, activity::onInput));
+    lock.run(withdrawals::search);
     Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::runPeriodicTasks);
     lock.await(this::isReadyForLine);
     while (input.ended().isEmpty()) {
       Optional<String> line = input.readLine();
       if (line.isPresent()) {
         lock.run(() -> execute(line.get()));
+        if (!lock.call(withdrawals::unresolved).isEmpty()) {
+          save(); // The process may be killed before the next tick.
+        }
       } else if (follows) {
         lock.await(() -> input.ended().isPresent());
       } else {
@@ -213,6 +220,8 @@ final class Chat {
 
     var _ = lock.succeeds(lock.call(lookups::drained), MARKS_TIMEOUT_MS);
     lock.run(() -> outbox.await(saver.keeps() ? QUIT_TIMEOUT_SAVED_MS : QUIT_TIMEOUT_MS));
+    lock.run(withdrawals::search);
+    lock.await(withdrawals::isIdle, QUIT_TIMEOUT_SAVED_MS);
     save();
     // If this fails, the messages stay unread until a client shows them again.
     var _ = lock.succeeds(lock.call(activity::markRead), MARKS_TIMEOUT_MS);
@@ -263,6 +272,7 @@ final class Chat {
   /// Reloads the open conversation and the unread counts after events were missed.
   private void reload() {
     conversations.reset();
+    withdrawals.onEventsMissed();
     if (!ui.isScript() && !conversations.current().isEmpty()) {
       pager.show(conversations.current(), true);
     } else {
@@ -307,6 +317,7 @@ final class Chat {
         Thread.sleep(Activity.TICK_MS);
         var _ = lock.call(activity::markRead);
         lock.run(activity::sendTyping);
+        lock.run(withdrawals::search);
         save();
       }
       while (ui.screen() instanceof TerminalScreen terminal) {
@@ -320,8 +331,9 @@ final class Chat {
     }
   }
 
-  /// Saves the state that the next start restores. The file is written without the lock.
-  void save() {
-    saver.save(selection.name(), lock.call(input::drafts), lock.call(outbox::all));
+  /// Saves the state that the next start restores. The file is written without the lock, which the
+  /// caller must not hold. Synchronized, so that an older state cannot overwrite a newer one.
+  synchronized void save() {
+    saver.save(selection.name(), lock.call(input::drafts), lock.call(outbox::all), lock.call(withdrawals::unresolved));
   }
 }

@@ -44,6 +44,7 @@ record MessageCommands(
     delivered.ifPresentOrElse(
         sent -> requests.change(new ClientRequest.Edit(PLAIN, name, sent.seq(), text), ""),
         () -> outbox.send(name, text, target.unsent().orElseThrow().replyTo()));
+    outbox.warnIfWithdrawn(target);
   }
 
   void delete(List<Long> seqs, String why) {
@@ -60,6 +61,7 @@ record MessageCommands(
           } else if (!ui.isScript()) {
             ui.info(quotes("Deleted ", targets));
           }
+          targets.forEach(outbox::warnIfWithdrawn);
           lastSent.forgetIf(last -> targets.stream().anyMatch(last::isSame));
         };
     withTargets(name, seqs, "Delete for everyone? This cannot be undone.", delete);

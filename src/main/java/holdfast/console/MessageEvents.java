@@ -1,8 +1,5 @@
 package holdfast.console;
 
-import static holdfast.api.RequestHeader.PLAIN;
-
-import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.ServerEvent;
 import java.util.List;
@@ -79,9 +76,6 @@ record MessageEvents(
       unread.onPrinted(message);
     } else if (!(here && activity.isWatched())) {
       alert(event, message, isNew && !shown);
-    }
-    if (event.requestId().filter(outbox::isWithdrawn).isPresent()) {
-      requests.change(new ClientRequest.Delete(PLAIN, name, List.of(event.seq()), false), "");
     }
   }
 

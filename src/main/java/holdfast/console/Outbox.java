@@ -12,14 +12,13 @@ import holdfast.client.ChatException;
 import holdfast.client.FileSender;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.SavedSessions.Unsent;
+import holdfast.console.SavedSessions.Withdrawn;
 import holdfast.util.Emoji;
 import holdfast.wire.ErrorMessages;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,9 +40,6 @@ final class Outbox {
   /// Maximum number of files that are sent at the same time.
   private static final int UPLOADS_MAX = 8;
 
-  /// Maximum number of withdrawn messages that are remembered.
-  private static final int WITHDRAWN_MAX = 100;
-
   /// Maximum number of delivered messages whose seq is remembered.
   private static final int DELIVERED_MAX = 2 * IN_FLIGHT_MAX;
 
@@ -54,14 +50,12 @@ final class Outbox {
   private final Conversations conversations;
   private final MessagePrinter printer;
   private final LastSent lastSent;
+  private final Withdrawals withdrawals;
 
   /// The messages in flight, by `request_id`.
   private final Map<String, Unsent> sending = new LinkedHashMap<>();
 
   private final Map<String, CompletableFuture<OkPayload.Sent>> replies = new HashMap<>();
-
-  /// The request IDs of messages that the user withdrew before their outcome was known.
-  private final Deque<String> withdrawn = new ArrayDeque<>();
 
   /// The messages that were rejected or timed out.
   private final List<Unsent> failed = new ArrayList<>();
@@ -84,7 +78,8 @@ final class Outbox {
       LookupQueue lookups,
       Conversations conversations,
       MessagePrinter printer,
-      LastSent lastSent) {
+      LastSent lastSent,
+      Withdrawals withdrawals) {
     this.ui = ui;
     this.lock = lock;
     this.requests = requests;
@@ -92,6 +87,7 @@ final class Outbox {
     this.conversations = conversations;
     this.printer = printer;
     this.lastSent = lastSent;
+    this.withdrawals = withdrawals;
   }
 
   /// Sends a message without blocking.
@@ -177,6 +173,9 @@ final class Outbox {
     Optional<Long> replyTo = Optional.of(message.replyTo()).filter(seq -> seq > 0);
     var request = new ClientRequest.Send(header, message.conversation(), message.text(), replyTo);
     sending.put(message.requestId(), message);
+    if (given.requestId().isEmpty()) {
+      withdrawals.onSending(message.requestId());
+    }
     if (lookups.isNewestLine()) {
       lastSent.onEntered();
     }
@@ -311,9 +310,11 @@ final class Outbox {
     return failed.stream().filter(one -> one.conversation().equals(conversation)).toList();
   }
 
-  /// Records a message of the user's as the last one, unless a later one is in flight.
+  /// Handles the event of a message of the user's. Records it as the last one, unless it was
+  /// withdrawn or a later one is in flight.
   void onOwnMessage(String conversation, OkPayload.HistoryMessage message) {
-    boolean wasWithdrawn = message.requestId().filter(withdrawn::contains).isPresent();
+    boolean wasWithdrawn = message.requestId().filter(withdrawals::contains).isPresent();
+    message.requestId().ifPresent(id -> withdrawals.onArrived(id, message));
     if (sending.isEmpty() && !wasWithdrawn) {
       lastSent.onOwnMessage(conversation, message);
     }
@@ -348,13 +349,12 @@ final class Outbox {
     if (delivered.containsKey(requestId)) {
       return Optional.of(target.deliveredAs(delivered.get(requestId)));
     }
+    if (!requestId.isEmpty()) {
+      withdrawals.add(new Withdrawn(target.conversation(), requestId));
+    }
     if (!sending.containsKey(requestId)) {
       failed.removeIf(target.unsent().get()::isSame);
       return Optional.empty();
-    }
-    withdrawn.add(requestId);
-    if (withdrawn.size() > WITHDRAWN_MAX) {
-      withdrawn.remove();
     }
     var reply = Optional.ofNullable(replies.get(requestId));
     if (reply.isEmpty()) {
@@ -364,9 +364,11 @@ final class Outbox {
     return Optional.empty();
   }
 
-  /// Returns true if the message with this request ID was withdrawn while it was in flight.
-  boolean isWithdrawn(String requestId) {
-    return withdrawn.contains(requestId);
+  /// Tells the user if `target` was withdrawn before its outcome was known.
+  void warnIfWithdrawn(TargetMessage target) {
+    if (target.unsent().map(Unsent::requestId).filter(withdrawals::contains).isPresent()) {
+      ui.info("The withdrawn text may still arrive. It is deleted when this console finds it.");
+    }
   }
 
   /// Records that the message with this request ID was delivered, even if it seemed to have failed.
@@ -431,6 +433,7 @@ final class Outbox {
     if (kept && !lines.isEmpty()) {
       lines.add("You can resend or delete these messages at the next start.");
     }
+    lines.addAll(withdrawals.describe(kept));
     uploads.forEach(
         one -> lines.add("Maybe not sent to " + one.conversation() + ": " + one.file()));
     return lines;

@@ -1,10 +1,13 @@
 package holdfast.console;
 
+import static com.fasterxml.jackson.annotation.Nulls.AS_EMPTY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
 import holdfast.client.HostPort;
 import holdfast.console.SavedSessions.Saved;
 import holdfast.console.SavedSessions.Unsent;
+import holdfast.console.SavedSessions.Withdrawn;
 import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import holdfast.util.TextFile;
@@ -31,7 +34,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// The saved sessions of the local user: one file per cluster and account, readable only by its
 /// owner. A file holds the token, the last open conversation, the drafts, and messages that may not
-/// have been sent. Without the file, the console prompts for the password.
+/// have been sent or were withdrawn. Without the file, the console prompts for the password.
 ///
 /// Several consoles of one account can share a file, because each writes only its own changes.
 final class SavedSessions {
@@ -64,25 +67,31 @@ final class SavedSessions {
     }
   }
 
+  /// A message that the user withdrew before its outcome was known. Its text is never saved.
+  record Withdrawn(String conversation, String requestId) {}
+
   /// The content of a session file.
   ///
   /// @param token signs in without a password
   /// @param conversation the conversation that was open, or an empty string
   /// @param drafts partly typed lines by conversation
   /// @param unsent unacknowledged messages
+  /// @param withdrawn the messages to delete if they arrive; absent in files from before 1.4
   record Saved(
       String username,
       String token,
       String conversation,
       Map<String, String> drafts,
-      List<Unsent> unsent) {
+      List<Unsent> unsent,
+      @JsonSetter(nulls = AS_EMPTY) List<Withdrawn> withdrawn) {
     Saved {
       drafts = Map.copyOf(drafts);
       unsent = List.copyOf(unsent);
+      withdrawn = List.copyOf(withdrawn);
     }
 
     static Saved empty(String username) {
-      return new Saved(username, "", "", Map.of(), List.of());
+      return new Saved(username, "", "", Map.of(), List.of(), List.of());
     }
 
     /// Returns a copy of this session to which the differences between `before` and `now` have been
@@ -97,11 +106,21 @@ final class SavedSessions {
           allDrafts.put(name, text);
         }
       });
-      Set<Unsent> allUnsent = new LinkedHashSet<>(unsent);
-      before.unsent.forEach(allUnsent::remove);
-      allUnsent.addAll(now.unsent);
+      List<Withdrawn> allWithdrawn = changed(withdrawn, before.withdrawn, now.withdrawn);
+      // Another console may still list a withdrawn message as unsent.
+      List<Unsent> allUnsent =
+          changed(unsent, before.unsent, now.unsent).stream()
+              .filter(one -> !allWithdrawn.contains(new Withdrawn(one.conversation, one.requestId)))
+              .toList();
       return new Saved(
-          now.username, now.token, now.conversation, allDrafts, List.copyOf(allUnsent));
+          now.username, now.token, now.conversation, allDrafts, allUnsent, allWithdrawn);
+    }
+
+    private static <T> List<T> changed(List<T> present, List<T> before, List<T> now) {
+      Set<T> all = new LinkedHashSet<>(present);
+      before.stream().filter(one -> !now.contains(one)).forEach(all::remove);
+      now.stream().filter(one -> !before.contains(one)).forEach(all::add);
+      return List.copyOf(all);
     }
   }
 

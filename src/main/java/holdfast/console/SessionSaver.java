@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Keeps the current session's file up to date. If the file cannot be written, the console has no
-/// saved token at its next start, and prompts for the password.
+/// saved token at its next start, and prompts for the password. Not thread-safe.
 final class SessionSaver {
   private final Optional<SavedSessions> sessions;
   private final Supplier<String> token;
@@ -36,14 +36,14 @@ final class SessionSaver {
     return sessions.isPresent();
   }
 
-  /// Saves any changes to the open conversation, the drafts and the unsent messages.
-  synchronized void save(
-      String conversation, Map<String, String> drafts, List<SavedSessions.Unsent> unsent) {
+  /// Saves any changes to the open conversation, the drafts, and the unsent and withdrawn messages.
+  void save(
+      String conversation, Map<String, String> drafts, List<SavedSessions.Unsent> unsent, List<SavedSessions.Withdrawn> withdrawn) {
     if (sessions.isEmpty()) {
       return;
     }
     SavedSessions.Saved now =
-        new SavedSessions.Saved(last.username(), token.get(), conversation, drafts, unsent);
+        new SavedSessions.Saved(last.username(), token.get(), conversation, drafts, unsent, withdrawn);
     if (!written || !now.equals(last)) {
       try {
         sessions.get().change(last, now);

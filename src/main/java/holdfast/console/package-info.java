@@ -5,6 +5,7 @@
 /// - [OpenConversation] decides where a line goes. [Conversations], [KnownNames] and [Preferences]
 ///   store what the servers have reported.
 /// - [Questions] holds a command until it is confirmed. [ReplyGuard] and [LastSent] decide when.
+/// - [Withdrawals] deletes a pending message that arrives after the user has deleted it.
 /// - [MessagePrinter], [Pager] and [Search] print messages, through [LineRenderer] to a [Screen].
 /// - [Script] runs without a terminal, and [SavedSessions] keeps users signed in between runs.
 ///

@@ -2,6 +2,7 @@ package holdfast.console;
 
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
@@ -26,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,9 +58,13 @@ class SavedSessionsTest {
 
   /// Runs a console on a dumb terminal.
   private void run(String user, String... lines) {
+    run(user, new BufferedReader(new StringReader(String.join("\n", lines) + "\n")));
+  }
+
+  private void run(String user, BufferedReader input) {
     Screen.Plain screen =
         new Screen.Plain(
-            new BufferedReader(new StringReader(String.join("\n", lines) + "\n")),
+            input,
             new PrintWriter(out, true),
             Optional.of(_ -> {
               asked.incrementAndGet();
@@ -75,6 +82,22 @@ class SavedSessionsTest {
         .run(user, Optional.empty());
   }
 
+  /// Runs alice's console, whose input ends after `line` once `condition` holds.
+  private void runUntil(Callable<Boolean> condition, String line) {
+    run(
+        "alice",
+        new BufferedReader(new StringReader(line)) {
+          @Override
+          public String readLine() throws IOException {
+            String next = super.readLine();
+            if (next == null) {
+              Awaitility.await().until(condition);
+            }
+            return next;
+          }
+        });
+  }
+
   /// `add` and `remove` change the servers that the console is configured with.
   @Test
   void sessionIsFoundAfterServersWereReplaced() throws IOException {
@@ -83,7 +106,7 @@ class SavedSessionsTest {
     HostPort two = new HostPort("10.0.0.2", 8091);
     HostPort three = new HostPort("10.0.0.3", 8091);
     SavedSessions.Saved saved =
-        new SavedSessions.Saved("alice", "a token", "#team", Map.of(), List.of());
+        new SavedSessions.Saved("alice", "a token", "#team", Map.of(), List.of(), List.of());
     new SavedSessions(directory, List.of(one, two))
         .change(SavedSessions.Saved.empty("alice"), saved);
     SavedSessions later = new SavedSessions(directory, List.of(two, three));
@@ -118,7 +141,7 @@ class SavedSessionsTest {
   void draftIsRestored() throws IOException {
     SavedSessions.Saved saved =
         new SavedSessions.Saved(
-            "bob", "h1.x", "#team", Map.of("#team", "half a li"), List.of(unsent("c-1")));
+            "bob", "h1.x", "#team", Map.of("#team", "half a li"), List.of(unsent("c-1")), List.of());
     sessions.change(SavedSessions.Saved.empty("bob"), saved);
     assertEquals(Optional.of(saved), sessions.find(""));
     assertEquals(Optional.empty(), sessions.find("alice"));
@@ -136,10 +159,10 @@ class SavedSessionsTest {
     SavedSessions.Saved nothing = SavedSessions.Saved.empty("bob");
     SavedSessions.Saved first =
         new SavedSessions.Saved(
-            "bob", "h1.x", "#team", Map.of("#team", "half"), List.of(unsent("a-1")));
+            "bob", "h1.x", "#team", Map.of("#team", "half"), List.of(unsent("a-1")), List.of());
     SavedSessions.Saved second =
         new SavedSessions.Saved(
-            "bob", "h1.x", "@anna", Map.of("@anna", "hi"), List.of(unsent("b-1")));
+            "bob", "h1.x", "@anna", Map.of("@anna", "hi"), List.of(unsent("b-1")), List.of());
     sessions.change(nothing, first);
     sessions.change(nothing, second);
     SavedSessions.Saved both = sessions.find("bob").orElseThrow();
@@ -165,6 +188,99 @@ class SavedSessionsTest {
     assertEquals("are you there?", second.text());
     assertEquals(first.header().requestId(), second.header().requestId());
     assertEquals(List.of(), sessions.find("alice").orElseThrow().unsent());
+  }
+
+  /// Deletes a message that gets no response, quits, and returns the message's request ID.
+  private Optional<String> withdrawAndQuit() {
+    server.script((_, request) -> request instanceof ClientRequest.Send);
+    run("alice", "/room #plans", "the door code", "/delete", "/quit");
+    server.script((_, _) -> false);
+    return Optional.of(withdrawn().getFirst().requestId());
+  }
+
+  private List<SavedSessions.Withdrawn> withdrawn() {
+    return sessions.find("alice").orElseThrow().withdrawn();
+  }
+
+  private List<List<Long>> deletions() {
+    return server.all(ClientRequest.Delete.class).stream().map(ClientRequest.Delete::seqs).toList();
+  }
+
+  @Test
+  void deletedPendingMessageIsDeletedAtTheNextStartUnderManyLaterOnes() {
+    Optional<String> requestId = withdrawAndQuit();
+    assertMentions(out.toString(), "may still arrive in #plans");
+    assertFalse(sessions.find("alice").orElseThrow().toString().contains("door"));
+    world.add("#plans", "alice", "the door code", Optional.of("another"));
+    long seq = world.add("#plans", "alice", "the door code", requestId).seq();
+    for (int i = 0; i < 2 * Requests.ROWS; i++) {
+      world.add("#plans", "bob", "later", Optional.empty());
+    }
+    run("alice", "/quit");
+    assertEquals(List.of(List.of(seq)), deletions());
+    assertEquals(List.of(), withdrawn());
+    assertEquals("later", world.texts().getLast());
+  }
+
+  @Test
+  void withdrawalOutlastsAnotherAccountAStartWithoutPrimaryAndASearchThatIsTooEarly() {
+    Optional<String> requestId = withdrawAndQuit();
+    world.account("bob", "correct horse");
+    run("bob", "/quit");
+    server.hasPrimary(false);
+    run("alice", "/quit");
+    server.hasPrimary(true);
+    run("alice", "/quit");
+    world.add("#plans", "alice", "the door code", requestId);
+    run("alice", "/quit");
+    assertEquals(List.of(List.of(1L)), deletions());
+  }
+
+  @Test
+  void withdrawnMessageThatArrivesJustAfterTheSearchIsDeleted() {
+    Optional<String> requestId = withdrawAndQuit();
+    server.script((_, request) -> {
+      if (request instanceof ClientRequest.Send) {
+        world.add("#plans", "alice", "the door code", requestId);
+      }
+      return false;
+    });
+    runUntil(() -> withdrawn().isEmpty(), "/msg #other hello");
+    assertEquals(List.of(List.of(1L)), deletions());
+  }
+
+  @Test
+  void withdrawalIsForgottenOnceALaterMessageHasArrived() {
+    withdrawAndQuit();
+    runUntil(() -> withdrawn().isEmpty(), "/msg #other hello");
+    assertEquals(List.of(), deletions());
+    assertEquals(List.of("hello"), world.texts());
+  }
+
+  @Test
+  void messageThatOneConsoleHasWithdrawnIsNotKeptForResendingByAnother() throws IOException {
+    SavedSessions.Saved nothing = SavedSessions.Saved.empty("alice");
+    var withdrawn = List.of(new SavedSessions.Withdrawn("@anna", "a-1"));
+    sessions.change(
+        nothing, new SavedSessions.Saved("alice", "h1.x", "", Map.of(), List.of(), withdrawn));
+    sessions.change(
+        nothing,
+        new SavedSessions.Saved("alice", "h1.x", "", Map.of(), List.of(unsent("a-1")), List.of()));
+    assertEquals(withdrawn, withdrawn());
+    assertEquals(List.of(), sessions.find("alice").orElseThrow().unsent());
+  }
+
+  @Test
+  void sessionFileOfAnEarlierReleaseIsRead() throws IOException {
+    run("alice", "/quit");
+    try (var files = Files.newDirectoryStream(temp.resolve("state"), "*.json")) {
+      Files.writeString(
+          files.iterator().next(),
+          """
+          {"username":"alice","token":"h1.alice","conversation":"","drafts":{},"unsent":[]}
+          """);
+    }
+    assertEquals(List.of(), withdrawn());
   }
 
   /// After five wrong passwords, a server rejects further attempts for up to a minute.
