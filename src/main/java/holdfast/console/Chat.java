@@ -29,7 +29,7 @@ final class Chat {
   private final KnownNames names = new KnownNames();
   private final OpenConversation selection = new OpenConversation();
   private final ReplyGuard replyGuard = new ReplyGuard(selection);
-  private final LastSent lastSent = new LastSent();
+  private final LastSent lastSent = new LastSent(selection);
   private final SessionSaver saver;
   private final UserInterface ui;
   private final Connection connection;

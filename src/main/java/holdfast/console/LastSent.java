@@ -8,6 +8,10 @@ import java.util.function.Predicate;
 /// The last message that the user sent or queued, in any conversation and on any device. Only this
 /// message can be edited or deleted without a question, and only while no later line has failed.
 final class LastSent {
+  private static final long NO_CHOICE = -1;
+
+  private final OpenConversation selection;
+
   /// Empty if the message is unknown, was deleted, or is still being prepared.
   private Optional<TargetMessage> last = Optional.empty();
 
@@ -18,8 +22,34 @@ final class LastSent {
   /// `/edit` may be meant for that line. Uploads set this without the lock.
   private volatile boolean hasFailedLine;
 
+  /// The choice of a conversation during which a line failed or a message went elsewhere, unless a
+  /// message has gone to that conversation since. Opening a conversation is a new choice.
+  private volatile long interruptedChoice = NO_CHOICE;
+
+  LastSent(OpenConversation selection) {
+    this.selection = selection;
+  }
+
   void onLineFailed() {
     hasFailedLine = true;
+    interruptedChoice = selection.choice();
+  }
+
+  /// Records that a message was rejected. That is no failed later line: at a terminal, `/edit` and
+  /// `/delete` act on that message.
+  void onRejected() {
+    interruptedChoice = selection.choice();
+  }
+
+  /// Records that a message or a file is being sent to `conversation`.
+  void onWriting(String conversation) {
+    interruptedChoice = conversation.equals(selection.name()) ? NO_CHOICE : selection.choice();
+  }
+
+  /// Returns true if a line failed or a message went elsewhere since the user last opened or wrote
+  /// to the open conversation.
+  boolean isInterrupted() {
+    return interruptedChoice == selection.choice();
   }
 
   boolean hasFailedLine() {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 ///
 /// Editing, deleting and hiding cannot be undone, and the user may mean another message. These
 /// commands therefore quote their target and ask, unless it is beyond doubt. Scripts are never
-/// asked.
+/// asked: a line whose target is in doubt is an error.
 record MessageCommands(
     UserInterface ui,
     Requests requests,
@@ -88,6 +88,11 @@ record MessageCommands(
   /// needs no server.
   private void withTargets(
       String name, List<Long> seqs, String question, Consumer<List<TargetMessage>> action) {
+    if (ui.isScript() && seqs.isEmpty() && lastSent.isInterrupted()) {
+      throw new BadLineException(
+          "Nothing was changed: since the script last opened or wrote to %s, a message went elsewhere or a line was rejected. Give the message's number, or open the conversation again."
+              .formatted(name));
+    }
     Optional<TargetMessage> newest =
         seqs.isEmpty() ? Optional.of(newestOwn(name)) : Optional.empty();
     Optional<TargetMessage> last =

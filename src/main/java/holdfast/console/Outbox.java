@@ -113,6 +113,7 @@ final class Outbox {
               .formatted(UPLOADS_MAX));
     }
     uploads.add(upload);
+    lastSent.onWriting(to);
     lastSent.onEntered();
     conversations.unread(to).keepBacklog();
     Thread.ofVirtual().name("console-upload").start(() -> run(upload));
@@ -173,6 +174,7 @@ final class Outbox {
     Optional<Long> replyTo = Optional.of(message.replyTo()).filter(seq -> seq > 0);
     var request = new ClientRequest.Send(header, message.conversation(), message.text(), replyTo);
     sending.put(message.requestId(), message);
+    lastSent.onWriting(message.conversation());
     if (given.requestId().isEmpty()) {
       withdrawals.onSending(message.requestId());
     }
@@ -284,7 +286,9 @@ final class Outbox {
     String to = message.conversation();
     failed.add(unknown ? message : message.withRequestId("", ""));
     boolean kept = to.equals(conversations.current()) || !forgetIfEmpty(to);
-    // This is not a failed later line (see `LastSent`): `/edit` and `/delete` act on this message.
+    if (!unknown) {
+      lastSent.onRejected();
+    }
     ui.error(
         (unknown || forgotten ? "Maybe not sent to " : "Not sent to ")
             + to

@@ -134,6 +134,30 @@ final class ScriptAtServerTest {
   }
 
   @Test
+  void bareEditOrDeleteIsAnErrorAfterAMessageElsewhereOrARejectedLine() throws Exception {
+    String gus = servers.newUser("gus").name();
+    run(Console.SUCCESS, gus, "/create #bare", "keep");
+    for (String line : List.of("/msg @" + gus + " note", "/typo", "/reply 99 no", "/pin 99")) {
+      String errors =
+          run(Console.LINES_FAILED, gus, "/room #bare", line, "/history", "/edit new", "/delete");
+      assertMentions(errors, "line 4: ", "line 5: ", "#bare");
+    }
+    assertMentions(run(Console.SUCCESS, gus, "/room #bare").strip(), ": keep");
+  }
+
+  @Test
+  void bareEditWorksAgainAfterTheScriptOpensOrWritesToTheConversation() throws Exception {
+    String hal = servers.newUser("hal").name();
+    String elsewhere = "/msg @" + hal + " note";
+    run(Console.SUCCESS, hal, "/create #again", "1", elsewhere, "/room #again", "/edit one");
+    run(Console.SUCCESS, hal, "/room #again", elsewhere, "2", "/edit two");
+    run(Console.SUCCESS, hal, "/room #again", elsewhere, "/msg #again 3", "/edit three");
+    run(Console.SUCCESS, hal, elsewhere, "#again 4", "/edit four");
+    run(Console.SUCCESS, hal, "/room #again", "5", elsewhere, "/edit 5 five");
+    assertMentions(run(Console.SUCCESS, hal, "/room #again"), "one", "two", "three", "four", "five");
+  }
+
+  @Test
   void aSentFileArrivesUnchanged() throws Exception {
     String cat = servers.newUser("cat").name();
     String dan = servers.newUser("dan").name();
