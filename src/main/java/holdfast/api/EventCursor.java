@@ -49,6 +49,11 @@ public final class EventCursor {
         .orElse(new Position(0, 0));
   }
 
+  /// Returns the tag of the cluster that issued `text`, or empty if the cursor is malformed.
+  public static Optional<String> clusterTag(String text) {
+    return read(text).map(ClusterToken::tag);
+  }
+
   /// Returns whether `text` has the syntax of a cursor.
   public static boolean isValid(String text) {
     return read(text).isPresent();

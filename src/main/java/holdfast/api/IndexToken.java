@@ -26,6 +26,11 @@ public final class IndexToken {
     return ClusterToken.read(KIND, text, 1).map(token -> token.numbers().getFirst());
   }
 
+  /// Returns the tag of the cluster that issued `text`, or empty if the token is malformed.
+  public static Optional<String> clusterTag(String text) {
+    return ClusterToken.read(KIND, text, 1).map(ClusterToken::tag);
+  }
+
   /// Checks the syntax of a token.
   ///
   /// @throws InvalidRequestException if it is malformed

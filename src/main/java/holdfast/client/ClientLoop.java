@@ -68,6 +68,7 @@ final class ClientLoop {
   private final KnownServers knownServers;
   private final PendingRequests requests;
   private final Session session = new Session();
+  private final PreferredCluster preferred;
   private final ServerFinder finder;
 
   /// Events from the current connection that are held back while the client signs in to another
@@ -106,7 +107,8 @@ final class ClientLoop {
     Optional<Path> file = settings.serversFile();
     file.ifPresent(from -> knownServers.restore(from, settings.trust(), System.nanoTime()));
     this.requests = new PendingRequests(timeouts);
-    this.finder = new ServerFinder(settings, knownServers, session, dispatcher, this::post);
+    this.preferred = new PreferredCluster(settings);
+    this.finder = new ServerFinder(settings, knownServers, preferred, session, dispatcher, this::post);
   }
 
   /// See `ChatClient.token`. Thread-safe.
@@ -363,6 +365,7 @@ final class ClientLoop {
             && request.request() instanceof ClientRequest.Login asked) {
           dropHeld();
           session.loggedIn(asked.password().orElse(""), response);
+          preferred.onLoggedIn(response);
         }
       }
       case LOGOUT -> {

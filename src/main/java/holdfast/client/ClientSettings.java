@@ -11,7 +11,8 @@ import java.util.Optional;
 /// @param servers the addresses to try first, at least one; the others are learned from the servers
 /// @param trust authenticates servers on other machines
 /// @param name the client name that is reported to the servers, such as `Console on Linux`
-/// @param serversFile keeps the learned addresses for the next start
+/// @param serversFile keeps the learned addresses for the next start. The cluster of the last
+///   sign-in is saved in the same directory.
 public record ClientSettings(
     List<HostPort> servers,
     ServerTrust trust,

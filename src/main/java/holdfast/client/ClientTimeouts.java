@@ -45,6 +45,9 @@ public record ClientTimeouts(
   /// The length of [#primaryPoll], as a multiple of the longest back-off.
   private static final int PRIMARY_POLL_BACKOFFS = 3;
 
+  /// The length of [#otherClusterGrace] while signed in, as a multiple of [#primaryPoll].
+  private static final int SIGNED_IN_POLLS = 3;
+
   /// Timeouts for servers with default settings.
   public static final ClientTimeouts STANDARD =
       new ClientTimeouts(
@@ -79,6 +82,12 @@ public record ClientTimeouts(
   /// often each server is then asked. That is longer than an ordinary election.
   Duration primaryPoll() {
     return backoff.max().multipliedBy(PRIMARY_POLL_BACKOFFS);
+  }
+
+  /// Returns how long a search waits for the preferred cluster once another one has responded. That
+  /// is longer than an election, and a client that is signed in allows for several.
+  Duration otherClusterGrace(boolean isSignedIn) {
+    return primaryPoll().multipliedBy(isSignedIn ? SIGNED_IN_POLLS : 1);
   }
 
   /// Returns a copy of these timeouts with a different `requestTimeout`.

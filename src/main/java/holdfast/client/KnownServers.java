@@ -123,6 +123,10 @@ final class KnownServers {
     return attempting >= ATTEMPTS_MAX ? limit : soonest;
   }
 
+  int size() {
+    return targets.size();
+  }
+
   void failed(KnownServer target, long now) {
     target.failed(now, timeouts, random.nextDouble());
   }

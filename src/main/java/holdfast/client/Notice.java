@@ -14,6 +14,10 @@ public sealed interface Notice {
   /// key, or no key at all.
   record Untrusted(String why) implements Notice {}
 
+  /// The client is about to use a server of another cluster than that of its last sign-in, because
+  /// no server of that cluster has reported a primary. This is normal after a restore.
+  record OtherCluster(ServerAddress server) implements Notice {}
+
   /// This server is now in use.
   record Connected(ServerAddress server) implements Notice {}
 

@@ -64,8 +64,7 @@ final class ServerConnection {
   private final Deque<Long> pingsInFlight = new ArrayDeque<>();
 
   private Optional<ServerAddress> server = Optional.empty();
-  private boolean knowsPrimary;
-  private Optional<String> applied = Optional.empty();
+  private Optional<OkPayload.Hello> hello = Optional.empty();
   private Optional<Thread> reader = Optional.empty();
   private boolean pinged;
   private long pingedAt;
@@ -160,19 +159,23 @@ final class ServerConnection {
         () -> new ServerAddress("?", target.address().host(), target.address().port()));
   }
 
-  void onHello(ServerAddress address, OkPayload.Hello hello) {
+  void onHello(ServerAddress address, OkPayload.Hello response) {
     server = Optional.of(address);
-    knowsPrimary = hello.primary().isPresent();
-    applied = hello.index();
+    hello = Optional.of(response);
+  }
+
+  /// Returns the server's first response to HELLO.
+  Optional<OkPayload.Hello> hello() {
+    return hello;
   }
 
   /// Returns the index of the last command that the server had applied when it responded to HELLO.
   Optional<String> applied() {
-    return applied;
+    return hello.flatMap(OkPayload.Hello::index);
   }
 
   boolean knowsPrimary() {
-    return knowsPrimary;
+    return hello.flatMap(OkPayload.Hello::primary).isPresent();
   }
 
   boolean olderThan(long age, long now) {

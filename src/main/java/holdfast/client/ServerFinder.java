@@ -1,5 +1,7 @@
 package holdfast.client;
 
+import static java.util.function.Predicate.not;
+
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
@@ -12,6 +14,8 @@ import holdfast.wire.ServerFrame;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,8 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /// Searches for a server to use. It connects to several servers in parallel and sends HELLO to
 /// each. It then signs in to the first one that responds and knows the primary, and keeps the other
-/// connections open in case that login fails. Failed addresses are retried after a back-off. Owned
-/// by the client's loop.
+/// connections open in case that login fails. Failed addresses are retried after a back-off. A
+/// server of another cluster than the [PreferredCluster] is a last resort. Owned by the client's
+/// loop.
 final class ServerFinder {
   private static final String NOT_VALID =
       "this sign-in is no longer valid; the servers may have been restored from a backup";
@@ -55,6 +60,7 @@ final class ServerFinder {
 
   private final ClientTimeouts timeouts;
   private final KnownServers knownServers;
+  private final PreferredCluster preferred;
   private final Session session;
   private final Dispatcher dispatcher;
   private final Consumer<ClientLoop.Event> loop;
@@ -94,12 +100,14 @@ final class ServerFinder {
   ServerFinder(
       ClientSettings settings,
       KnownServers knownServers,
+      PreferredCluster preferred,
       Session session,
       Dispatcher dispatcher,
       Consumer<ClientLoop.Event> loop) {
     this.timeouts = settings.timeouts();
     this.clientName = settings.name();
     this.knownServers = knownServers;
+    this.preferred = preferred;
     this.session = session;
     this.dispatcher = dispatcher;
     this.loop = loop;
@@ -286,7 +294,6 @@ final class ServerFinder {
       drop(link, now);
       return;
     }
-    cluster = Optional.of(hello.cluster());
     HostPort address = link.target().address();
     ServerAddress itself =
         hello.servers().stream()
@@ -294,7 +301,9 @@ final class ServerFinder {
             .findFirst()
             .orElseGet(() -> new ServerAddress(hello.serverId(), address.host(), address.port()));
     link.onHello(itself, hello);
-    knownServers.learn(hello.servers(), now);
+    if (!preferred.isOther(link)) {
+      learn(hello, now);
+    }
     if (searchingBecause(Reason.NO_PRIMARY) && !link.knowsPrimary()) {
       drop(link, now);
       link.target().notBefore(now + timeouts.primaryPoll().toNanos());
@@ -308,19 +317,46 @@ final class ServerFinder {
     choose(now);
   }
 
+  private void learn(OkPayload.Hello hello, long now) {
+    cluster = Optional.of(hello.cluster());
+    knownServers.learn(hello.servers(), now);
+  }
+
   /// Starts a LOGIN on the best candidate server, unless an earlier LOGIN is in progress and is not
   /// overdue yet.
   private void choose(long now) {
     if (candidates.isEmpty() || searchingBecause(Reason.LEAVE) || untilChoice(now) > 0) {
       return;
     }
-    boolean withinGrace = now - candidateSince < timeouts.grace().toNanos();
-    Optional<ServerConnection> best =
-        candidates.stream().filter(ServerConnection::knowsPrimary).findFirst();
-    if (best.isEmpty() && !withinGrace) {
-      best = Optional.of(candidates.getFirst());
+    ServerConnection best =
+        Collections.min(
+            candidates,
+            Comparator.comparing((ServerConnection link) -> !link.knowsPrimary())
+                .thenComparing(preferred::isOther));
+    boolean isIdeal = best.knowsPrimary() && !preferred.isOther(best);
+    if (isIdeal || now - candidateSince >= grace().toNanos()) {
+      logIn(best, now);
+    } else if (best.knowsPrimary()) {
+      // The preferred cluster may be electing a primary, so its servers are asked again.
+      List<ServerConnection> electing = candidates.stream().filter(not(preferred::isOther)).toList();
+      electing.forEach(link -> drop(link, now));
     }
-    best.ifPresent(link -> logIn(link, now));
+  }
+
+  /// Returns how long the candidates wait for a server of the preferred cluster that knows the
+  /// primary.
+  private Duration grace() {
+    boolean isSignedIn = session.login().isPresent();
+    List<ServerConnection> others = candidates.stream().filter(preferred::isOther).toList();
+    if (others.size() >= knownServers.size()) {
+      return timeouts.grace(); // No address is left to wait for.
+    }
+    if (others.size() == candidates.size()
+        || others.stream().anyMatch(ServerConnection::knowsPrimary)) {
+      return timeouts.otherClusterGrace(isSignedIn);
+    }
+    // Before a sign-in without a primary, give every address time to respond.
+    return preferred.isKnown() && !isSignedIn ? timeouts.searchNotice() : timeouts.grace();
   }
 
   /// Returns the nanoseconds until all LOGINs in progress are overdue. After that, another server
@@ -336,6 +372,10 @@ final class ServerFinder {
 
   private void logIn(ServerConnection link, long now) {
     candidates.remove(link);
+    if (preferred.isOther(link)) {
+      dispatcher.deliver(new Notice.OtherCluster(link.server()));
+      link.hello().ifPresent(hello -> learn(hello, now));
+    }
     if (session.login().isEmpty()) {
       found = Optional.of(link);
       return;
@@ -355,6 +395,7 @@ final class ServerFinder {
     try {
       OkPayload.LoggedIn reply = ClientCodec.payload(OkPayload.LoggedIn.class, payload);
       session.resumed(attempt.login(), attempt.password(), reply);
+      preferred.onLoggedIn(reply);
       if (reply.reset()) {
         dispatcher.deliver(new Notice.Reset());
       }
@@ -437,7 +478,7 @@ final class ServerFinder {
     next = knownServers.untilDue(now, next);
     if (!candidates.isEmpty()) {
       boolean leaving = searchingBecause(Reason.LEAVE);
-      long waitNanos = (leaving ? timeouts.pingAfter() : timeouts.grace()).toNanos();
+      long waitNanos = (leaving ? timeouts.pingAfter() : grace()).toNanos();
       long grace = candidateSince + waitNanos - now;
       next = Math.min(next, Math.max(0, Math.max(grace, untilChoice(now))));
     }

@@ -264,7 +264,7 @@ final class Chat {
         case Notice.Connecting(var searching) -> connection.onDisconnected(searching.toMillis());
         case Notice.Reset() -> reload();
         case Notice.LoggedOut _ -> input.end(Input.End.SIGNED_OUT);
-        case Notice.FailedOver _, Notice.SlowConsumer _, Notice.Untrusted _ -> {}
+        case Notice.FailedOver _, Notice.SlowConsumer _, Notice.Untrusted _, Notice.OtherCluster _ -> {}
       }
     });
   }

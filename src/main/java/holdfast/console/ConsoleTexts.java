@@ -70,6 +70,10 @@ public final class ConsoleTexts {
               ? Optional.empty()
               : Optional.of("no server has answered for " + seconds(searching) + "; retrying");
       case Notice.Untrusted(var why) -> Optional.of(why);
+      case Notice.OtherCluster(var server) ->
+          Optional.of(
+              server(server)
+                  + " belongs to another cluster than at your last sign-in; this is normal after a restore or a move");
       case Notice.Connected _, Notice.Lost _ -> Optional.empty();
       case Notice.FailedOver over -> Optional.of(failedOver(over));
       case Notice.Reset() ->

@@ -24,6 +24,7 @@ public final class FakeCluster implements AutoCloseable {
 
   public static final String ID = "0123456789abcdef0123456789abcdef";
 
+  private final String clusterId;
   private final List<FakeServer> servers = new CopyOnWriteArrayList<>();
   private final List<ServerEvent.Message> messages = new ArrayList<>();
   private final Map<String, Long> lastSeqs = new HashMap<>();
@@ -32,6 +33,14 @@ public final class FakeCluster implements AutoCloseable {
   private final Map<String, String> preferences = new HashMap<>();
   private boolean tokensVoid;
   private boolean cursorsExpired;
+
+  public FakeCluster() {
+    this(ID);
+  }
+
+  public FakeCluster(String clusterId) {
+    this.clusterId = clusterId;
+  }
 
   public FakeServer server(String id) {
     FakeServer server = new FakeServer(this, id);
@@ -78,7 +87,7 @@ public final class FakeCluster implements AutoCloseable {
         primary,
         members,
         false,
-        Optional.of(IndexToken.text(ID, messages.size())));
+        Optional.of(IndexToken.text(clusterId, messages.size())));
   }
 
   synchronized void login(FakeServer.Peer peer, ClientRequest.Login login) {
@@ -94,8 +103,8 @@ public final class FakeCluster implements AutoCloseable {
       peer.fail(login, ErrorCode.BAD_CREDENTIALS);
       return;
     }
-    boolean reset = login.cursor().isPresent() && cursorsExpired;
-    String now = EventCursor.text(ID, messages.size(), 0);
+    boolean reset = login.cursor().filter(at -> cursorsExpired || EventCursor.positionIn(clusterId, at).isEmpty()).isPresent();
+    String now = EventCursor.text(clusterId, messages.size(), 0);
     peer.loggedIn(name);
     peer.ok(
         login,
@@ -117,9 +126,9 @@ public final class FakeCluster implements AutoCloseable {
     }
   }
 
-  private static int place(ClientRequest.Login login) {
+  private int place(ClientRequest.Login login) {
     return Math.toIntExact(
-        EventCursor.positionIn(ID, login.cursor().orElseThrow()).orElseThrow().id());
+        EventCursor.positionIn(clusterId, login.cursor().orElseThrow()).orElseThrow().id());
   }
 
   synchronized void send(FakeServer.Peer peer, ClientRequest.Send send) {
@@ -145,7 +154,7 @@ public final class FakeCluster implements AutoCloseable {
             send.to(),
             message.seq(),
             message.time(),
-            IndexToken.text(ID, messages.size()),
+            IndexToken.text(clusterId, messages.size()),
             OptionalInt.empty());
     outcomes.put(requestId, sent);
     return sent;
@@ -188,7 +197,7 @@ public final class FakeCluster implements AutoCloseable {
             Optional.empty(),
             notifies,
             false,
-            EventCursor.text(ID, messages.size() + 1, 0));
+            EventCursor.text(clusterId, messages.size() + 1, 0));
     messages.add(message);
     for (FakeServer server : servers) {
       for (FakeServer.Peer peer : server.peers()) {
@@ -202,7 +211,7 @@ public final class FakeCluster implements AutoCloseable {
 
   synchronized void other(FakeServer.Peer peer, ClientRequest request) {
     OkPayload.Written written =
-        new OkPayload.Written(IndexToken.text(ID, messages.size()), OptionalInt.empty());
+        new OkPayload.Written(IndexToken.text(clusterId, messages.size()), OptionalInt.empty());
     switch (request) {
       case ClientRequest.Register register -> {
         passwords.put(register.username(), register.password());

@@ -1,0 +1,125 @@
+package holdfast.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import holdfast.api.ClientRequest;
+import holdfast.util.Backoff;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A restored backup runs at an address that the client knows.
+final class OtherClusterTest extends ClientFixture {
+  /// The client waits for its own cluster for longer than any test runs.
+  private static final ClientTimeouts LONG_GRACE =
+      new ClientTimeouts(
+          LONG_TIMEOUTS.pingAfter(),
+          LONG_TIMEOUTS.pingTimeout(),
+          LONG_TIMEOUTS.helloTimeout(),
+          LONG_TIMEOUTS.idlePing(),
+          LONG_TIMEOUTS.responseTimeout(),
+          LONG_TIMEOUTS.connectTimeout(),
+          LONG_TIMEOUTS.stagger(),
+          LONG_TIMEOUTS.grace(),
+          new Backoff(Duration.ofMillis(10), Duration.ofMinutes(1)),
+          LONG_TIMEOUTS.stableAfter(),
+          LONG_TIMEOUTS.searchNotice(),
+          LONG_TIMEOUTS.requestTimeout());
+
+  @TempDir Path state;
+  private final FakeCluster restored = new FakeCluster("f".repeat(32));
+  private final FakeServer spare = restored.server("9");
+
+  @BeforeEach
+  void signInOnce() {
+    restored.account("alice", "correct horse");
+    try (ChatClient client = ChatClient.open(settings(LONG_TIMEOUTS, first))) {
+      get(client.login("alice", "correct horse"));
+    }
+  }
+
+  @AfterEach
+  void stopRestored() {
+    restored.close();
+  }
+
+  private ClientSettings settings(ClientTimeouts timeouts, FakeServer... servers) {
+    List<HostPort> addresses = Stream.of(servers).map(FakeServer::address).toList();
+    return new ClientSettings(addresses, "test", timeouts).savingServersIn(state);
+  }
+
+  /// Makes the servers of the client's cluster respond only after the restored one has.
+  private void respondAfterSpare() {
+    CompletableFuture<Void> responded = new CompletableFuture<>();
+    spare.script((peer, request) -> {
+      peer.respond(request);
+      responded.complete(null);
+      return true;
+    });
+    for (FakeServer server : List.of(first, second)) {
+      server.script((peer, request) -> {
+        var _ = responded.thenRun(() -> peer.respond(request));
+        return true;
+      });
+    }
+  }
+
+  @Test
+  void clusterOfTheLastSignInIsPreferredAtTheStartAndInAFailover() {
+    respondAfterSpare();
+    try (ChatClient client = ChatClient.open(settings(LONG_GRACE, spare, first), recorded)) {
+      get(client.login("alice", "correct horse"));
+      get(client.send("#plans", "one"));
+      respondAfterSpare();
+      List.of(first, second).forEach(FakeServer::dropAll);
+      get(client.send("#plans", "two"));
+    }
+    assertEquals(List.of("one", "two"), cluster.texts());
+    assertEquals(List.of(), spare.all(ClientRequest.Login.class));
+  }
+
+  @Test
+  void clientWaitsForAnElectionInItsCluster() {
+    List.of(first, second).forEach(FakeServer::knowsNoPrimary);
+    respondAfterSpare();
+    try (ChatClient client = ChatClient.open(settings(LONG_GRACE, spare, first), recorded)) {
+      second.next(ClientRequest.Hello.class);
+      second.hasPrimary(true);
+      get(client.login("alice", "correct horse"));
+    }
+    assertEquals(List.of(), spare.all(ClientRequest.Login.class));
+  }
+
+  @Test
+  void otherClusterIsReportedAndUsedIfOnlyItHasAPrimaryAndIsThenPreferred() {
+    first.knowsNoPrimary();
+    second.kill();
+    respondAfterSpare();
+    try (ChatClient client = ChatClient.open(settings(LONG_TIMEOUTS, spare, first), recorded)) {
+      assertEquals(spare.member(), recorded.next(Notice.OtherCluster.class).server());
+      get(client.login("alice", "correct horse"));
+    }
+    first.hasPrimary(true);
+    try (ChatClient client = ChatClient.open(settings(LONG_GRACE, spare, first))) {
+      get(client.login("alice", "correct horse"));
+      assertEquals(spare.member(), client.server().orElseThrow());
+    }
+  }
+
+  @Test
+  void runningClientContinuesAfterARestore() {
+    try (ChatClient client = ChatClient.open(settings(LONG_TIMEOUTS, spare, first), recorded)) {
+      get(client.login("alice", "correct horse"));
+      cluster.close();
+      recorded.next(Notice.OtherCluster.class);
+      get(client.send("#plans", "one"));
+    }
+    assertEquals(List.of("one"), restored.texts());
+  }
+}
