@@ -108,7 +108,8 @@ final class ClientLoop {
     file.ifPresent(from -> knownServers.restore(from, settings.trust(), System.nanoTime()));
     this.requests = new PendingRequests(timeouts);
     this.preferred = new PreferredCluster(settings);
-    this.finder = new ServerFinder(settings, knownServers, preferred, session, dispatcher, this::post);
+    this.finder =
+        new ServerFinder(settings, knownServers, preferred, session, dispatcher, this::post);
   }
 
   /// See `ChatClient.token`. Thread-safe.

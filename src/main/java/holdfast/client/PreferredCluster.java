@@ -30,6 +30,9 @@ final class PreferredCluster {
   private final Optional<Path> file;
   private Optional<String> tag;
 
+  /// Whether the use of another cluster was reported since the last sign-in.
+  private boolean isOtherReported;
+
   PreferredCluster(ClientSettings settings) {
     addresses = settings.servers().stream().map(HostPort::toString).toList();
     file = settings.serversFile().map(learned -> learned.resolveSibling(FILE));
@@ -47,7 +50,15 @@ final class PreferredCluster {
     return tag.isPresent() && other.isPresent() && !other.equals(tag);
   }
 
+  /// Records the use of another cluster. Returns true the first time since the last sign-in.
+  boolean onOtherUsed() {
+    boolean isFirst = !isOtherReported;
+    isOtherReported = true;
+    return isFirst;
+  }
+
   void onLoggedIn(OkPayload.LoggedIn reply) {
+    isOtherReported = false;
     tag = EventCursor.clusterTag(reply.cursor());
     file.ifPresent(to -> tag.ifPresent(known -> save(to, known)));
   }

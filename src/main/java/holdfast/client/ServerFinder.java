@@ -338,7 +338,8 @@ final class ServerFinder {
       logIn(best, now);
     } else if (best.knowsPrimary()) {
       // The preferred cluster may be electing a primary, so its servers are asked again.
-      List<ServerConnection> electing = candidates.stream().filter(not(preferred::isOther)).toList();
+      List<ServerConnection> electing =
+          candidates.stream().filter(not(preferred::isOther)).toList();
       electing.forEach(link -> drop(link, now));
     }
   }
@@ -373,7 +374,9 @@ final class ServerFinder {
   private void logIn(ServerConnection link, long now) {
     candidates.remove(link);
     if (preferred.isOther(link)) {
-      dispatcher.deliver(new Notice.OtherCluster(link.server()));
+      if (preferred.onOtherUsed()) {
+        dispatcher.deliver(new Notice.OtherCluster(link.server()));
+      }
       link.hello().ifPresent(hello -> learn(hello, now));
     }
     if (session.login().isEmpty()) {

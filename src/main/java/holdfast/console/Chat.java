@@ -264,7 +264,10 @@ final class Chat {
         case Notice.Connecting(var searching) -> connection.onDisconnected(searching.toMillis());
         case Notice.Reset() -> reload();
         case Notice.LoggedOut _ -> input.end(Input.End.SIGNED_OUT);
-        case Notice.FailedOver _, Notice.SlowConsumer _, Notice.Untrusted _, Notice.OtherCluster _ -> {}
+        case Notice.FailedOver _,
+            Notice.SlowConsumer _,
+            Notice.Untrusted _,
+            Notice.OtherCluster _ -> {}
       }
     });
   }
@@ -334,6 +337,10 @@ final class Chat {
   /// Saves the state that the next start restores. The file is written without the lock, which the
   /// caller must not hold. Synchronized, so that an older state cannot overwrite a newer one.
   synchronized void save() {
-    saver.save(selection.name(), lock.call(input::drafts), lock.call(outbox::all), lock.call(withdrawals::unresolved));
+    saver.save(
+        selection.name(),
+        lock.call(input::drafts),
+        lock.call(outbox::all),
+        lock.call(withdrawals::unresolved));
   }
 }

@@ -73,7 +73,7 @@ public final class ConsoleTexts {
       case Notice.OtherCluster(var server) ->
           Optional.of(
               server(server)
-                  + " belongs to another cluster than at your last sign-in; this is normal after a restore or a move");
+                  + " belongs to another cluster than last time, as after a restore or a move");
       case Notice.Connected _, Notice.Lost _ -> Optional.empty();
       case Notice.FailedOver over -> Optional.of(failedOver(over));
       case Notice.Reset() ->

@@ -38,12 +38,16 @@ final class SessionSaver {
 
   /// Saves any changes to the open conversation, the drafts, and the unsent and withdrawn messages.
   void save(
-      String conversation, Map<String, String> drafts, List<SavedSessions.Unsent> unsent, List<SavedSessions.Withdrawn> withdrawn) {
+      String conversation,
+      Map<String, String> drafts,
+      List<SavedSessions.Unsent> unsent,
+      List<SavedSessions.Withdrawn> withdrawn) {
     if (sessions.isEmpty()) {
       return;
     }
     SavedSessions.Saved now =
-        new SavedSessions.Saved(last.username(), token.get(), conversation, drafts, unsent, withdrawn);
+        new SavedSessions.Saved(
+            last.username(), token.get(), conversation, drafts, unsent, withdrawn);
     if (!written || !now.equals(last)) {
       try {
         sessions.get().change(last, now);

@@ -162,7 +162,8 @@ final class Withdrawals {
 
   private void giveUp(Withdrawn message, String why) {
     if (states.replace(message, State.IN_FLIGHT, State.DONE)) {
-      ui.error("A message that you withdrew may still be in " + message.conversation() + ". " + why);
+      ui.error(
+          "A message that you withdrew may still be in " + message.conversation() + ". " + why);
     }
   }
 

@@ -103,7 +103,11 @@ public final class FakeCluster implements AutoCloseable {
       peer.fail(login, ErrorCode.BAD_CREDENTIALS);
       return;
     }
-    boolean reset = login.cursor().filter(at -> cursorsExpired || EventCursor.positionIn(clusterId, at).isEmpty()).isPresent();
+    boolean reset =
+        login
+            .cursor()
+            .filter(at -> cursorsExpired || EventCursor.positionIn(clusterId, at).isEmpty())
+            .isPresent();
     String now = EventCursor.text(clusterId, messages.size(), 0);
     peer.loggedIn(name);
     peer.ok(

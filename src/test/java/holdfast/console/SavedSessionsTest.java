@@ -141,7 +141,12 @@ class SavedSessionsTest {
   void draftIsRestored() throws IOException {
     SavedSessions.Saved saved =
         new SavedSessions.Saved(
-            "bob", "h1.x", "#team", Map.of("#team", "half a li"), List.of(unsent("c-1")), List.of());
+            "bob",
+            "h1.x",
+            "#team",
+            Map.of("#team", "half a li"),
+            List.of(unsent("c-1")),
+            List.of());
     sessions.change(SavedSessions.Saved.empty("bob"), saved);
     assertEquals(Optional.of(saved), sessions.find(""));
     assertEquals(Optional.empty(), sessions.find("alice"));

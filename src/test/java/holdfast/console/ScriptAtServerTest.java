@@ -154,7 +154,8 @@ final class ScriptAtServerTest {
     run(Console.SUCCESS, hal, "/room #again", elsewhere, "/msg #again 3", "/edit three");
     run(Console.SUCCESS, hal, elsewhere, "#again 4", "/edit four");
     run(Console.SUCCESS, hal, "/room #again", "5", elsewhere, "/edit 5 five");
-    assertMentions(run(Console.SUCCESS, hal, "/room #again"), "one", "two", "three", "four", "five");
+    assertMentions(
+        run(Console.SUCCESS, hal, "/room #again"), "one", "two", "three", "four", "five");
   }
 
   @Test
