@@ -238,7 +238,7 @@ final class SavedSessions {
     try (OutputStream out = OwnerOnly.newFile(next)) {
       out.write(content);
     }
-    Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   void delete(String username) throws IOException {
