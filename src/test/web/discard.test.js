@@ -112,3 +112,16 @@ test('a discarded message is forgotten after a day, but not before there is a pr
   cluster.hasPrimary = true;
   await clock.until(() => outbox(browsers.alice) === '', 'an empty outbox', 20_000);
 });
+
+test('a discarded message is deleted although its event cannot be replayed', async () => {
+  const { clock, cluster, alice, key, arrive, deletion } = await pending();
+  await alice.discard(key);
+  cluster.hasPrimary = true;
+  await clock.advance(10_000);
+  cluster.resetsCursors = true;
+  cluster.servers.forEach(server => server.kill());
+  await clock.advance(100);
+  arrive();
+  cluster.servers.forEach(server => server.start());
+  await deletion();
+});

@@ -40,9 +40,13 @@ final class Withdrawals {
   private final Requests requests;
   private final SequencedMap<Withdrawn, State> states = new LinkedHashMap<>();
 
-  /// The request ID of a message that was first sent after all withdrawals. The log is applied in
-  /// order, so a withdrawn message that has not arrived before this one was lost.
+  /// The request ID of a message that was first sent after all withdrawals. Its arrival ends the
+  /// wait for those of earlier starts: the log is applied in order, so they are in no log. This
+  /// console's own are kept, because a stalled server may yet read one from its socket.
   private Optional<String> later = Optional.empty();
+
+  /// Whether events were missed since the start, so that any message may have arrived unseen.
+  private boolean hasMissedEvents;
 
   Withdrawals(UserInterface ui, Requests requests) {
     this.ui = ui;
@@ -51,12 +55,16 @@ final class Withdrawals {
 
   /// Adds a message that was withdrawn just now, or before the console started.
   void add(Withdrawn message) {
-    boolean isSentHere = requests.client().isOwn(message.requestId());
-    states.putLast(message, isSentHere ? State.AWAITED : State.UNSEARCHED);
+    states.putLast(
+        message, isSentHere(message) && !hasMissedEvents ? State.AWAITED : State.UNSEARCHED);
     if (states.size() > WITHDRAWN_MAX) {
       states.pollFirstEntry();
     }
     later = Optional.empty();
+  }
+
+  private boolean isSentHere(Withdrawn message) {
+    return requests.client().isOwn(message.requestId());
   }
 
   /// Returns true if the message with this request ID was withdrawn.
@@ -86,11 +94,13 @@ final class Withdrawals {
   void onArrived(String requestId, HistoryMessage message) {
     find(requestId).ifPresent(withdrawn -> delete(withdrawn, message));
     if (later.equals(Optional.of(requestId))) {
-      states.replaceAll((_, state) -> state == State.AWAITED ? State.DONE : state);
+      states.replaceAll(
+          (one, state) -> state == State.AWAITED && !isSentHere(one) ? State.DONE : state);
     }
   }
 
   void onEventsMissed() {
+    hasMissedEvents = true;
     states.replaceAll((_, state) -> state == State.AWAITED ? State.UNSEARCHED : state);
   }
 

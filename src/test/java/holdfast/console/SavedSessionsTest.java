@@ -254,8 +254,17 @@ class SavedSessionsTest {
     assertEquals(List.of(List.of(1L)), deletions());
   }
 
+  /// A stalled server can pass on the withdrawn message after another has served the later one.
   @Test
-  void withdrawalIsForgottenOnceALaterMessageHasArrived() {
+  void withdrawalIsSavedAlthoughALaterMessageOfTheSameConsoleHasArrived() {
+    server.script(
+        (_, request) -> request instanceof ClientRequest.Send send && send.text().contains("door"));
+    runUntil(() -> world.texts().contains("hello"), "/room #plans\nthe door code\n/delete\nhello");
+    assertEquals(1, withdrawn().size());
+  }
+
+  @Test
+  void withdrawalOfAnEarlierStartIsForgottenOnceALaterMessageHasArrived() {
     withdrawAndQuit();
     runUntil(() -> withdrawn().isEmpty(), "/msg #other hello");
     assertEquals(List.of(), deletions());

@@ -393,7 +393,10 @@ class Client {
     this.#hasLoggedIn = true;
     if (isFirst) return;
     this.#profiles.refresh();
-    if (!isResumed) return this.#reload(login.reset);
+    if (!isResumed) {
+      this.#writes.onEventsMissed();
+      return this.#reload(login.reset);
+    }
     this.#sync.beginReplay();
     this.#sync.refreshPresence();
     this.#refreshBestEffortState();

@@ -109,6 +109,11 @@ export class Writes {
     return mayArrive;
   }
 
+  // Searches for the discarded messages again, because their events may have been missed.
+  onEventsMissed() {
+    for (const record of this.#outbox.records.filter(one => one.isUnwanted)) this.#findUnwanted(record).catch(() => {});
+  }
+
   // Deletes a discarded message if it has arrived. Otherwise its record stays, for `onMessage` and for the next page.
   async #findUnwanted(record) {
     const found = await this.#find(record).catch(error => {
