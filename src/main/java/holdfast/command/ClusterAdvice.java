@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterChoice;
@@ -77,12 +78,20 @@ record ClusterAdvice(
     return lines;
   }
 
+  /// Backups count too, because the config file and the later timeline may both lack their primary.
   private Optional<String> splitBrain() {
-    List<Response> primaries = status.responses().stream().filter(Response::isPrimary).toList();
-    return primaries.stream().map(one -> Timeline.of(one.status().term())).distinct().count() > 1
+    List<OkPayload.Status> led =
+        status.responses().stream()
+            .map(Response::status)
+            .filter(one -> one.primary().isPresent())
+            .toList();
+    List<String> primaries =
+        led.stream().flatMap(one -> one.primary().stream()).distinct().toList();
+    return primaries.size() > 1
+            && led.stream().map(one -> Timeline.of(one.term())).distinct().count() > 1
         ? Optional.of(
             "warning: split brain: servers %s are each primary, and accept different writes. If that lasts although the network works, see \"A split brain does not heal\" in REFERENCE.md"
-                .formatted(primaries.stream().map(one -> one.member().id()).toList()))
+                .formatted(primaries))
         : Optional.empty();
   }
 
@@ -115,13 +124,18 @@ record ClusterAdvice(
         voters.stream()
             .filter(row -> status.of(row.member()).filter(ClusterAdvice::hasData).isEmpty())
             .toList();
-    return hasData(view)
-            && view.status().primary().isEmpty()
-            && voters.size() - missing.size() < view.status().quorum()
-        ? Optional.of(
-            "if the data of %s is gone for good, keep every remaining data directory: `restore` creates a new cluster from them. See \"No majority is left\" in REFERENCE.md"
-                .formatted(MemberAdvice.names(missing)))
-        : Optional.empty();
+    if (!hasData(view)
+        || view.status().primary().isPresent()
+        || voters.size() - missing.size() >= view.status().quorum()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "if the data of %s is gone for good, keep every remaining data directory, and see \"No majority is left\" in REFERENCE.md%s"
+            .formatted(
+                MemberAdvice.names(missing),
+                view.willContinueAlone() || view.offersToContinue() || !status.hasAllCodes()
+                    ? ""
+                    : ": `restore` creates a new cluster from them"));
   }
 
   private static boolean hasData(Response response) {

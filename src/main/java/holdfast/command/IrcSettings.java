@@ -50,8 +50,7 @@ record IrcSettings(ServerConfig config, String user, Path certificate, PrintWrit
   }
 
   /// @throws IOException if no server listens for IRC clients, or none answers
-  void print() throws ConfigException, IOException, InterruptedException {
-    ClusterStatus status = ClusterStatus.queryCluster(config);
+  void print(ClusterStatus status) throws ConfigException, IOException {
     List<Address> addresses = addresses(status);
     if (addresses.isEmpty()) {
       throw new IOException(

@@ -92,7 +92,7 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
     }
     List<ServerStatus> absent = rows(row -> row.voter() && !row.up());
     if (survivor && absent.size() > 1) {
-      rows(isDown).forEach(down -> onlyCopy(down).ifPresent(lines::add));
+      absent.forEach(down -> onlyCopy(down).ifPresent(lines::add));
       lines.add(
           "if %s are gone for good, %s".formatted(names(absent), MemberRules.SURVIVOR_REMEDY));
       return lines;

@@ -8,6 +8,7 @@ import holdfast.api.UserAdmin;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.Webhook;
+import holdfast.config.ServerConfig;
 import holdfast.console.TerminalSanitizer;
 import holdfast.importexport.ClaimLinks;
 import holdfast.importexport.Cluster;
@@ -378,7 +379,9 @@ final class UserCommand extends ConfiguredCommand {
               description = "Where to write the certificate (default: ${DEFAULT-VALUE}).")
           Path certificate)
       throws Exception {
-    new IrcSettings(options.load(), name, certificate, spec.commandLine().getOut()).print();
+    ServerConfig config = options.load();
+    new IrcSettings(config, name, certificate, spec.commandLine().getOut())
+        .print(queryToRead(config));
     return 0;
   }
 

@@ -360,8 +360,10 @@ final class MemberAdviceTest {
             false,
             Optional.empty(),
             Optional.empty()));
-    assertMentions(run("status"), "split brain", "[1, 2]");
+    assertMentions(run("status"), "split brain", "[1, 2]", "A split brain does not heal");
     assertEquals("", advised(""));
+    respond(TWO, Optional.of("5"), rows("VVv", 9), TERM);
+    assertMentions(run("status"), "split brain", "[1, 5]");
   }
 
   @Test
