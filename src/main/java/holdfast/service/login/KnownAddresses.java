@@ -157,7 +157,7 @@ public final class KnownAddresses {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     OwnerOnly.createFile(temporary);
     Files.writeString(temporary, text(all));
-    Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /// Formats the hashes of (account, address) pairs, one per line. The newline is written before
