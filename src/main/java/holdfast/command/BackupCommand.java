@@ -113,8 +113,11 @@ final class BackupCommand extends ConfiguredCommand {
     if (dailyDirectory.isPresent()) {
       checkFilesDirectory(dailyDirectory.get());
     }
+    // A script must not take another cluster's data for a fresh backup, unless it names the server.
     ClusterStatus status =
-        last ? ClusterStatus.queryCluster(config).requireOwn() : queryToRead(config);
+        last || server.isEmpty()
+            ? ClusterStatus.queryCluster(config).requireOwn()
+            : queryToRead(config);
     List<Member> sources = sources(config, status);
     if (sources.isEmpty()) {
       printLine(

@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.api.ConditionCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.config.ServerConfig;
@@ -118,6 +119,10 @@ record ClusterAdvice(
 
   /// Points to `restore` if too few voters answer with data to form a quorum.
   private Optional<String> lostMajority(Response view) {
+    if (view.status().has(ConditionCode.AWAITING_SERVERS)) {
+      return Optional.of(
+          "if this is not a new cluster, do not bootstrap: start the servers that still have their data, and see \"No majority is left\" in REFERENCE.md");
+    }
     List<ServerStatus> voters =
         view.status().servers().stream().filter(ServerStatus::voter).toList();
     List<ServerStatus> missing =
@@ -130,8 +135,9 @@ record ClusterAdvice(
       return Optional.empty();
     }
     return Optional.of(
-        "if the data of %s is gone for good, keep every remaining data directory, and see \"No majority is left\" in REFERENCE.md%s"
+        "if %sthe data of %s is gone for good, keep every remaining data directory, and see \"No majority is left\" in REFERENCE.md%s"
             .formatted(
+                status.choice().others().isEmpty() ? "" : "nothing was restored yet, and ",
                 MemberAdvice.names(missing),
                 view.willContinueAlone() || view.offersToContinue() || !status.hasAllCodes()
                     ? ""

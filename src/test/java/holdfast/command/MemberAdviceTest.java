@@ -315,6 +315,9 @@ final class MemberAdviceTest {
     assertFalse(run("status").contains("rename"));
     withoutPrimary(TERM, 9, ELECTING, TWO);
     assertFalse(run("status").contains("restore"));
+    responses.clear();
+    withoutPrimary(0, 0, ConditionCode.AWAITING_SERVERS, TWO);
+    assertMentions(run("status"), "not bootstrap", "No majority is left");
   }
 
   @Test

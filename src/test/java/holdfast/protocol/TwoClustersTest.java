@@ -139,6 +139,7 @@ final class TwoClustersTest {
       assertMentions(output(), names);
     }
     assertEquals(lines, Files.readString(file));
+    assertEquals(4, run("backup " + directory.resolve("monday.backup")), this::output);
     assertEquals(1, run("status"), this::output);
     assertMentions(output(), names);
     assertMentions(output(), "PRIMARY");

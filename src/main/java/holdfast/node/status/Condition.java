@@ -796,7 +796,7 @@ public sealed interface Condition {
       implements Condition {
     @Override
     public String text() {
-      return "server %s belongs to %s, but server %s belongs to %s. Keep both data directories, and see `status`"
+      return "server %s belongs to %s, but server %s belongs to %s. Keep both data directories; see `status`, and \"Two clusters\" in REFERENCE.md"
           .formatted(server, identity.clusterText(), self, own.clusterText());
     }
   }

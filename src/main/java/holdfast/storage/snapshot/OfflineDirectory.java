@@ -93,7 +93,7 @@ public record OfflineDirectory(
       return LogFiles.inspect(directory, memberships);
     } catch (DiskFailedException | IOException e) {
       throw StoreException.rejected(
-          "the log of %s is missing or corrupt (%s). If no other server has an intact data directory, restore from %s instead; that database may lack the latest acknowledged messages"
+          "the log of %s is missing or corrupt (%s). Its database may lack the latest acknowledged messages, but can still be newer than the other directories. Before it asks for confirmation, `restore` shows the time of a source's last write: compare them, and restore from %s if it is the latest, or the only one"
               .formatted(directory, e.getMessage(), directory.resolve(DataDirectory.MAIN)));
     }
   }
