@@ -389,12 +389,13 @@ public record ClusterStatus(
   /// Returns the most reliable response: the primary's, or else that of the best server to continue
   /// alone, or else the one with the highest term.
   public Optional<Response> view() {
+    // Without codes, it is unknown whether a server offers to continue alone.
+    boolean mayContinue =
+        !hasAllCodes()
+            || responses.stream()
+                .anyMatch(one -> one.willContinueAlone() || one.offersToContinue());
     return primary()
-        .or(() ->
-            bestSurvivor()
-                .filter(_ ->
-                    responses.stream()
-                        .anyMatch(one -> one.willContinueAlone() || one.offersToContinue())))
+        .or(() -> bestSurvivor().filter(_ -> mayContinue))
         .or(() ->
             responses.stream().max(Comparator.comparingLong(response -> response.status().term())));
   }

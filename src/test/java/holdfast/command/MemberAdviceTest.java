@@ -304,6 +304,9 @@ final class MemberAdviceTest {
             Optional.empty()));
     runsOlderRelease(1);
     assertMentions(run("status"), text, "not follow");
+    withoutPrimary(TERM, 60, NO_QUORUM, TWO);
+    runsOlderRelease(2);
+    assertEquals("", advised(""), "the server with the most data is quoted");
   }
 
   @Test
