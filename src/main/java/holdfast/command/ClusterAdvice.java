@@ -46,7 +46,7 @@ record ClusterAdvice(
 
   /// Returns the membership changes that lead back to a healthy cluster. There must be a primary.
   ///
-  /// @param mayBeGone selects the members that may be taken for lost if they are down
+  /// @param mayBeGone selects the members whose removal may be advised if they are down
   List<String> memberSteps(Predicate<ServerStatus> mayBeGone) {
     MemberAdvice advice = new MemberAdvice(config, status.view().orElseThrow().status());
     if (!status.hasAllCodes()) {
@@ -79,7 +79,8 @@ record ClusterAdvice(
     return lines;
   }
 
-  /// Backups count too, because the config file and the later timeline may both lack their primary.
+  /// Detects primaries on different timelines. Uses the backups' responses too, because the query
+  /// may not have reached their primary.
   private Optional<String> splitBrain() {
     List<OkPayload.Status> led =
         status.responses().stream()
@@ -117,7 +118,7 @@ record ClusterAdvice(
                 .formatted(best.member().id()));
   }
 
-  /// Points to `restore` if too few voters answer with data to form a quorum.
+  /// Points to `restore` if the responding voters that have data are no quorum.
   private Optional<String> lostMajority(Response view) {
     if (view.status().has(ConditionCode.AWAITING_SERVERS)) {
       return Optional.of(

@@ -25,7 +25,7 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
   /// Accepts the responses of all clusters.
   static final ClusterChoice ANY = new ClusterChoice(Optional.empty(), List.of(), Optional.empty());
 
-  /// Where to read what to do.
+  /// The documentation section that messages refer to.
   public static final String SECTION = "\"Two clusters\" in REFERENCE.md";
 
   public ClusterChoice {

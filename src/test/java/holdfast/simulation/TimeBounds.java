@@ -24,7 +24,7 @@ final class TimeBounds {
   /// election timeout. The pre-vote and the vote then take a round trip and two fsyncs each.
   private static final long SPLIT_VOTE_US = 1_500 * Scheduler.MS;
 
-  /// The number of split votes that get time in one failover.
+  /// Maximum number of split votes that extend the deadline of one failover.
   ///
   /// A vote splits if two timers expire within a one-way trip and an fsync. That is at most 60 ms
   /// in either direction, or a window of 150 ms in whole ticks. The first timeouts are spread over
@@ -48,14 +48,14 @@ final class TimeBounds {
   /// The time to send and install a snapshot, once its back-off has expired.
   private static final long SNAPSHOT_US = 10 * Scheduler.SECOND;
 
-  /// The number of retries of a snapshot whose back-off fits into one wait.
+  /// Maximum number of snapshot retries whose back-off extends a deadline.
   ///
-  /// An attempt fails if a fault interrupts it, or if clients write so much meanwhile that the log
-  /// is compacted past it. Attempts start at least 0, 10, 30 and 70 s after the first. The cap is
-  /// exceeded if the fourth fails, too. That needs clients that still write after 70 s, but they
-  /// normally stop within 40 s: 10 s of faults, and one wait for a majority that cannot serve. The
-  /// third attempt was too late for the basic bound in 1 of 6,300 seeds. Even if every later
-  /// attempt failed with a probability of 1/10, chance would exceed the cap in 1 seed in 630,000.
+  /// A snapshot transfer is retried if a fault interrupts it. It is also retried if log compaction
+  /// passes the snapshot's last index. Transfers start at least 0, 10, 30 and 70 s after the first.
+  /// Only a fifth transfer exceeds the cap. It requires write load after 70 s. The load normally
+  /// stops within 40 s: 10 s of faults, and one timeout without a quorum. The third transfer missed
+  /// the basic bound in 1 of 6,300 seeds. Assume that each later transfer fails with a probability
+  /// of 1/10. Chance then exceeds the cap in 1 seed in 630,000.
   private static final int SNAPSHOT_RETRIES_MAX = 3;
 
   /// The cap of `awaitProgress`: the basic bound, and the back-offs of all retries.
