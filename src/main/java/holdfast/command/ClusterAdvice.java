@@ -34,7 +34,10 @@ record ClusterAdvice(
       if (splitBrain.isEmpty() && status.acceptsWrites()) {
         lines.addAll(memberSteps(_ -> true));
       } else if (status.primary().isEmpty()) {
-        status.view().flatMap(this::survivorStep).ifPresent(lines::add);
+        // Continuing alone could revive a cluster that a restored one has succeeded.
+        if (displaced(status).isEmpty()) {
+          status.view().flatMap(this::survivorStep).ifPresent(lines::add);
+        }
         status.view().flatMap(this::lostMajority).ifPresent(lines::add);
       }
     }
@@ -66,17 +69,21 @@ record ClusterAdvice(
           "warning: another cluster is running: %s. Commands on this machine ignore it, but users may reach it; see %s"
               .formatted(ClusterChoice.describe(choice.others()), ClusterChoice.SECTION));
     }
-    List<ServerStatus> taken =
-        status.view().filter(view -> view.status().primary().isEmpty()).stream()
-            .flatMap(view -> view.status().servers().stream())
-            .filter(row -> status.isForeign(row.member()))
-            .toList();
+    List<ServerStatus> taken = displaced(status);
     if (!taken.isEmpty() && status.hasAllCodes()) {
       lines.add(
           "this cluster has no primary, and another runs in place of its %s. If one was restored to succeed the other, keep the restored one: stop the old one's servers, and run the join lines that the restore printed, which rename the old data. Delete nothing"
               .formatted(MemberAdvice.names(taken)));
     }
     return lines;
+  }
+
+  /// Returns the members at whose addresses another cluster answers, if this one has no primary.
+  private static List<ServerStatus> displaced(ClusterStatus status) {
+    return status.view().filter(view -> view.status().primary().isEmpty()).stream()
+        .flatMap(view -> view.status().servers().stream())
+        .filter(row -> status.isForeign(row.member()))
+        .toList();
   }
 
   /// Detects primaries on different timelines. Uses the backups' responses too, because the query
@@ -111,11 +118,25 @@ record ClusterAdvice(
         best.status().servers().stream()
             .anyMatch(
                 row -> status.of(row.member()).isEmpty() && StatusTable.runs(row, status, causes));
+    if (isOneSilent) {
+      return Optional.of(
+          "a running server that does not answer may have more data: wait for it, or stop it, before you let another continue alone");
+    }
     return Optional.of(
-        isOneSilent
-            ? "a running server that does not answer may have more data: wait for it, or stop it, before you let another continue alone"
-            : "if the other servers cannot be started, `survivor continue %s` lets server %1$s continue with the data it has, which is the most among the running servers"
-                .formatted(best.member().id()));
+        withMoreData(status, best)
+            .map(better ->
+                "server %s has more recent data than server %s, but cannot continue: repair it first (see its warning, and \"A database is lost\" in REFERENCE.md). Only if that is impossible, and the other servers cannot be started, `survivor continue %2$s` continues without those writes"
+                    .formatted(better.member().id(), best.member().id()))
+            .orElse(
+                "if the other servers cannot be started, `survivor continue %s` lets server %1$s continue with the data it has, which is the most among the running servers"
+                    .formatted(best.member().id())));
+  }
+
+  /// Returns the running server with the most data, usable or not, if it has more than `than`.
+  private static Optional<Response> withMoreData(ClusterStatus status, Response than) {
+    return status.responses().stream()
+        .max(ClusterStatus.BY_DATA)
+        .filter(best -> ClusterStatus.BY_DATA.compare(best, than) > 0);
   }
 
   /// Points to `restore` if the responding voters that have data are no quorum.
@@ -158,10 +179,7 @@ record ClusterAdvice(
     List<String> lines = new ArrayList<>();
     status
         .primary()
-        .or(() ->
-            status
-                .bestSurvivor()
-                .filter(best -> ClusterStatus.BY_DATA.compare(best, chosen.get()) > 0))
+        .or(() -> withMoreData(status, chosen.get()))
         .map(best ->
             "warning: server %s is running, and %s. Writes that server %s lacks are taken back, and replayed with new times; `status` shows the safer step."
                 .formatted(
@@ -169,6 +187,11 @@ record ClusterAdvice(
                     best.isPrimary() ? "is primary" : "has more recent data",
                     survivor.id()))
         .ifPresent(lines::add);
+    if (!displaced(status).isEmpty()) {
+      lines.add(
+          "warning: another cluster runs in place of %s. If it was restored to succeed this one, do not continue: users would write to both; see %s."
+              .formatted(MemberAdvice.names(displaced(status)), ClusterChoice.SECTION));
+    }
     if (!status.hasAllCodes()) {
       lines.add(
           "warning: a server runs a release before 1.4.0, so this command cannot tell whether another server is about to continue by itself, or whether server %s has its database."

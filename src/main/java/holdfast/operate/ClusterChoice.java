@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /// The cluster that a command uses. Several can answer, because a restore keeps the secret, and
 /// config files may list former members. Only cluster ids decide: a restore raises the term, so a
-/// higher term proves nothing. A missing id conflicts with nothing.
+/// higher term proves nothing. A missing id conflicts with nothing. If only servers before 1.4.0
+/// answer, and none for this machine's cluster, they are all used.
 ///
 /// @param id the chosen cluster, if its id is known
 /// @param others the responses of all other clusters
@@ -40,8 +41,11 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
         responses.stream().filter(one -> one.status().clusterId().isPresent()).toList();
     Optional<String> mine = own.stream().findFirst().filter(_ -> own.size() == 1);
     List<Response> others = foreign(responses, mine);
-    if (identified.isEmpty() || (mine.isPresent() && others.size() < responses.size())) {
+    if (mine.isPresent() && others.size() < responses.size()) {
       return new ClusterChoice(mine, others, Optional.empty());
+    }
+    if (identified.isEmpty()) {
+      return new ClusterChoice(mine, List.of(), Optional.empty());
     }
     Optional<String> shown =
         ClusterStatus.view(identified).flatMap(one -> one.status().clusterId());
@@ -51,11 +55,11 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
     }
     String conflict =
         mine.isPresent()
-            ? "this machine belongs to %s, which does not answer, but %s. Start its servers, or see %s"
-                .formatted(PeerIdentity.nameOf(mine.get()), describe(identified), SECTION)
+            ? "this machine belongs to %s, which does not answer, but %s. If that one was restored to succeed it, keep this machine's servers stopped until they have run `join`; otherwise start them. See %s"
+                .formatted(PeerIdentity.nameOf(mine.get()), describe(responses), SECTION)
             : "%s, and this machine has the data of %s. Use a machine that has a server of only one cluster, or see %s"
                 .formatted(
-                    describe(identified),
+                    describe(responses),
                     own.isEmpty()
                         ? "no cluster"
                         : own.stream()
@@ -94,22 +98,27 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
   }
 
   private static List<Response> foreign(List<Response> responses, Optional<String> id) {
-    return responses.stream().filter(one -> differ(one.status().clusterId(), id)).toList();
+    return responses.stream().filter(one -> differ(one.cluster(), id)).toList();
   }
 
-  /// Returns whether both ids are known, and differ.
+  /// Returns whether both ids are known, and differ. Either may be only a prefix.
   static boolean differ(Optional<String> one, Optional<String> other) {
-    return one.isPresent() && other.isPresent() && !one.equals(other);
+    return one.isPresent()
+        && other.isPresent()
+        && !one.get().startsWith(other.get())
+        && !other.get().startsWith(one.get());
   }
 
   /// Says which clusters answer where, such as `cluster ab12cd34 answers at 10.0.0.1:8091`.
   public static String describe(List<Response> responses) {
-    return reportedIds(responses.stream()).stream()
-        .map(id ->
+    return responses.stream()
+        .flatMap(one -> one.cluster().map(PeerIdentity::nameOf).stream())
+        .distinct()
+        .map(name ->
             responses.stream()
-                .filter(one -> one.status().clusterId().equals(Optional.of(id)))
+                .filter(one -> one.cluster().map(PeerIdentity::nameOf).equals(Optional.of(name)))
                 .map(one -> new HostPort(one.member().host(), one.member().clientPort()).toString())
-                .collect(Collectors.joining(", ", PeerIdentity.nameOf(id) + " answers at ", "")))
+                .collect(Collectors.joining(", ", name + " answers at ", "")))
         .collect(Collectors.joining("; "));
   }
 }

@@ -3,6 +3,7 @@ package holdfast.operate;
 import holdfast.api.ClientRequest;
 import holdfast.api.ConditionCode;
 import holdfast.api.ErrorCode;
+import holdfast.api.IndexToken;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerStatus;
@@ -60,7 +61,9 @@ public record ClusterStatus(
   /// The STATUS response of one server.
   ///
   /// @param json the payload as received
-  public record Response(Member member, OkPayload.Status status, String json) {
+  /// @param cluster the id of the server's cluster, if known; before 1.4.0, only a prefix of it
+  public record Response(
+      Member member, OkPayload.Status status, String json, Optional<String> cluster) {
     /// Returns the status that the responding server reports for itself, if any.
     public Optional<ServerStatus> own() {
       return row(member);
@@ -332,11 +335,11 @@ public record ClusterStatus(
     try (DirectClient socket = DirectClient.open(address.host(), address.port(), trust, timeout)) {
       byte[] json = socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), timeout);
       failures.busy.remove(member.id());
+      OkPayload.Status status = ClientCodec.payload(OkPayload.Status.class, json);
+      Optional<String> cluster =
+          status.conditions().isPresent() ? status.clusterId() : clusterTag(socket, timeout);
       return Optional.of(
-          new Response(
-              member,
-              ClientCodec.payload(OkPayload.Status.class, json),
-              new String(json, StandardCharsets.UTF_8)));
+          new Response(member, status, new String(json, StandardCharsets.UTF_8), cluster));
     } catch (ChatException.Rejected e) {
       if (e.code() == ErrorCode.BUSY) {
         failures.busy.add(member.id());
@@ -362,6 +365,20 @@ public record ClusterStatus(
       return plain.filter(_ -> access.mayBePlain());
     } catch (IOException | FrameException e) {
       // A timeout or a broken connection says nothing about the server's secret.
+      return Optional.empty();
+    }
+  }
+
+  /// Returns the prefix of the cluster id that servers of all releases send in their indexes.
+  private static Optional<String> clusterTag(DirectClient socket, Duration timeout) {
+    var hello = new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
+    try {
+      return socket
+          .ask(hello, OkPayload.Hello.class, timeout)
+          .index()
+          .flatMap(IndexToken::clusterTag);
+    } catch (ChatException.Rejected | IOException e) {
+      // The STATUS response is usable without an id.
       return Optional.empty();
     }
   }

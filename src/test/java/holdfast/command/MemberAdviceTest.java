@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.api.ConditionCode;
+import holdfast.api.IndexToken;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.api.StatusCondition;
@@ -65,6 +66,9 @@ final class MemberAdviceTest {
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Map<Integer, OkPayload.Status> responses = new ConcurrentHashMap<>();
 
+  /// The clusters of servers before 1.4.0, which only the index in HELLO shows.
+  private final Map<Integer, String> olderClusters = new ConcurrentHashMap<>();
+
   @BeforeEach
   void listen() throws IOException {
     StringBuilder file = new StringBuilder();
@@ -87,11 +91,22 @@ final class MemberAdviceTest {
                 new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
         if (in.readLine() != null && responses.containsKey(id)) {
           socket.getOutputStream().write(ClientCodec.ok(Optional.of("1"), responses.get(id)));
+          if (olderClusters.containsKey(id) && in.readLine() != null) {
+            socket.getOutputStream().write(hello(id, olderClusters.get(id)));
+          }
         }
       } catch (IOException e) {
         // The test has closed the listener.
       }
     }
+  }
+
+  private static byte[] hello(int id, String cluster) {
+    return """
+    {"type":"OK","id":2,"payload":{"protocol":1,"cluster":"holdfast","server_id":"%d","role":"BACKUP","term":1,"primary":null,"servers":[],"solo":false,"index":"%s"}}
+    """
+        .formatted(id, IndexToken.text(cluster, 9))
+        .getBytes(StandardCharsets.UTF_8);
   }
 
   @AfterEach
@@ -350,6 +365,43 @@ final class MemberAdviceTest {
     respond(TWO, Optional.of("1"), rows("VVV", 9), TERM);
     belongsTo("aaaa", 1);
     assertFalse(run("status --set=local.server=2").contains("aaaa"));
+  }
+
+  @Test
+  void copyThatRunsAnOlderReleaseIsNotTakenForThisMachinesCluster() {
+    String here = "status --set=local.server=1";
+    primary("VVV", TERM);
+    belongsTo("aaaaaaaa1234", 1);
+    respond(TWO, Optional.of("2"), rows("vV", 9), LATER_TIMELINE);
+    runsOlderRelease(2);
+    olderClusters.put(2, "bbbbbbbb1234");
+    assertMentions(run(here), "server 1 is primary", "another cluster", "cluster bbbbbbbb");
+    olderClusters.put(2, "aaaaaaaa1234");
+    assertMentions(run(here), "split brain");
+  }
+
+  @Test
+  void clusterIsNotRevivedWhileAnotherRunsInPlaceOfAMember() {
+    String here = "--set=local.server=1";
+    withoutPrimary(TERM, 9, TAKEOVER_PENDING, ONE);
+    respond(TWO, Optional.of("2"), rows("vV", 9), LATER_TIMELINE);
+    belongsTo("aaaa", 1);
+    belongsTo("bbbb", 2);
+    assertFalse(run("status " + here).contains("wait"));
+    withoutPrimary(TERM, 9, TAKEOVER_NEEDS_OPERATOR, ONE);
+    belongsTo("aaaa", 1);
+    assertEquals("", advised(here));
+    assertFalse(run("status " + here).contains("continue alone"));
+    assertMentions(
+        run("survivor continue 1 --yes " + here), "warning", "another cluster", "server 2");
+  }
+
+  @Test
+  void unusableServerWithMoreDataIsNamedBeforeAnotherContinues() {
+    withoutPrimary(TERM, 60, DATABASE_LOST, ONE);
+    withoutPrimary(TERM, 10, TAKEOVER_NEEDS_OPERATOR, TWO);
+    assertMentions(run("status"), "server 1", "A database is lost", "survivor continue 2");
+    assertMentions(run("survivor continue 2 --yes"), "warning", "server 1", "more recent data");
   }
 
   @Test
