@@ -14,6 +14,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,8 @@ final class StartupMonitor {
   private final Consumer<String> printer;
   private final Function<ClusterStatus, String> table;
 
+  private final List<Member> servers = new ArrayList<>();
+
   /// Maps each server that is not ready yet to its process, or to empty if this command did not
   /// start the server.
   private final Map<Member, Optional<BackgroundProcess.Started>> waiting = new LinkedHashMap<>();
@@ -72,6 +75,7 @@ final class StartupMonitor {
   }
 
   void add(Member member, Optional<BackgroundProcess.Started> started) {
+    servers.add(member);
     waiting.put(member, started);
   }
 
@@ -130,7 +134,8 @@ final class StartupMonitor {
   /// Polls once. Returns the cluster's status if the wait is over, and empty otherwise.
   private Optional<ClusterStatus> poll(boolean mayLackMachines)
       throws IOException, InterruptedException {
-    ClusterStatus status = ClusterStatus.queryAll(config, STATUS_TIMEOUT);
+    // This machine may be moving to another cluster, so its other servers and data decide nothing.
+    ClusterStatus status = ClusterStatus.queryAll(config, STATUS_TIMEOUT).withClustersOf(servers);
     for (Member member : List.copyOf(waiting.keySet())) {
       Optional<BackgroundProcess.Started> started = waiting.get(member);
       Optional<ClusterStatus.Response> response = status.of(member);

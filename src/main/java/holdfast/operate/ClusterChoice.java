@@ -15,10 +15,9 @@ import java.util.stream.Stream;
 
 /// The cluster that a command uses. Several can answer, because a restore keeps the secret, and
 /// config files may list former members. Only cluster ids decide: a restore raises the term, so a
-/// higher term proves nothing. A missing id conflicts with nothing. If only servers before 1.4.0
-/// answer, and none for this machine's cluster, they are all used.
+/// higher term proves nothing. A missing id conflicts with nothing.
 ///
-/// @param id the chosen cluster, if its id is known
+/// @param id the chosen cluster's id or a prefix of it, if known
 /// @param others the responses of all other clusters
 /// @param conflict why the chosen cluster is not known to be this machine's. It may then be read,
 ///   but not changed
@@ -38,17 +37,13 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
   static ClusterChoice of(ServerConfig config, List<Response> responses) {
     List<String> own = ownIds(config, responses);
     List<Response> identified =
-        responses.stream().filter(one -> one.status().clusterId().isPresent()).toList();
+        responses.stream().filter(one -> one.cluster().isPresent()).toList();
     Optional<String> mine = own.stream().findFirst().filter(_ -> own.size() == 1);
     List<Response> others = foreign(responses, mine);
-    if (mine.isPresent() && others.size() < responses.size()) {
+    if (identified.isEmpty() || (mine.isPresent() && others.size() < responses.size())) {
       return new ClusterChoice(mine, others, Optional.empty());
     }
-    if (identified.isEmpty()) {
-      return new ClusterChoice(mine, List.of(), Optional.empty());
-    }
-    Optional<String> shown =
-        ClusterStatus.view(identified).flatMap(one -> one.status().clusterId());
+    Optional<String> shown = ClusterStatus.view(identified).flatMap(Response::cluster);
     List<Response> rest = foreign(responses, shown);
     if (own.isEmpty() && rest.isEmpty()) {
       return new ClusterChoice(shown, rest, Optional.empty());
@@ -84,8 +79,12 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
     return ids.isEmpty() ? reportedIds(local.stream()) : ids;
   }
 
+  /// Returns one id per cluster.
   private static List<String> reportedIds(Stream<Response> responses) {
-    return responses.flatMap(one -> one.status().clusterId().stream()).distinct().toList();
+    List<String> ids = responses.flatMap(one -> one.cluster().stream()).distinct().toList();
+    return ids.stream()
+        .filter(id -> ids.stream().noneMatch(other -> !other.equals(id) && other.startsWith(id)))
+        .toList();
   }
 
   private static boolean runsHere(ServerConfig config, Member server) {
@@ -111,14 +110,12 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
 
   /// Says which clusters answer where, such as `cluster ab12cd34 answers at 10.0.0.1:8091`.
   public static String describe(List<Response> responses) {
-    return responses.stream()
-        .flatMap(one -> one.cluster().map(PeerIdentity::nameOf).stream())
-        .distinct()
-        .map(name ->
+    return reportedIds(responses.stream()).stream()
+        .map(id ->
             responses.stream()
-                .filter(one -> one.cluster().map(PeerIdentity::nameOf).equals(Optional.of(name)))
+                .filter(one -> one.cluster().filter(id::startsWith).isPresent())
                 .map(one -> new HostPort(one.member().host(), one.member().clientPort()).toString())
-                .collect(Collectors.joining(", ", name + " answers at ", "")))
+                .collect(Collectors.joining(", ", PeerIdentity.nameOf(id) + " answers at ", "")))
         .collect(Collectors.joining("; "));
   }
 }

@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -129,6 +130,17 @@ public record ClusterStatus(
     ClusterChoice made = ClusterChoice.of(config, responses);
     List<Response> kept = responses.stream().filter(one -> !made.others().contains(one)).toList();
     return new ClusterStatus(kept, mismatched, busy, outdated, key, made);
+  }
+
+  /// Keeps the responses that may be from the cluster of one of `servers`.
+  public ClusterStatus withClustersOf(Collection<Member> servers) {
+    List<Optional<String>> ids =
+        servers.stream().map(one -> of(one).flatMap(Response::cluster)).toList();
+    List<Response> kept =
+        responses.stream()
+            .filter(one -> ids.stream().anyMatch(id -> !ClusterChoice.differ(id, one.cluster())))
+            .toList();
+    return new ClusterStatus(kept, mismatched, busy, outdated, key, choice);
   }
 
   /// Returns this status, for a command that changes the cluster.
@@ -336,8 +348,13 @@ public record ClusterStatus(
       byte[] json = socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), timeout);
       failures.busy.remove(member.id());
       OkPayload.Status status = ClientCodec.payload(OkPayload.Status.class, json);
-      Optional<String> cluster =
-          status.conditions().isPresent() ? status.clusterId() : clusterTag(socket, timeout);
+      Optional<String> cluster;
+      try {
+        cluster = clusterOf(socket, status, timeout);
+      } catch (ChatException.Rejected | IOException e) {
+        // The response is usable without an id: a change checks it again, on its own connection.
+        cluster = Optional.empty();
+      }
       return Optional.of(
           new Response(member, status, new String(json, StandardCharsets.UTF_8), cluster));
     } catch (ChatException.Rejected e) {
@@ -369,18 +386,15 @@ public record ClusterStatus(
     }
   }
 
-  /// Returns the prefix of the cluster id that servers of all releases send in their indexes.
-  private static Optional<String> clusterTag(DirectClient socket, Duration timeout) {
-    var hello = new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
-    try {
-      return socket
-          .ask(hello, OkPayload.Hello.class, timeout)
-          .index()
-          .flatMap(IndexToken::clusterTag);
-    } catch (ChatException.Rejected | IOException e) {
-      // The STATUS response is usable without an id.
-      return Optional.empty();
+  /// Returns the cluster id of the server that sent `status` on `link`, or empty if it has none.
+  /// Before 1.4.0, only the index in HELLO shows it, and only a prefix.
+  static Optional<String> clusterOf(DirectClient link, OkPayload.Status status, Duration timeout)
+      throws IOException {
+    if (status.conditions().isPresent()) {
+      return status.clusterId();
     }
+    var hello = new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
+    return link.ask(hello, OkPayload.Hello.class, timeout).index().flatMap(IndexToken::clusterTag);
   }
 
   /// Returns the primary's response. If several servers claim to be primary, the one with the

@@ -127,8 +127,8 @@ public final class OperatorClient implements Closeable {
   private static void checkCluster(DirectClient link, Member member, String expected)
       throws IOException {
     ClientRequest request = new ClientRequest.Status(RequestHeader.PLAIN);
-    Optional<String> id =
-        link.ask(request, OkPayload.Status.class, AUTHENTICATION_TIMEOUT).clusterId();
+    OkPayload.Status status = link.ask(request, OkPayload.Status.class, AUTHENTICATION_TIMEOUT);
+    Optional<String> id = ClusterStatus.clusterOf(link, status, AUTHENTICATION_TIMEOUT);
     if (ClusterChoice.differ(id, Optional.of(expected))) {
       throw new ChatException.Rejected(
           "server %s belongs to %s, not to %s; see `status`"

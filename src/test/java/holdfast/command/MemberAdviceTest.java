@@ -22,6 +22,8 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.api.StatusCondition;
 import holdfast.api.TestPayloads;
+import holdfast.config.LocalSecret;
+import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.wire.ClientCodec;
@@ -36,6 +38,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -178,6 +181,10 @@ final class MemberAdviceTest {
 
   private void runsOlderRelease(int id) {
     responses.compute(id, (_, one) -> TestPayloads.with(one, Optional.empty(), Optional.empty()));
+  }
+
+  private ServerConfig config() throws Exception {
+    return ServerConfig.load(directory.resolve("servers.properties"), Map.of(), List.of());
   }
 
   private String run(String words) {
@@ -378,6 +385,44 @@ final class MemberAdviceTest {
     assertMentions(run(here), "server 1 is primary", "another cluster", "cluster bbbbbbbb");
     olderClusters.put(2, "aaaaaaaa1234");
     assertMentions(run(here), "split brain");
+  }
+
+  @Test
+  void copyThatRunsAnOlderReleaseIsNotChanged() throws Exception {
+    LocalSecret.forServer(config());
+    String stop = "backup --last --server 2 --set=local.server=1 " + directory.resolve("b.backup");
+    primary("VVV", TERM);
+    belongsTo("aaaaaaaa1234", 1);
+    respond(TWO, Optional.of("2"), rows("vV", 9), LATER_TIMELINE);
+    runsOlderRelease(2);
+    olderClusters.put(2, "bbbbbbbb1234");
+    assertMentions(run(stop), "server 2 belongs to cluster bbbbbbbb");
+    runsOlderRelease(1);
+    olderClusters.put(1, "aaaaaaaa1234");
+    assertMentions(run(stop), "server 2 belongs to cluster bbbbbbbb");
+  }
+
+  @Test
+  void startReportsThePrimaryOfTheStartedServer() throws Exception {
+    primary("VVV", TERM);
+    respond(TWO, Optional.of("2"), rows("vV", 9), LATER_TIMELINE);
+    belongsTo("aaaa", 1);
+    belongsTo("bbbb", 2);
+    List<String> printed = new ArrayList<>();
+    StartupMonitor watch = new StartupMonitor(config(), printed::add, _ -> "", 0);
+    watch.add(config().server(ONE), Optional.empty());
+    assertEquals(0, watch.await(Duration.ofMinutes(1), false));
+    assertMentions(printed.getLast(), "server 1 is primary");
+  }
+
+  @Test
+  void serversOfTwoReleasesAreOneCluster() {
+    primary("VVV", TERM);
+    belongsTo("aaaaaaaa1234", 1);
+    respond(TWO, Optional.of("1"), rows("VVV", 9), TERM);
+    runsOlderRelease(2);
+    olderClusters.put(2, "aaaaaaaa1234");
+    assertFalse(run("status").contains("aaaa"));
   }
 
   @Test
