@@ -672,7 +672,7 @@ class Client {
 
   async discard(key) {
     const text =
-      'The message may still arrive. If it does, it is deleted as soon as this browser is connected to the chat.';
+      'The message may still arrive. If it does, it is deleted as soon as this browser is connected and you are signed in.';
     if (this.#writes.discard(key)) this.#store.change({ notice: { text } });
   }
 
