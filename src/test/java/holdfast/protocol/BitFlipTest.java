@@ -180,7 +180,8 @@ final class BitFlipTest {
     cluster
         .failure(flip.victim())
         .ifPresent(message ->
-            assertTrue(message.matches(".*(replace|move it away|start the version).*"), message));
+            assertTrue(
+                message.matches(".*(A disk is lost|move it away|start the version).*"), message));
   }
 
   /// Returns true if the corrupted server is fully repaired. A corrupt old log file does not count
