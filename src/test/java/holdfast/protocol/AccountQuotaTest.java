@@ -277,15 +277,21 @@ final class AccountQuotaTest {
                 ? RawClient.connectByWeb(alone.server(1).web().orElseThrow(), 0)
                 : alone.client(1)) {
           client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+          String large = "{'text':'%s'}".formatted("x".repeat(500));
+          // Use up the burst first: on a fast machine, it covers all the requests below.
+          while (throttled(alone, 1, label(user)) == 0) {
+            client.ok("QR_CODE", large);
+          }
+          var before = throttled(alone, 1, label(user));
           // Work is charged afterwards, so concurrent large QR codes cause waits of many seconds.
           for (int i = 0; i < 8; i++) {
-            client.send("QR_CODE", "{'text':'%s'}".formatted("x".repeat(500)));
+            client.send("QR_CODE", large);
           }
           // The server keeps reading while a query runs, so a silent client would really be idle.
           await()
               .during(Duration.ofSeconds(6))
               .until(() -> RawClient.isOk(client.ask("PING", "{}")));
-          assertTrue(throttled(alone, 1, label(user)) > 0);
+          assertTrue(throttled(alone, 1, label(user)) > before);
         }
       }
     }
