@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.3.4. Change it with the first commit after a release.
-LAST_RELEASE=7cfa09b8846cf899f757ba305d6f66a95ee072e3
+# Version 1.4.0. Change it with the first commit after a release.
+LAST_RELEASE=a3c04b2851e14486d36b8ed0e7bfc2d59e6d4a4f
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
