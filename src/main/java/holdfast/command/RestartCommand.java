@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -131,7 +130,6 @@ final class RestartCommand extends ConfiguredCommand {
   }
 
   private int restart(ServerConfig config, Member member) throws Exception {
-    Optional<ProcessHandle> process = PidFile.of(config, member.id()).running();
     StartupMonitor watch =
         new StartupMonitor(
             config, this::printLine, status -> StatusCommand.text(spec, config, status), 0);
@@ -139,10 +137,9 @@ final class RestartCommand extends ConfiguredCommand {
         "interrupted while server %s was stopped. Start it: %s"
             .formatted(member.id(), PrintedCommand.of(spec, "up " + member.id()));
     try (var _ = ProcessEnd.onShutdown("interruption", () -> printLine(interrupted))) {
-      if (process.isPresent()) {
-        BackgroundProcess.stop(config, Map.of(member.id(), process.get()), this::printLine);
-      }
-      watch.add(member, Optional.of(BackgroundProcess.start(config, member.id(), options.sets())));
+      BackgroundProcess.Started started =
+          BackgroundProcess.restart(config, member.id(), options.sets(), this::printLine);
+      watch.add(member, Optional.of(started));
     }
     return watch.await(SYNC_TIMEOUT, /* mayLackMachines= */ false);
   }

@@ -229,7 +229,6 @@ final class StartupMonitor {
   }
 
   private void onExited(BackgroundProcess.Started server) throws IOException {
-    PidFile.of(config, server.id()).delete();
     int status = server.process().exitValue();
     exitStatus = Math.max(exitStatus, Math.max(ExitStatus.FAILED, status));
     printer.accept("server " + server.id() + " failed to start, exit status " + status + ":");

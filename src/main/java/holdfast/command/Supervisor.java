@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /// Supervises the servers on this machine: restarts those that crash, and optionally replaces those
 /// that lose their log. Servers that are already running, started by `up` or an earlier supervisor,
-/// are adopted.
+/// are adopted. So are the processes with which `restart` replaces them.
 final class Supervisor {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
@@ -67,6 +67,9 @@ final class Supervisor {
   private static final class Supervised {
     private final Member member;
 
+    /// Watched for as long as the server may be restarted or replaced.
+    private final PidFile pidFile;
+
     private Optional<ProcessHandle> process = Optional.empty();
 
     /// The process as started by this supervisor, or empty if the server was already running when
@@ -85,8 +88,9 @@ final class Supervisor {
     /// Since when the server is down, or empty if it has been up since its last start.
     private Optional<Long> deadNanos = Optional.of(System.nanoTime());
 
-    private Supervised(Member member) {
+    private Supervised(ServerConfig config, Member member) {
       this.member = member;
+      this.pidFile = PidFile.of(config, member.id());
     }
   }
 
@@ -114,7 +118,9 @@ final class Supervisor {
             log.error("server {}: {}", server.member.id(), e.getMessage());
             fail(server, Duration.ZERO);
           }
-          if (replaceAfter.isPresent() && server.deadNanos.isPresent()) {
+          if (replaceAfter.isPresent()
+              && server.deadNanos.isPresent()
+              && servers.contains(server)) {
             replaceIfDead(server, replaceAfter.get());
           }
         }
@@ -123,7 +129,10 @@ final class Supervisor {
                 && servers.stream().allMatch(one -> one.isRejected && replaceAfter.isEmpty());
       }
       Map<ServerId, ProcessHandle> running = new TreeMap<>();
-      servers.forEach(one -> one.process.ifPresent(it -> running.put(one.member.id(), it)));
+      // A server that another command is stopping or has restarted is left to that command.
+      servers.stream()
+          .filter(one -> one.pidFile.state() == PidFile.State.UNTOUCHED)
+          .forEach(one -> one.process.ifPresent(it -> running.put(one.member.id(), it)));
       BackgroundProcess.stop(config, running, log::info);
       return servers.stream().noneMatch(one -> one.isRejected);
     } finally {
@@ -146,7 +155,7 @@ final class Supervisor {
   /// resolve yet.
   private void adoptLocalServers(List<Member> pending) {
     List<Member> here = pending.stream().filter(config::isLocal).toList();
-    here.forEach(member -> servers.add(new Supervised(member)));
+    here.forEach(member -> servers.add(new Supervised(config, member)));
     pending.removeAll(here);
     if (!servers.isEmpty()) {
       pending.retainAll(
@@ -158,43 +167,72 @@ final class Supervisor {
   }
 
   private void poll(Supervised server) throws IOException {
-    if (server.process.isPresent()) {
-      if (!server.process.get().isAlive()) {
-        onExit(server);
+    // The process is checked first, because a command locks the pid file before it ends it.
+    if (server.process.filter(ProcessHandle::isAlive).isPresent()) {
+      return;
+    }
+    switch (server.pidFile.state()) {
+      case LOCKED -> {}
+      case REPLACED -> watch(server, Optional.empty());
+      case EMPTIED -> onShutDown(server);
+      case UNTOUCHED -> {
+        if (server.process.isPresent()) {
+          onExit(server);
+        } else if (!server.isRejected && System.nanoTime() - server.nanos >= 0) {
+          server.pidFile.close();
+          watch(server, start(server));
+        }
       }
-    } else if (!server.isRejected && System.nanoTime() - server.nanos >= 0) {
-      start(server);
     }
   }
 
-  private void start(Supervised server) throws IOException {
-    ServerId id = server.member.id();
-    server.process = PidFile.of(config, id).running();
-    server.started = Optional.empty();
-    if (server.process.isEmpty()) {
-      BackgroundProcess.Started started = BackgroundProcess.start(config, id, options.sets());
-      server.started = Optional.of(started);
-      server.process = Optional.of(started.process().toHandle());
-    }
+  /// Starts the server, unless it is running.
+  private Optional<BackgroundProcess.Started> start(Supervised server) throws IOException {
+    return server.pidFile.running().isPresent()
+        ? Optional.empty()
+        : Optional.of(BackgroundProcess.start(config, server.member.id(), options.sets()));
+  }
+
+  /// Watches the process that this supervisor has `started`, or else adopts the recorded one.
+  private void watch(Supervised server, Optional<BackgroundProcess.Started> started)
+      throws IOException {
+    server.started = started;
+    Optional<ProcessHandle> recorded = server.pidFile.watch();
+    server.process = started.map(one -> one.process().toHandle()).or(() -> recorded);
+    server.isRejected = false;
     server.nanos = System.nanoTime();
-    log.info("server {} is running: pid {}", id, server.process.get().pid());
+    server.process.ifPresent(
+        it -> log.info("server {} is running: pid {}", server.member.id(), it.pid()));
+  }
+
+  private void onShutDown(Supervised server) throws IOException {
+    log.info("server {} was shut down and will not be restarted", server.member.id());
+    servers.remove(server);
+    server.pidFile.close();
   }
 
   private void onExit(Supervised server) throws IOException {
     ServerId id = server.member.id();
-    PidFile file = PidFile.of(config, id);
-    // The exit status is unknown if this supervisor did not start the process. In that case, a
-    // missing pid file means that `down` stopped the server, and anything else counts as a crash.
-    int status =
-        server.started.map(one -> one.process().exitValue()).orElseGet(() -> file.exists() ? 1 : 0);
     server.process = Optional.empty();
+    // The exit status is unknown if this supervisor did not start the process. That counts as a
+    // crash, unless the pid file is gone: starting without data could bootstrap an empty cluster.
+    int unknown = server.pidFile.exists() ? 1 : 0;
+    int status = server.started.map(one -> one.process().exitValue()).orElse(unknown);
+    if (status == 0 && server.started.isEmpty() && replaceAfter.isPresent()) {
+      log.warn("server {} has lost its directory: replacing it if it stays down", id);
+      server.isRejected = true;
+      fail(server, Duration.ZERO);
+      return;
+    }
     if (status == 0) {
-      log.info("server {} was shut down and will not be restarted", id);
-      file.delete();
-      servers.remove(server);
+      onShutDown(server);
+      server.pidFile.delete();
       return;
     }
     server.isRejected = PERMANENT_FAILURES.contains(status);
+    if (server.isRejected && replaceAfter.isEmpty()) {
+      server.pidFile.close();
+    }
     Duration backoff = fail(server, Duration.ofNanos(System.nanoTime() - server.nanos));
     log.warn(
         "server {} ended with exit status {}: {}",
@@ -234,13 +272,15 @@ final class Supervisor {
       } else if (primary.isEmpty() || isUp) {
         // Downtime counts only while a primary reports the server as down.
         server.deadNanos = Optional.of(System.nanoTime());
-      } else if (down.compareTo(row.isEmpty() ? RESUME_AFTER : after) >= 0) {
+      } else if (down.compareTo(row.isEmpty() ? RESUME_AFTER : after) >= 0
+          && server.pidFile.state() == PidFile.State.UNTOUCHED) {
         server.deadNanos = Optional.of(System.nanoTime());
         // A voter that restarted without data keeps running if all its peers in the config file
         // have been replaced: it dials no server that could reject it.
         if (server.process.isPresent()
             && row.map(ServerStatus::voter).orElse(Files.exists(marker))
             && LeftoverDirectories.clusterOf(config.directory(id)).isEmpty()) {
+          server.pidFile.close(); // This stop is not final.
           BackgroundProcess.stop(config, Map.of(id, server.process.get()), log::info);
           server.process = Optional.empty();
           replace(server);
@@ -262,11 +302,12 @@ final class Supervisor {
     Optional<Member> successor = new ServerReplacement(current, options.sets(), dead.member).run();
     config = options.load();
     servers.remove(dead);
+    dead.pidFile.close();
     if (successor.isEmpty()) {
       log.warn("server {} was removed by an operator: delete its line in {}", id, config.file());
       return;
     }
-    servers.add(new Supervised(successor.get()));
+    servers.add(new Supervised(config, successor.get()));
     log.warn(
         "server {} stayed down and was replaced by server {}, which {} now lists. The old data directory is kept",
         id,

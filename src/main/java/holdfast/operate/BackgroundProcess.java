@@ -136,6 +136,9 @@ public final class BackgroundProcess {
     for (Member member : members) {
       PidFile file = PidFile.of(config, member.id());
       file.running().ifPresent(process -> running.put(member.id(), process));
+      if (!running.containsKey(member.id())) {
+        file.delete(); // A supervisor may be about to restart this server.
+      }
       Optional<String> unit = file.startedElsewhere().flatMap(Systemd::unit);
       if (unit.isPresent()) {
         Systemd.stop(unit.get());
@@ -148,6 +151,33 @@ public final class BackgroundProcess {
   /// Stops all `running` servers concurrently. Returns true if none had to be killed.
   public static boolean stop(
       ServerConfig config, Map<ServerId, ProcessHandle> running, Consumer<String> printer)
+      throws IOException, InterruptedException, ExecutionException {
+    Map<ServerId, PidFile> locked = new TreeMap<>();
+    try {
+      running.keySet().forEach(id -> locked.put(id, PidFile.of(config, id).lock()));
+      return stop(running, locked, printer);
+    } finally {
+      for (PidFile file : locked.values()) {
+        file.close();
+      }
+    }
+  }
+
+  /// Stops server `id` if it runs, and starts it again. A supervisor sees both as one step.
+  public static Started restart(
+      ServerConfig config, ServerId id, List<String> sets, Consumer<String> printer)
+      throws IOException, InterruptedException, ExecutionException {
+    Optional<ProcessHandle> process = PidFile.of(config, id).running();
+    try (PidFile locked = PidFile.of(config, id).lock()) {
+      if (process.isPresent()) {
+        stop(Map.of(id, process.get()), Map.of(id, locked), printer);
+      }
+      return start(config, id, sets);
+    }
+  }
+
+  private static boolean stop(
+      Map<ServerId, ProcessHandle> running, Map<ServerId, PidFile> locked, Consumer<String> printer)
       throws IOException, InterruptedException, ExecutionException {
     running.values().forEach(ProcessHandle::destroy);
     boolean isGraceful = true;
@@ -166,7 +196,7 @@ public final class BackgroundProcess {
           continue;
         }
       }
-      PidFile.of(config, server.getKey()).delete();
+      locked.get(server.getKey()).deleteLocked();
       printer.accept("server " + server.getKey() + " stopped");
     }
     return isGraceful;
