@@ -147,6 +147,13 @@ final class BackupCommand extends ConfiguredCommand {
               .formatted(sources.getFirst().id()));
       return ExitStatus.FAILED;
     }
+    // With --last, the source has applied a write after all others.
+    if (!last && status.of(sources.getFirst()).flatMap(one -> one.status().primary()).isEmpty()) {
+      printError(
+          "warning: server %s reported no primary, so acknowledged writes may be missing from this backup. Keep the earlier backups, and make another once there is a primary"
+              .formatted(sources.getFirst().id()));
+    }
+    ClusterAdvice.otherCluster(status.choice()).ifPresent(this::printError);
     if (dailyDirectory.isPresent() && isIn(dailyDirectory.get(), file)) {
       // Give the backup file the same owner as the directory of the daily backups. The servers must
       // be able to read each backup in this directory, to find out which attached files are still

@@ -61,14 +61,17 @@ record ClusterAdvice(
     return lines;
   }
 
+  /// Returns a warning if another cluster answers beside this machine's.
+  static Optional<String> otherCluster(ClusterChoice choice) {
+    return choice.conflict().isPresent() || choice.others().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "warning: another cluster is running: %s. Commands on this machine ignore it, but users may reach it; see %s"
+                .formatted(ClusterChoice.describe(choice.others()), ClusterChoice.SECTION));
+  }
+
   private List<String> otherClusters() {
-    ClusterChoice choice = status.choice();
-    List<String> lines = new ArrayList<>();
-    if (choice.conflict().isEmpty() && !choice.others().isEmpty()) {
-      lines.add(
-          "warning: another cluster is running: %s. Commands on this machine ignore it, but users may reach it; see %s"
-              .formatted(ClusterChoice.describe(choice.others()), ClusterChoice.SECTION));
-    }
+    List<String> lines = new ArrayList<>(otherCluster(status.choice()).stream().toList());
     List<ServerStatus> taken = displaced(status);
     if (!taken.isEmpty() && status.hasAllCodes()) {
       lines.add(
@@ -157,7 +160,7 @@ record ClusterAdvice(
       return Optional.empty();
     }
     return Optional.of(
-        "if %sthe data of %s is gone for good, keep every remaining data directory, and see \"No majority is left\" in REFERENCE.md%s"
+        "if a restore has just printed join lines, run them. Otherwise, if %sthe data of %s is gone for good, keep every remaining data directory, and see \"No majority is left\" in REFERENCE.md%s"
             .formatted(
                 status.choice().others().isEmpty() ? "" : "nothing was restored yet, and ",
                 MemberAdvice.names(missing),
@@ -170,21 +173,27 @@ record ClusterAdvice(
     return response.own().filter(row -> row.lastIndex() > 0).isPresent();
   }
 
-  /// Returns the warnings for an operator who lets `survivor` continue alone.
+  /// Returns the warnings for an operator who lets `survivor` continue alone. It may have missed
+  /// the query, and still accept the request.
   static List<String> beforeContinuing(ClusterStatus status, Member survivor) {
-    Optional<Response> chosen = status.of(survivor).filter(one -> one.status().primary().isEmpty());
-    if (chosen.isEmpty()) {
+    Optional<Response> chosen = status.of(survivor);
+    if (chosen.filter(one -> one.status().primary().isPresent()).isPresent()) {
       return List.of();
     }
     List<String> lines = new ArrayList<>();
     status
         .primary()
-        .or(() -> withMoreData(status, chosen.get()))
+        .or(() ->
+            chosen.isPresent()
+                ? withMoreData(status, chosen.get())
+                : status.responses().stream().max(ClusterStatus.BY_DATA))
         .map(best ->
             "warning: server %s is running, and %s. Writes that server %s lacks are taken back, and replayed with new times; `status` shows the safer step."
                 .formatted(
                     best.member().id(),
-                    best.isPrimary() ? "is primary" : "has more recent data",
+                    best.isPrimary()
+                        ? "is primary"
+                        : (chosen.isPresent() ? "has" : "may have") + " more recent data",
                     survivor.id()))
         .ifPresent(lines::add);
     if (!displaced(status).isEmpty()) {

@@ -345,6 +345,30 @@ final class MemberAdviceTest {
     assertMentions(run("status"), "not bootstrap", "No majority is left");
   }
 
+  /// A restored server that waits for the others looks like the last one of a lost cluster.
+  @Test
+  void joinLinesAreNamedBeforeRestore() {
+    withoutPrimary(TERM, 9, NO_QUORUM, ONE);
+    String text = run("status");
+    assertMentions(text, "join lines", "restore");
+    assertMentions(text.substring(text.indexOf("join lines")), "No majority is left");
+  }
+
+  @Test
+  void survivorThatMissedTheQueryGetsAllWarnings() {
+    String command = "survivor continue 1 --yes --set=local.server=3";
+    withoutPrimary(TERM, 60, TAKEOVER_NEEDS_OPERATOR, new ServerId(3));
+    assertMentions(run(command), "warning", "server 3", "more recent data");
+    withoutPrimary(TERM, 9, NO_QUORUM, TWO);
+    belongsTo("aaaa", 3);
+    belongsTo("bbbb", 2);
+    assertMentions(run(command), "another cluster", "server 2");
+    responses.clear();
+    respond(TWO, Optional.of("2"), rows("vVV", 9), TERM);
+    runsOlderRelease(2);
+    assertMentions(run(command), "server 2", "is primary", "1.4.0");
+  }
+
   @Test
   void renamingIsAdvisedOnlyWithoutAPrimaryAndWithAnotherClusterAtAMembersAddress() {
     String here = "status --set=local.server=1";

@@ -36,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -268,6 +269,40 @@ final class RestoreCommandTest {
       Facts.assertMentions(printed.toString(), "Server 3");
       assertEquals(1, run(directory, "status"), printed::toString);
       Facts.assertMentions(printed.toString(), "127.0.0.1:" + servers.port(3));
+    }
+  }
+
+  @Test
+  void backupOfAServerWithoutAPrimaryIsWrittenWithAWarning() throws Exception {
+    try (TestServers servers = TestServers.start(directory, 2)) {
+      servers.newUser("alice");
+      assertEquals(0, run(directory, "backup", directory + "/good.backup"), printed::toString);
+      assertFalse(printed.toString().contains("warning"), printed::toString);
+      servers.server(2).close();
+      ServerConfig config =
+          ServerConfig.load(directory.resolve("servers.properties"), Map.of(), List.of());
+      Awaitility.await()
+          .until(() ->
+              ClusterStatus.queryCluster(config)
+                  .view()
+                  .filter(one -> one.status().primary().isEmpty())
+                  .isPresent());
+      Path stale = directory.resolve("stale.backup");
+      assertEquals(0, run(directory, "backup", stale.toString()), printed::toString);
+      Facts.assertMentions(printed.toString(), "warning", "server 1", "primary");
+      assertTrue(Files.exists(stale));
+    }
+  }
+
+  @Test
+  void backupWarnsIfAnotherClusterAnswers() throws Exception {
+    Path own = Files.createDirectories(directory.resolve("own"));
+    try (var _ = TestServers.start(own, 1);
+        TestServers copy =
+            TestServers.start(Files.createDirectories(directory.resolve("copy")), 1)) {
+      String line = "--set=server.2=127.0.0.1:%d:1".formatted(copy.port(1));
+      assertEquals(0, run(own, "backup", directory + "/own.backup", line), printed::toString);
+      Facts.assertMentions(printed.toString(), "warning", "another cluster", ":" + copy.port(1));
     }
   }
 
