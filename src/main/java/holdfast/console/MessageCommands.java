@@ -64,7 +64,14 @@ record MessageCommands(
           targets.forEach(outbox::warnIfWithdrawn);
           lastSent.forgetIf(last -> targets.stream().anyMatch(last::isSame));
         };
-    withTargets(name, seqs, "Delete for everyone? This cannot be undone.", delete);
+    String question = "Delete for everyone? This cannot be undone.";
+    // The hint at the start has promised that `/delete` removes a restored message.
+    outbox
+        .newestRestored(name)
+        .filter(_ -> seqs.isEmpty() && !ui.isScript())
+        .ifPresentOrElse(
+            one -> ask(questions.line(), List.of(TargetMessage.of(ui.me(), one)), question, delete),
+            () -> withTargets(name, seqs, question, delete));
   }
 
   void hide(List<Long> seqs) {
@@ -167,14 +174,22 @@ record MessageCommands(
       List<TargetMessage> targets,
       String question,
       Consumer<List<TargetMessage>> action) {
-    questions.confirm(line, question + "\n" + quotes("  ", targets), () -> action.accept(targets));
+    String read = "\nIt is from an earlier start, and others may already have read it.";
+    String quoted = quotes("  ", targets) + (isRestored(targets.getFirst()) ? read : "");
+    questions.confirm(line, question + "\n" + quoted, () -> action.accept(targets));
+  }
+
+  private boolean isRestored(TargetMessage target) {
+    return target.unsent().filter(outbox::isRestored).isPresent();
   }
 
   /// Returns one line per target, or an empty string for a script.
   private String quotes(String prefix, List<TargetMessage> targets) {
     return ui.isScript()
         ? ""
-        : targets.stream().map(one -> prefix + one.quote(names)).collect(Collectors.joining("\n"));
+        : targets.stream()
+            .map(one -> prefix + one.quote(names, isRestored(one)))
+            .collect(Collectors.joining("\n"));
   }
 
   void react(Optional<Long> number, String typed, boolean remove) {

@@ -30,8 +30,11 @@ record TargetMessage(
   }
 
   /// Quotes the message, like `message 17 from bob in #town: "lunch?"`.
-  String quote(KnownNames names) {
-    String which = unsent.isPresent() ? "the pending message" : "message " + seq;
+  ///
+  /// @param isRestored whether an earlier start sent the message
+  String quote(KnownNames names, boolean isRestored) {
+    String kind = isRestored ? "the unconfirmed message" : "the pending message";
+    String which = unsent.isPresent() ? kind : "message " + seq;
     return "%s from %s in %s: \"%s\""
         .formatted(which, sender, names.label(conversation), ConsoleTexts.quoted(text));
   }

@@ -29,7 +29,7 @@ record ThreadCommands(
     String target =
         conversations
             .known(name, seq)
-            .map(message -> message.quote(names))
+            .map(message -> message.quote(names, /* isRestored= */ false))
             .orElse("message " + seq + " in " + names.label(name));
     questions.confirm(
         questions.line(),

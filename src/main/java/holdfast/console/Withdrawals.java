@@ -28,8 +28,10 @@ final class Withdrawals {
   private enum State {
     /// The message may have arrived while this console received no events.
     UNSEARCHED,
-    /// A search or the deletion is in flight.
-    IN_FLIGHT,
+    /// A search is in flight.
+    SEARCHING,
+    /// The deletion is in flight. A search that ends meanwhile changes nothing.
+    DELETING,
     /// The message has not arrived. If it does, an event reports it.
     AWAITED,
     /// The message was deleted, a later one has overtaken it, or the user was told of a failure.
@@ -82,7 +84,7 @@ final class Withdrawals {
   }
 
   boolean isIdle() {
-    return !states.containsValue(State.IN_FLIGHT);
+    return !states.containsValue(State.SEARCHING) && !states.containsValue(State.DELETING);
   }
 
   /// Records that a new message is being sent.
@@ -108,7 +110,7 @@ final class Withdrawals {
   void search() {
     for (Withdrawn message : unresolved()) {
       if (requests.client().availability() == Availability.AVAILABLE
-          && states.replace(message, State.UNSEARCHED, State.IN_FLIGHT)) {
+          && states.replace(message, State.UNSEARCHED, State.SEARCHING)) {
         search(message, Optional.empty(), SEARCHED_MAX / Requests.ROWS);
       }
     }
@@ -123,7 +125,7 @@ final class Withdrawals {
     requests.handle(
         requests.sendAsync(request, OkPayload.History.class),
         page -> onPage(message, page, pages - 1),
-        why -> onFailure(message, why));
+        why -> onFailure(message, State.SEARCHING, why));
   }
 
   private void onPage(Withdrawn message, OkPayload.History page, int pagesLeft) {
@@ -134,16 +136,19 @@ final class Withdrawals {
     if (found.isPresent()) {
       delete(message, found.get());
     } else if (!page.more() || page.messages().isEmpty()) {
-      states.replace(message, State.IN_FLIGHT, State.AWAITED);
+      states.replace(message, State.SEARCHING, State.AWAITED);
     } else if (pagesLeft > 0) {
       search(message, Optional.of(page.messages().getFirst().seq()), pagesLeft);
     } else {
-      giveUp(message, "It is not among the newest messages, and older ones were not searched.");
+      giveUp(
+          message,
+          State.SEARCHING,
+          "It is not among the newest messages, and older ones were not searched.");
     }
   }
 
   private void delete(Withdrawn message, HistoryMessage found) {
-    states.replace(message, found.deleted() ? State.DONE : State.IN_FLIGHT);
+    states.replace(message, found.deleted() ? State.DONE : State.DELETING);
     if (found.deleted()) {
       return;
     }
@@ -155,23 +160,23 @@ final class Withdrawals {
           states.replace(message, State.DONE);
           ui.info("A message that you had withdrawn arrived in " + name + ", and is now deleted.");
         },
-        why -> onFailure(message, why));
+        why -> onFailure(message, State.DELETING, why));
   }
 
-  private void onFailure(Withdrawn message, ChatException why) {
+  private void onFailure(Withdrawn message, State step, ChatException why) {
     ErrorCode code = why instanceof ChatException.Rejected error ? error.code() : ErrorCode.TIMEOUT;
     if (code.retry() || code == ErrorCode.NOT_LOGGED_IN) {
-      states.replace(message, State.IN_FLIGHT, State.UNSEARCHED);
+      states.replace(message, step, State.UNSEARCHED);
     } else if (code == ErrorCode.NO_SUCH_MESSAGE || code == ErrorCode.NO_SUCH_USER) {
       // Another console has deleted the message, or its recipient was mistyped.
       states.replace(message, State.DONE);
     } else {
-      giveUp(message, ConsoleTexts.failure(why));
+      giveUp(message, step, ConsoleTexts.failure(why));
     }
   }
 
-  private void giveUp(Withdrawn message, String why) {
-    if (states.replace(message, State.IN_FLIGHT, State.DONE)) {
+  private void giveUp(Withdrawn message, State step, String why) {
+    if (states.replace(message, step, State.DONE)) {
       ui.error(
           "A message that you withdrew may still be in " + message.conversation() + ". " + why);
     }

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.client.ClientFixture;
 import holdfast.client.ClientSettings;
 import holdfast.client.FakeCluster;
@@ -23,12 +25,16 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -252,6 +258,86 @@ class SavedSessionsTest {
     });
     runUntil(() -> withdrawn().isEmpty(), "/msg #other hello");
     assertEquals(List.of(List.of(1L)), deletions());
+  }
+
+  @Test
+  void failedDeletionIsReportedAlthoughTheSearchEndsBeforeIt() {
+    Optional<String> requestId = withdrawAndQuit();
+    AtomicReference<ClientRequest> search = new AtomicReference<>();
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.History
+          && request.header().equals(RequestHeader.LINEARIZABLE)) {
+        search.set(request);
+        world.add("#plans", "alice", "the door code", requestId);
+        return true;
+      }
+      if (request instanceof ClientRequest.Delete) {
+        // The search sees the last page before the message arrived, and asks for no other.
+        peer.ok(search.get(), new OkPayload.History(List.of(), false));
+        CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
+            .execute(() -> peer.fail(request, ErrorCode.FORBIDDEN));
+        return true;
+      }
+      return false;
+    });
+    runUntil(() -> out.toString().contains("may still be in #plans"), "");
+  }
+
+  /// Leaves a message to #plans for the next start, without knowing whether it has arrived.
+  private void quitWithAnUnconfirmedMessage() {
+    server.script((_, request) -> request instanceof ClientRequest.Send);
+    run("alice", "/room #plans", "see you at 5", "/quit");
+    server.script((_, _) -> false);
+    out.getBuffer().setLength(0);
+  }
+
+  /// Runs alice's console. `steps` alternates between a line and the text that it must cause.
+  private void converse(String... steps) {
+    Iterator<String> next = List.of(steps).iterator();
+    run(
+        "alice",
+        new BufferedReader(new StringReader("")) {
+          private boolean isFirst = true;
+
+          @Override
+          public boolean ready() {
+            return false;
+          }
+
+          @Override
+          public String readLine() {
+            if (!isFirst && next.hasNext()) {
+              String expected = next.next();
+              Awaitility.await().until(out::toString, all -> all.contains(expected));
+            }
+            isFirst = false;
+            return next.hasNext() ? next.next() : null;
+          }
+        });
+  }
+
+  @Test
+  void questionAboutARestoredMessageSaysThatOthersMayHaveReadIt() {
+    quitWithAnUnconfirmedMessage();
+    converse("/room #plans", "No messages", "/delete", "to confirm");
+    assertMentions(out.toString(), "see you at 5", "read it");
+    assertFalse(out.toString().contains("pending"), out::toString);
+  }
+
+  @Test
+  void bareDeleteMeansTheRestoredMessageAndBareEditTheNewest() {
+    quitWithAnUnconfirmedMessage();
+    converse(
+        "/room #plans", "No messages",
+        "at the station", "",
+        "/edit at 6", "",
+        "/delete", "to confirm",
+        "/delete", "Deleted");
+    assertMentions(out.toString().split("Deleted", -1)[1], "see you at 5");
+    assertFalse(out.toString().contains("Replace"), out::toString);
+    assertTrue(
+        sessions.find("alice").orElseThrow().unsent().stream()
+            .noneMatch(one -> one.text().contains("see you")));
   }
 
   /// A stalled server can pass on the withdrawn message after another has served the later one.
