@@ -125,3 +125,20 @@ test('a discarded message is deleted although its event cannot be replayed', asy
   cluster.servers.forEach(server => server.start());
   await deletion();
 });
+
+for (const [code, isReported] of [['FORBIDDEN', true], ['NO_SUCH_MESSAGE', false]]) {
+  for (const isReloaded of [false, true]) {
+    test(`a deletion that fails with ${code}${isReloaded ? ' after a reload' : ''} is ${isReported ? '' : 'not '}reported`, async () => {
+      const { clock, cluster, alice, key, arrive } = await pending();
+      await alice.discard(key);
+      alice.dismissNotice();
+      cluster.fail = type => (type === 'DELETE' ? TIMEOUT : undefined);
+      arrive();
+      await clock.until(() => cluster.requests.some(({ type }) => type === 'DELETE'), 'an attempt', 20_000);
+      const page = isReloaded ? alice.reload() : alice;
+      cluster.fail = type => (type === 'DELETE' ? { code, message: '', retry: false } : undefined);
+      await clock.advance(10_000);
+      assert.equal(page.state.notice?.text.includes(ROOM) ?? false, isReported);
+    });
+  }
+}

@@ -37,3 +37,29 @@ test('a later edit replaces one that has failed or is about to fail', async () =
   assert.deepEqual(alice.state.edits, {});
   assert.deepEqual(textsInChat(cluster), ['good']);
 });
+
+// 270,000 bytes in UTF-8, but fewer characters than a frame has bytes.
+const HUGE = '€'.repeat(90_000);
+
+test('a stored edit that exceeds a frame fails with its text, and blocks nothing', async () => {
+  const { clock, cluster, alice } = await withMessage();
+  cluster.servers.forEach(server => server.kill());
+  await clock.advance(100);
+  alice.edit(ROOM, 1, HUGE);
+  alice.send('second');
+  const page = alice.reload();
+  cluster.servers.forEach(server => server.start());
+  await clock.until(() => textsInChat(cluster).length === 2, 'the next message');
+  const { payload, error } = editOf(page.state, ROOM, 1);
+  assert.ok(payload.text === HUGE && page.state.notice);
+  assert.equal(error.code, 'FRAME_TOO_LARGE');
+});
+
+test('any request that exceeds a frame is rejected without being sent', async () => {
+  const { alice, within } = await withMessage();
+  for (const options of [{}, { write: true }]) {
+    await assert.rejects(within(alice.request('ROOMS', { pattern: HUGE }, options)), { code: 'FRAME_TOO_LARGE' });
+  }
+  await within(alice.edit(ROOM, 1, 'x'.repeat(261_000)));
+  assert.deepEqual(alice.state.edits, {});
+});

@@ -1,6 +1,7 @@
 import { Chat } from './chat.js';
 
 const COMMIT_MS = 3;
+const FRAME_BYTES_MAX = 262_144;
 const HOLD_MS = 3_000;
 const HOLD_STEP_MS = 20;
 const READS = new Set(['CONVERSATIONS', 'HISTORY', 'REPLIES', 'MENTIONS', 'PREFERENCES', 'ROOMS', 'MEMBERS', 'USERS', 'UNREACHED', 'PINS', 'PROFILES']);
@@ -279,6 +280,7 @@ class Socket {
 
   send(line) {
     if (this.isCut) return;
+    if (Buffer.byteLength(line) > FRAME_BYTES_MAX) return this.close();
     const frame = JSON.parse(line);
     this.#clock.setTimeout(() => this.#link.server.run(() => this.#link.onFrame(frame)), this.#latency + COMMIT_MS);
   }

@@ -107,11 +107,11 @@ class Client {
     });
     const read = (type, payload, apply) => this.#sync.read(type, payload, apply);
     const write = (type, payload) => this.#writes.write(type, payload);
-    this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records =>
-      this.#writes.resume(records, (type, error) => FAILED[type] && this.#warn(FAILED[type], error)),
-    );
+    this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records => this.#writes.resume(records));
     this.#files = new Files(env, this.#store, this.#requests);
-    this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read, this.#files);
+    this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read, this.#files, (record, error) =>
+      this.#onWriteFailed(record, error),
+    );
     this.#mainView = new MainView(
       this.#store,
       read,
@@ -660,6 +660,12 @@ class Client {
     this.setPreference(`unread.${name}`, String(from)).catch(error =>
       this.#warn(`The messages in ${name} could not be kept unread.`, error),
     );
+  }
+
+  #onWriteFailed({ type, payload }, error) {
+    if (FAILED[type]) this.#warn(FAILED[type], error);
+    else if (type === 'DELETE' && error.code !== 'NO_SUCH_MESSAGE')
+      this.#warn(`A message that you discarded or deleted is still in ${payload.conversation}.`, error);
   }
 
   #warn(text, error) {

@@ -14,6 +14,10 @@ const REQUEST_TIMEOUT_MS = 10_000;
 
 const LATE_MS = 800;
 
+// A server closes the connection at a larger frame, and the request would be resent on every new one.
+const FRAME_BYTES_MAX = 262_144;
+const TOO_LARGE = { code: 'FRAME_TOO_LARGE', message: '', retry: false };
+
 const CONNECTING = 0;
 const OPEN = 1;
 
@@ -80,8 +84,9 @@ export class Connection {
   send(type, payload, header, callback) {
     if (this.#isClosed) return callback(null);
     const id = ++this.#lastId;
-    this.#inFlight.set(id, { callback, sentAt: this.#env.monotonic() });
     const line = JSON.stringify({ type, id, ...header, payload });
+    if (new TextEncoder().encode(line).length > FRAME_BYTES_MAX) return callback({ error: TOO_LARGE });
+    this.#inFlight.set(id, { callback, sentAt: this.#env.monotonic() });
     if (this.#socket.readyState === CONNECTING) this.#unsent.push(line);
     else if (this.#socket.readyState === OPEN) this.#socket.send(line);
     this.#watch();

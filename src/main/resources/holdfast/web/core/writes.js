@@ -24,17 +24,20 @@ export class Writes {
   #requests;
   #read;
   #files;
+  #onFailed;
 
   // The request ids of this tab's messages whose MESSAGE event has not arrived yet.
   #awaited = new Set();
 
-  constructor(env, store, outbox, requests, read, files) {
+  // `onFailed(record, error)` is called if a write that nothing waits for is rejected.
+  constructor(env, store, outbox, requests, read, files, onFailed) {
     this.#env = env;
     this.#store = store;
     this.#outbox = outbox;
     this.#requests = requests;
     this.#read = read;
     this.#files = files;
+    this.#onFailed = onFailed;
     store.subscribe(() => requests.sendDue()); // Whether a message may be sent depends on the state.
   }
 
@@ -125,7 +128,8 @@ export class Writes {
   }
 
   #deleteUnwanted(record, seq) {
-    this.write('DELETE', { conversation: record.payload.to, seq, for: 'everyone' }).catch(() => {});
+    const deletion = this.#record('DELETE', { conversation: record.payload.to, seq, for: 'everyone' });
+    this.#submit(deletion).catch(error => this.#onFailed(deletion, error));
     this.#end(record);
   }
 
@@ -136,11 +140,11 @@ export class Writes {
 
   #has = key => this.#outbox.records.some(record => record.key === key);
 
-  // Resends the writes left behind by a reload or by another tab. Calls onRejected(type, error) if one is rejected.
-  resume(records, onRejected) {
+  // Resends the writes left behind by a reload or by another tab.
+  resume(records) {
     for (const record of records.filter(one => !one.error)) {
       const attempt = record.isUnwanted ? this.#findUnwanted(record) : this.#attempt(record);
-      attempt.catch(error => onRejected(record.type, error));
+      attempt.catch(error => this.#onFailed(record, error));
     }
     this.show();
   }
