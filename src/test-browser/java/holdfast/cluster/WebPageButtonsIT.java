@@ -461,6 +461,9 @@ final class WebPageButtonsIT {
   }
 
   private void signInElsewhere() {
+    click("Show a link");
+    click("Cancel");
+    click("Show a link");
     alice.textbox("Your password").fill(NEW_PASSWORD);
     click("Show a link");
     click("Copy");
@@ -501,7 +504,7 @@ final class WebPageButtonsIT {
     click("Delete the account");
     click("Cancel");
     click("Delete the account");
-    alice.textbox("Your password").last().fill(NEW_PASSWORD);
+    alice.textbox("Your password").fill(NEW_PASSWORD);
     click("Delete for good");
     alice.textbox("Name").waitFor();
   }

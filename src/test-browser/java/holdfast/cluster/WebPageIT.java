@@ -712,6 +712,7 @@ final class WebPageIT {
       servers.awaitPrimary();
       ChatPage desk = enter(browsers.visitor(), "http://s1.localhost:" + port, "alice");
       desk.button("Settings of alice").click();
+      desk.button("Show a link").click();
       desk.page().getByLabel("Your password").fill(ChatPage.PASSWORD);
       desk.button("Show a link").click();
       String link = desk.page().getByRole(AriaRole.TEXTBOX, named("^Link")).inputValue();
@@ -726,6 +727,7 @@ final class WebPageIT {
     try (ServerProcesses servers = cluster(3)) {
       ChatPage desk = enter(browsers.visitor(), address(servers, 1), "alice");
       desk.button("Settings of alice").click();
+      desk.button("Show a link").click();
       desk.page().getByLabel("Your password").fill(ChatPage.PASSWORD);
       desk.button("Show a link").click();
       String link =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.gson.JsonParser;
 import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Mouse;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import java.io.IOException;
@@ -79,11 +80,15 @@ final class WebPageRoomsIT {
         theListShowsARejectedMessage();
         typingReachesARoomThatIsJoinedByMouse();
         aLinkedMessageTakesTheFocusUnlessTheUserIsTyping();
+        aClickBesideTheSettingsClosesThem();
         aPasswordStaysInItsDialog();
         onlyUnsavedTextKeepsADialogOpen();
         choosingASuggestionReturnsTheFocus();
+        aDoubleClickOnASuggestionOnlyInvites();
         typingAfterAnEditReachesTheSameBox();
         aFailedEditIsOfferedAgain();
+        anUntouchedEditKeepsANewerText();
+        anEditThatExceedsAFrameIsOfferedAgain();
         aDiscardedMessageIsDeletedByTheNextPage();
       }
       assertEquals(List.of(), browsers.problems());
@@ -374,9 +379,18 @@ final class WebPageRoomsIT {
     ann.seesConfirmed("once more");
   }
 
+  private void aClickBesideTheSettingsClosesThem() {
+    ann.button("Settings of ann").click();
+    ann.button("Change the password").waitFor();
+    clickBesideTheDialog();
+    assertThat(ann.page().locator("dialog")).hasCount(0);
+  }
+
   private void aPasswordStaysInItsDialog() {
     ann.button("Settings of ann").click();
-    ann.textbox("Your password").waitFor();
+    ann.button("Show a link").click();
+    assertThat(ann.textbox("Your password")).isFocused();
+    text("Use on your phone").click();
     clickBesideTheDialog();
     type("top secret");
     assertThat(ann.textbox("Your password")).hasValue("top secret");
@@ -419,6 +433,21 @@ final class WebPageRoomsIT {
     ann.button("Withdraw the invitation of bob").waitFor();
     assertThat(ann.textbox("Name to invite")).hasValue("cat");
     assertThat(ann.textbox("Name to invite")).isFocused();
+  }
+
+  private void aDoubleClickOnASuggestionOnlyInvites() throws IOException {
+    bob.ok("REGISTER", TestServers.credentials("carl"));
+    ann.textbox("Name to invite").fill("car");
+    hold("INVITE", ann.page().getByLabel("Suggestions").getByText("carl"));
+    // The second click, on a button that has moved under the pointer.
+    ann.button("Withdraw the invitation of bob").hover();
+    ann.page().mouse().down(new Mouse.DownOptions().setClickCount(2));
+    ann.page().mouse().up(new Mouse.UpOptions().setClickCount(2));
+    assertThat(ann.textbox("Name to invite")).isFocused();
+    release();
+    ann.button("Withdraw the invitation of carl").click();
+    assertThat(ann.button("Withdraw the invitation of carl")).hasCount(0);
+    assertThat(ann.button("Withdraw the invitation of bob")).hasCount(1);
   }
 
   private void typingAfterAnEditReachesTheSameBox() throws IOException {
@@ -478,6 +507,49 @@ final class WebPageRoomsIT {
     type("!\n");
     ann.log().getByText("now it works again! edited").waitFor();
     assertThat(edit).hasCount(0);
+  }
+
+  private void anUntouchedEditKeepsANewerText() throws IOException {
+    Locator last = ann.log().locator(".message[data-seq]").last();
+    type("at 7\n");
+    ann.seesConfirmed("at 7");
+    press("ArrowUp");
+    assertThat(ann.textbox("Edited text")).hasValue("at 7");
+    try (RawClient phone = RawClient.connect(clientPort)) {
+      phone.ok("LOGIN", "{'username':'ann','password':'%s'}".formatted(ChatPage.PASSWORD));
+      String seq = last.getAttribute("data-seq");
+      phone.ok("EDIT", "{'conversation':'@bob','seq':%s,'text':'at 8'}".formatted(seq));
+    }
+    bob.ok("SEND", "{'to':'@ann','text':'fine'}");
+    ann.sees("fine");
+    type("\n");
+    assertThat(ann.log().getByText("at 8 edited")).hasCount(1);
+
+    // A box that opened with a pending edit saves that text once the edit has failed.
+    bob.ok("BLOCK", "{'username':'ann'}");
+    hold("EDIT");
+    press("ArrowUp");
+    type(":30\n");
+    press("ArrowUp");
+    release();
+    ann.log().getByText("Not saved").waitFor();
+    bob.ok("UNBLOCK", "{'username':'ann'}");
+    type("\n");
+    assertThat(ann.log().getByText("at 8:30 edited")).hasCount(1);
+    assertThat(text("waiting to be saved")).hasCount(0);
+  }
+
+  private void anEditThatExceedsAFrameIsOfferedAgain() {
+    Locator edit = ann.textbox("Edited text");
+    String huge = "a log line ".repeat(26_000) + "ends";
+    press("ArrowUp");
+    edit.fill(huge);
+    press("Enter");
+    ann.log().getByText("too long").waitFor();
+    assertThat(edit).hasValue(huge);
+    ann.say("still there");
+    ann.seesConfirmed("still there");
+    edit.press("Escape");
   }
 
   private void aDiscardedMessageIsDeletedByTheNextPage() throws IOException {

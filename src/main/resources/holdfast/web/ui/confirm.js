@@ -25,6 +25,17 @@ export function avoidLastTap(group) {
 /** Returns a click handler that ignores the second click of a double click, which was aimed at something else. */
 export const singleClick = run => event => event.detail < 2 && run();
 
+/** Ignores the rest of a double click, wherever it lands. A click handler calls this if it removes its own button. */
+export function ignoreRepeatedClicks() {
+  const ended = new AbortController();
+  const ignore = event => {
+    if (event.detail < 2) return ended.abort();
+    event.preventDefault();
+    event.stopPropagation();
+  };
+  for (const type of ['mousedown', 'click']) addEventListener(type, ignore, { capture: true, signal: ended.signal });
+}
+
 /**
  * Asks in a dialog. Resolves to true if the user chooses the button `label`, and to false if the dialog closes in any
  * other way. Enter cancels, unless the action `isDefault`.

@@ -361,16 +361,20 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
 function EditBox({ conversation, message, failed, actions: { editBox, endEdit, keepEdit, keptEdit } }) {
   const [kept] = useState(keptEdit(message.seq) ?? failed?.payload.text ?? null);
   const box = useRef();
+  const initial = useRef();
   const end = () => endEdit(message.seq);
   useLayoutEffect(() => {
     box.current.value = kept ?? message.text; // This also puts the caret at the end.
+    initial.current = box.current.value.trimEnd();
     autoResize(box.current);
     if (kept === null) box.current.focus(); // Otherwise the user may be writing a new message by now.
   }, []);
   const save = event => {
     event.preventDefault();
     const text = box.current.value.trimEnd();
-    if (text && text !== message.text) client.edit(conversation, message.seq, withEmoji(text));
+    // Another device may have edited the message since the box opened.
+    const isUntouched = kept === null && !failed && text === initial.current;
+    if (text && text !== message.text && !isUntouched) client.edit(conversation, message.seq, withEmoji(text));
     end();
   };
   const onInput = ({ target }) => {

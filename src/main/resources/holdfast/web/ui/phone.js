@@ -3,7 +3,7 @@
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { isLocalOnly, ticketLink } from './links.js';
-import { toast } from './layers.js';
+import { focusOnMount, toast } from './layers.js';
 import { attempt } from './message.js';
 import { showUnconfirmed } from './sso.js';
 
@@ -12,7 +12,9 @@ const QUIET = 4; // Width of the blank border that scanners need around a QR cod
 
 export function Phone({ children }) {
   const isSso = useChat(state => state.isSso);
-  const [password, setPassword] = useState('');
+  // Null until the user asks for a link. A visible password field keeps the settings open at a click beside them.
+  const [password, setPassword] = useState(null);
+  const isAsking = password !== null;
   const [link, setLink] = useState(null);
   useEffect(() => {
     if (!link) return;
@@ -21,8 +23,9 @@ export function Phone({ children }) {
   }, [link]);
   const create = event => {
     event.preventDefault();
+    if (!isSso && !isAsking) return setPassword('');
     client.request('TICKET', isSso ? {} : { password }).then(({ ticket }) => {
-      setPassword('');
+      setPassword(null);
       setLink(ticketLink(ticket));
     }, showUnconfirmed);
   };
@@ -35,10 +38,11 @@ export function Phone({ children }) {
         machine.</p>`}
       ${!link ? html`<form class="form" onSubmit=${create}>
           ${children}
-          ${!isSso && html`<div class="field"><label for="ticket-password">Your password</label><input id="ticket-password" class="input" type="password"
-            autocomplete="current-password" required maxlength="256" value=${password}
+          ${isAsking && html`<div class="field"><label for="ticket-password">Your password</label><input id="ticket-password" class="input" type="password"
+            autocomplete="current-password" required maxlength="256" value=${password} ref=${focusOnMount}
             onInput=${event => setPassword(event.target.value)} /></div>`}
-          <div class="buttons"><button class="button">${isLocalOnly() ? 'Show a link' : 'Show a code'}</button></div>
+          <div class="buttons"><button class="button">${isLocalOnly() ? 'Show a link' : 'Show a code'}</button>${isAsking && html`<button
+            type="button" class="button quiet" onClick=${() => setPassword(null)}>Cancel</button>`}</div>
         </form>` : html`
         ${!isLocalOnly() && html`<${Code} text=${link} />`}
         <label class="field"><span class="label">${isLocalOnly() ? 'Link' : 'Scan the code, or open this link'}</span>
