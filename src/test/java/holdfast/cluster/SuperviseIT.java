@@ -109,7 +109,7 @@ final class SuperviseIT {
   @Tag("nightly")
   @Test
   void upThatFailsDoesNotEndTheSupervision() throws Exception {
-    servers = ServerProcesses.create(1);
+    up(1);
     supervise();
     signal("STOP", supervisor.pid());
     crash(1);

@@ -283,12 +283,14 @@ class SavedSessionsTest {
     runUntil(() -> out.toString().contains("may still be in #plans"), "");
   }
 
-  /// Leaves a message to #plans for the next start, without knowing whether it has arrived.
-  private void quitWithAnUnconfirmedMessage() {
-    server.script((_, request) -> request instanceof ClientRequest.Send);
-    run("alice", "/room #plans", "see you at 5", "/quit");
-    server.script((_, _) -> false);
-    out.getBuffer().setLength(0);
+  /// Saves a message for the next start that is older than any on the server.
+  private void saveAnUnconfirmedMessage() throws IOException {
+    run("alice", "/quit");
+    SavedSessions.Saved saved = sessions.find("alice").orElseThrow();
+    var old = new SavedSessions.Unsent("#plans", "see you at 5", 0, 1, "earlier-1", "");
+    sessions.change(
+        saved,
+        new SavedSessions.Saved("alice", saved.token(), "", Map.of(), List.of(old), List.of()));
   }
 
   /// Runs alice's console. `steps` alternates between a line and the text that it must cause.
@@ -317,16 +319,16 @@ class SavedSessionsTest {
   }
 
   @Test
-  void questionAboutARestoredMessageSaysThatOthersMayHaveReadIt() {
-    quitWithAnUnconfirmedMessage();
+  void questionAboutARestoredMessageSaysThatOthersMayHaveReadIt() throws IOException {
+    saveAnUnconfirmedMessage();
     converse("/room #plans", "No messages", "/delete", "to confirm");
     assertMentions(out.toString(), "see you at 5", "read it");
     assertFalse(out.toString().contains("pending"), out::toString);
   }
 
   @Test
-  void bareDeleteMeansTheRestoredMessageAndBareEditTheNewest() {
-    quitWithAnUnconfirmedMessage();
+  void bareDeleteMeansTheRestoredMessageAndBareEditTheNewest() throws IOException {
+    saveAnUnconfirmedMessage();
     converse(
         "/room #plans", "No messages",
         "at the station", "",
