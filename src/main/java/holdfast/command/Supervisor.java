@@ -12,6 +12,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.LeftoverDirectories;
 import holdfast.util.Backoff;
+import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,9 @@ final class Supervisor {
   /// The delay before an interrupted replacement is resumed.
   private static final Duration RESUME_AFTER = Duration.ofSeconds(3);
 
+  /// The time allowed for another command's new process to become recognizable as the server.
+  private static final Duration ADOPT_WITHIN = Duration.ofSeconds(5);
+
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
 
   private final CommonOptions options;
@@ -67,7 +71,7 @@ final class Supervisor {
   private static final class Supervised {
     private final Member member;
 
-    /// Watched for as long as the server may be restarted or replaced.
+    /// Not watched after a permanent failure, so that the disk can be unmounted.
     private final PidFile pidFile;
 
     private Optional<ProcessHandle> process = Optional.empty();
@@ -91,6 +95,10 @@ final class Supervisor {
     private Supervised(ServerConfig config, Member member) {
       this.member = member;
       this.pidFile = PidFile.of(config, member.id());
+    }
+
+    private boolean isAlive() {
+      return process.filter(ProcessHandle::isAlive).isPresent();
     }
   }
 
@@ -129,9 +137,9 @@ final class Supervisor {
                 && servers.stream().allMatch(one -> one.isRejected && replaceAfter.isEmpty());
       }
       Map<ServerId, ProcessHandle> running = new TreeMap<>();
-      // A server that another command is stopping or has restarted is left to that command.
+      // Stopping any other process could delete the pid file of one that `restart` has started.
       servers.stream()
-          .filter(one -> one.pidFile.state() == PidFile.State.UNTOUCHED)
+          .filter(one -> one.pidFile.state() != PidFile.State.LOCKED && one.isAlive())
           .forEach(one -> one.process.ifPresent(it -> running.put(one.member.id(), it)));
       BackgroundProcess.stop(config, running, log::info);
       return servers.stream().noneMatch(one -> one.isRejected);
@@ -168,7 +176,7 @@ final class Supervisor {
 
   private void poll(Supervised server) throws IOException {
     // The process is checked first, because a command locks the pid file before it ends it.
-    if (server.process.filter(ProcessHandle::isAlive).isPresent()) {
+    if (server.isAlive()) {
       return;
     }
     switch (server.pidFile.state()) {
@@ -197,10 +205,13 @@ final class Supervisor {
   private void watch(Supervised server, Optional<BackgroundProcess.Started> started)
       throws IOException {
     server.started = started;
-    Optional<ProcessHandle> recorded = server.pidFile.watch();
-    server.process = started.map(one -> one.process().toHandle()).or(() -> recorded);
+    server.process =
+        started.isPresent()
+            ? Optional.of(started.get().process().toHandle())
+            : server.pidFile.running();
     server.isRejected = false;
-    server.nanos = System.nanoTime();
+    server.nanos = System.nanoTime() + (server.process.isPresent() ? 0 : ADOPT_WITHIN.toNanos());
+    server.pidFile.watch();
     server.process.ifPresent(
         it -> log.info("server {} is running: pid {}", server.member.id(), it.pid()));
   }
@@ -213,6 +224,7 @@ final class Supervisor {
 
   private void onExit(Supervised server) throws IOException {
     ServerId id = server.member.id();
+    ProcessHandle exited = server.process.orElseThrow();
     server.process = Optional.empty();
     // The exit status is unknown if this supervisor did not start the process. That counts as a
     // crash, unless the pid file is gone: starting without data could bootstrap an empty cluster.
@@ -222,6 +234,11 @@ final class Supervisor {
       log.warn("server {} has lost its directory: replacing it if it stays down", id);
       server.isRejected = true;
       fail(server, Duration.ZERO);
+      // With a new pid file, `down` can still call off the replacement.
+      server.pidFile.close();
+      OwnerOnly.createDirectories(config.directory(id));
+      server.pidFile.write(exited);
+      server.pidFile.watch();
       return;
     }
     if (status == 0) {
@@ -230,7 +247,7 @@ final class Supervisor {
       return;
     }
     server.isRejected = PERMANENT_FAILURES.contains(status);
-    if (server.isRejected && replaceAfter.isEmpty()) {
+    if (server.isRejected) {
       server.pidFile.close();
     }
     Duration backoff = fail(server, Duration.ofNanos(System.nanoTime() - server.nanos));

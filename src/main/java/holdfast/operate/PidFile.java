@@ -97,12 +97,11 @@ public final class PidFile implements Closeable {
     Files.deleteIfExists(path);
   }
 
-  /// Opens the file for `state`. Returns the recorded process, unverified, unless it has exited.
-  public Optional<ProcessHandle> watch() throws IOException {
+  /// Opens the file for `state`.
+  public void watch() throws IOException {
     close();
     channel = Optional.of(FileChannel.open(path));
     watchedPid = recorded().orElse(-1);
-    return ProcessHandle.of(watchedPid);
   }
 
   /// Returns what has happened since `watch`, or UNTOUCHED if the file is closed or unreadable.

@@ -167,6 +167,38 @@ final class SuperviseIT {
     assertFalse(Files.exists(servers.directory(1).getParent()));
   }
 
+  @Tag("nightly")
+  @Test
+  void downIsFinalForAnAdoptedServerThatHasLostItsDirectory() throws Exception {
+    up(1);
+    supervise("--replace-after", "10s");
+    signal("STOP", supervisor.pid());
+    crash(1);
+    ServerFailureIT.deleteRecursively(servers.directory(1));
+    signal("CONT", supervisor.pid());
+    ServerProcesses.await("the loss is noticed", () -> log().contains("lost its directory"));
+    Commands.ok(servers, "down");
+    assertAllStayDown();
+  }
+
+  @Tag("nightly")
+  @Test
+  void unrelatedProcessInThePidFileIsNeitherAdoptedNorTakenForTheServer() throws Exception {
+    servers = ServerProcesses.create(1);
+    supervise();
+    Path file = servers.directory(1).resolve("pid");
+    long unrelated = ProcessHandle.current().pid();
+    signal("STOP", supervisor.pid());
+    crash(1);
+    Files.writeString(file, unrelated + "\n");
+    signal("CONT", supervisor.pid());
+    awaitRestart(1, unrelated);
+    // An `up` that lost the race for the directory leaves the pid of its own process.
+    Files.writeString(file, "999999999\n");
+    supervisor.destroy();
+    assertAllStayDown();
+  }
+
   private void up(int count) throws Exception {
     servers = ServerProcesses.create(count, ServerProcesses.LONG_ELECTION_TIMEOUT);
     Commands.ok(servers, "up");
