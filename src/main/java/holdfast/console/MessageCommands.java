@@ -65,13 +65,16 @@ record MessageCommands(
           lastSent.forgetIf(last -> targets.stream().anyMatch(last::isSame));
         };
     String question = "Delete for everyone? This cannot be undone.";
-    // The hint at the start has promised that `/delete` removes a restored message.
-    outbox
-        .newestRestored(name)
-        .filter(_ -> seqs.isEmpty() && !ui.isScript())
-        .ifPresentOrElse(
-            one -> ask(questions.line(), List.of(TargetMessage.of(ui.me(), one)), question, delete),
-            () -> withTargets(name, seqs, question, delete));
+    if (seqs.isEmpty()
+        && !ui.isScript()
+        && outbox.failedIn(name).stream().anyMatch(outbox::isRestored)) {
+      // The hint at the start has promised that `/delete` removes a restored message. A newer
+      // unsent one comes first, because it has no number and could not be stopped otherwise.
+      var target = TargetMessage.of(ui.me(), outbox.newestUnsent(name, 0).orElseThrow());
+      ask(questions.line(), List.of(target), question, delete);
+    } else {
+      withTargets(name, seqs, question, delete);
+    }
   }
 
   void hide(List<Long> seqs) {

@@ -347,13 +347,6 @@ final class Outbox {
     return !message.requestId().isEmpty() && !requests.client().isOwn(message.requestId());
   }
 
-  /// Returns the newest restored message to `conversation` that the user has not resent.
-  Optional<Unsent> newestRestored(String conversation) {
-    return failedIn(conversation).stream()
-        .filter(this::isRestored)
-        .max(Comparator.comparingLong(Unsent::time));
-  }
-
   /// Withdraws a message, unless it is known to be delivered. In that case, returns it with its
   /// seq.
   Optional<TargetMessage> withdraw(TargetMessage target) {

@@ -332,6 +332,7 @@ class SavedSessionsTest {
     converse(
         "/room #plans", "No messages",
         "at the station", "",
+        "/history", "at the station",
         "/edit at 6", "",
         "/delete", "to confirm",
         "/delete", "Deleted");
@@ -340,6 +341,21 @@ class SavedSessionsTest {
     assertTrue(
         sessions.find("alice").orElseThrow().unsent().stream()
             .noneMatch(one -> one.text().contains("see you")));
+  }
+
+  @Test
+  void queuedMessageCanBeWithdrawnBesideARestoredOne() throws IOException {
+    saveAnUnconfirmedMessage();
+    server.script((_, request) -> request instanceof ClientRequest.Send);
+    converse(
+        "/room #plans", "No messages",
+        "the door code", "",
+        "/delete", "to confirm",
+        "/delete", "Deleted");
+    assertMentions(out.toString(), "pending message", "the door code");
+    assertFalse(out.toString().contains("read it"), out::toString);
+    List<SavedSessions.Unsent> left = sessions.find("alice").orElseThrow().unsent();
+    assertEquals(List.of("see you at 5"), left.stream().map(SavedSessions.Unsent::text).toList());
   }
 
   /// A stalled server can pass on the withdrawn message after another has served the later one.
