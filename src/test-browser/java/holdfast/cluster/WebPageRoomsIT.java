@@ -388,7 +388,7 @@ final class WebPageRoomsIT {
 
   private void aPasswordStaysInItsDialog() {
     ann.button("Settings of ann").click();
-    ann.button("Show a link").click();
+    ann.button("Show a link").dblclick();
     assertThat(ann.textbox("Your password")).isFocused();
     text("Use on your phone").click();
     clickBesideTheDialog();

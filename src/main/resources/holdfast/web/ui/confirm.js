@@ -25,7 +25,7 @@ export function avoidLastTap(group) {
 /** Returns a click handler that ignores the second click of a double click, which was aimed at something else. */
 export const singleClick = run => event => event.detail < 2 && run();
 
-/** Ignores the rest of a double click, wherever it lands. A click handler calls this if it removes its own button. */
+/** Ignores the rest of a double click, wherever it lands. A click handler calls this if its button moves away. */
 export function ignoreRepeatedClicks() {
   const ended = new AbortController();
   const ignore = event => {

@@ -2,6 +2,7 @@
 
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
+import { ignoreRepeatedClicks } from './confirm.js';
 import { isLocalOnly, ticketLink } from './links.js';
 import { focusOnMount, toast } from './layers.js';
 import { attempt } from './message.js';
@@ -23,7 +24,10 @@ export function Phone({ children }) {
   }, [link]);
   const create = event => {
     event.preventDefault();
-    if (!isSso && !isAsking) return setPassword('');
+    if (!isSso && !isAsking) {
+      ignoreRepeatedClicks(); // The second click of a double click would take the focus from the field.
+      return setPassword('');
+    }
     client.request('TICKET', isSso ? {} : { password }).then(({ ticket }) => {
       setPassword(null);
       setLink(ticketLink(ticket));
