@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
       "A server that crashes is restarted after 1 s, then 2 s, and so on up to one minute.",
       "A server that was shut down (down, SIGTERM) is not restarted, nor is one that was rejected (exit "
           + "status 2 or 4): it needs an operator. SIGTERM and Ctrl-C shut down all servers.",
-      "Servers that are already running, or that restart starts, are adopted. Stop them with down: any other exit counts as a crash.",
+      "Servers that an earlier up or a later restart starts are adopted. Stop them with down: SIGTERM counts as a crash. One that loses its directory is not replaced.",
       "With --replace-after, a voter that has lost its data directory or log is replaced by a new server "
           + "with an unused number. The config file is updated, so it must be writable, and N then selects the "
           + "successor. This cannot be combined with local.server or survivor.takeover.",

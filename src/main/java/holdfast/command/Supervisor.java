@@ -12,7 +12,6 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.LeftoverDirectories;
 import holdfast.util.Backoff;
-import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -224,22 +223,13 @@ final class Supervisor {
 
   private void onExit(Supervised server) throws IOException {
     ServerId id = server.member.id();
-    ProcessHandle exited = server.process.orElseThrow();
     server.process = Optional.empty();
     // The exit status is unknown if this supervisor did not start the process. That counts as a
-    // crash, unless the pid file is gone: starting without data could bootstrap an empty cluster.
+    // crash, unless the pid file is gone: `down` could not then call off a replacement.
     int unknown = server.pidFile.exists() ? 1 : 0;
     int status = server.started.map(one -> one.process().exitValue()).orElse(unknown);
-    if (status == 0 && server.started.isEmpty() && replaceAfter.isPresent()) {
-      log.warn("server {} has lost its directory: replacing it if it stays down", id);
-      server.isRejected = true;
-      fail(server, Duration.ZERO);
-      // With a new pid file, `down` can still call off the replacement.
-      server.pidFile.close();
-      OwnerOnly.createDirectories(config.directory(id));
-      server.pidFile.write(exited);
-      server.pidFile.watch();
-      return;
+    if (status == 0 && server.started.isEmpty()) {
+      log.warn("server {} has no pid file; if its directory is lost, `replace` it", id);
     }
     if (status == 0) {
       onShutDown(server);

@@ -1,5 +1,6 @@
 package holdfast.cluster;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -150,35 +151,30 @@ final class SuperviseIT {
 
   @Tag("nightly")
   @Test
-  void adoptedServerThatLosesItsDirectoryIsReplacedUnlessDownHasStoppedIt() throws Exception {
+  void downIsFinalAlthoughTheDataIsThenDeleted() throws Exception {
     up(3);
     supervise("--replace-after", "10s");
-    signal("STOP", supervisor.pid());
-    crash(3);
-    ServerFailureIT.deleteRecursively(servers.directory(3));
-    signal("CONT", supervisor.pid());
-    servers.awaitVoters(List.of(1, 2, 4), List.of(1, 2));
-    Commands.ok(servers, "down", "4"); // A paused supervisor could not reap its own child.
-    signal("STOP", supervisor.pid());
-    Commands.ok(servers, "down");
+    signal("STOP", pid(1));
+    // The others have long exited when `down` kills server 1.
+    assertEquals(1, Commands.run(servers, "down").status());
     ServerFailureIT.deleteRecursively(servers.directory(1).getParent());
-    signal("CONT", supervisor.pid());
     assertAllStayDown();
+    assertFalse(log().contains("WARN"), log());
     assertFalse(Files.exists(servers.directory(1).getParent()));
   }
 
   @Tag("nightly")
   @Test
-  void downIsFinalForAnAdoptedServerThatHasLostItsDirectory() throws Exception {
+  void adoptedServerThatLosesItsDirectoryIsGivenUpWithAWarning() throws Exception {
     up(1);
     supervise("--replace-after", "10s");
     signal("STOP", supervisor.pid());
     crash(1);
     ServerFailureIT.deleteRecursively(servers.directory(1));
     signal("CONT", supervisor.pid());
-    ServerProcesses.await("the loss is noticed", () -> log().contains("lost its directory"));
-    Commands.ok(servers, "down");
     assertAllStayDown();
+    assertMentions(log(), "WARN", "server 1", "replace");
+    assertFalse(Files.exists(servers.directory(1)));
   }
 
   @Tag("nightly")
