@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
@@ -70,23 +71,26 @@ final class AccountsTest {
     }
   }
 
+  /// Uses its own servers, because it exhausts the limit of the address that all tests connect
+  /// from.
   @ParameterizedTest
   @EnumSource(ServerRole.class)
-  void existsRateLimitIsSharedByAllConnectionsToAServer(ServerRole role) throws IOException {
-    String payload = username(servers.newUser("sought").name());
-    int number = servers.number(role);
+  void existsRateLimitIsSharedByAllConnectionsToAServer(ServerRole role, @TempDir Path directory)
+      throws Exception {
     List<RawClient> clients = new ArrayList<>();
-    try {
+    try (TestServers own = TestServers.start(directory, 3)) {
+      String payload = username(own.newUser("sought").name());
+      int number = own.number(role);
       String code = "OK";
       for (int i = 0; code.equals("OK"); i++) {
         assertTrue(i < LOOKUPS_MAX, "EXISTS is not rate-limited");
         if (i % LOOKUPS_PER_CONNECTION == 0) {
-          clients.add(servers.client(number));
+          clients.add(own.client(number));
         }
         code = AsyncRequest.code(clients.getLast().ask("EXISTS", payload));
       }
       assertEquals("RATE_LIMITED", code);
-      try (RawClient elsewhere = servers.client(number % 3 + 1)) {
+      try (RawClient elsewhere = own.client(number % 3 + 1)) {
         elsewhere.ok("EXISTS", payload);
       }
     } finally {

@@ -84,7 +84,8 @@ public final class TestServers implements AutoCloseable {
   private List<String> settings = List.of();
 
   /// Returns a three-server cluster that all tests of this process share. A test may use it if it
-  /// needs no special settings, stops no server, and uses only fresh names.
+  /// needs no special settings, stops no server, exhausts no limit of its address, and uses only
+  /// fresh names.
   static synchronized TestServers shared() throws Exception {
     if (shared.isEmpty()) {
       Path directory = TempDirectories.create("shared-servers");
