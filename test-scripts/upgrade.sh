@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.4.0. Change it with the first commit after a release.
-LAST_RELEASE=a3c04b2851e14486d36b8ed0e7bfc2d59e6d4a4f
+# Version 1.4.1. Change it with the first commit after a release.
+LAST_RELEASE=1472d239313eb0e439ab1056e08b1bd2801caf05
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
