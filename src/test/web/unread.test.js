@@ -601,3 +601,109 @@ test('a conversation that began during a short absence opens at its first messag
   const { firstUnread, messages } = alice.state.open;
   assert.deepEqual([firstUnread, messages[0].seq], [1, 1]);
 });
+
+// ---- the end of a replay
+
+// Kills alice's server, calls `miss`, and lets her reconnect to a server whose events she gets only through `deliver`.
+async function slowReplay(miss, scenario) {
+  const { clock, cluster, alice } = (scenario ??= await twoPeople());
+  const { chat } = cluster;
+  const post = (to, count = 1) => Array.from({ length: count }, () => chat.write('bob', 'SEND', { to, text: 'news' }));
+  const link = () => cluster.servers.flatMap(server => [...server.links]).find(one => one.account === 'alice');
+  let events;
+  const reconnect = async () => {
+    const old = link();
+    old.server.kill();
+    await clock.until(() => link(), 'the reconnection', RECONNECT_MS);
+    old.server.start();
+    await clock.advance(50);
+  };
+  const deliver = async count => {
+    events.splice(0, count).forEach(event => link().emit(event));
+    await clock.advance(10);
+  };
+  const cursor = chat.index;
+  cluster.holdsEvents = true;
+  miss(post, chat);
+  events = chat.eventsFor('alice', cursor);
+  await reconnect();
+  return { clock, cluster, alice, post, reconnect, deliver };
+}
+
+for (const [where, to, root] of [['the open room', ROOM], ['the open thread', ROOM, 1], ['another conversation', '@alice']]) {
+  for (const how of ['kill', 'stop']) {
+    test(`after a ${how} of the server, steady messages in ${where} count as watched`, async () => {
+      const { clock, cluster, alice, within } = await twoPeople();
+      const post = async payload => {
+        cluster.chat.write('bob', 'SEND', { text: 'news', ...payload });
+        cluster.push();
+        await clock.advance(250);
+      };
+      await post({ to: ROOM });
+      alice.markShown([1], { isAtEnd: true });
+      if (root) await within(alice.openThread(root));
+      await post({ to, reply_to: root });
+      cluster.server(1)[how]();
+      await clock.until(() => alice.state.connection.server.id !== '1', 'the reconnection', RECONNECT_MS);
+      for (let i = 0; i < 8; i++) {
+        await post({ to, reply_to: root });
+        assert.equal(alice.isWatched, true);
+      }
+    });
+  }
+}
+
+test('a replay ends with the last missed message, which is still unwatched', async () => {
+  for (const count of [1, 30]) {
+    const { alice, deliver } = await slowReplay(post => post(ROOM, count));
+    await deliver(count - 1);
+    assert.equal(alice.isWatched, false);
+    await deliver(1);
+    assert.deepEqual([alice.isWatched, alice.state.open.firstUnread], [true, 1]);
+  }
+});
+
+test('a replay ends at once if no message was missed', async () => {
+  const scenario = await twoPeople();
+  await scenario.within(scenario.bob.send('before'));
+  await scenario.clock.advance(SETTLE_MS);
+  const { alice } = await slowReplay(() => {}, scenario);
+  assert.equal(alice.isWatched, true);
+});
+
+for (const [pause, ms] of [['at once', 200], ['after the replay has timed out', 2_000]]) {
+  test(`a reloaded list does not end a replay that is interrupted ${pause}`, async () => {
+    const { clock, alice, reconnect, deliver } = await slowReplay(post => [post('@alice'), post(ROOM, 30)]);
+    // The message of a new conversation reloads the list.
+    await deliver(2);
+    await clock.advance(ms);
+    assert.equal(alice.state.conversations.find(one => one.name === ROOM).lastSeq, 30);
+    await reconnect();
+    await deliver(28);
+    assert.equal(alice.isWatched, false);
+    await deliver(1);
+    assert.equal(alice.isWatched, true);
+  });
+}
+
+test('the timers end a replay if the newest conversation is empty, or its message never arrives', async () => {
+  for (const last of [chat => chat.write('alice', 'CREATE_ROOM', { room: '#empty' }), chat => chat.write('bob', 'SEND', { to: ROOM, text: 'lost' })]) {
+    const { clock, alice, deliver } = await slowReplay((post, chat) => [post(ROOM, 30), last(chat)]);
+    await deliver(30);
+    assert.equal(alice.isWatched, false);
+    await clock.advance(SETTLE_MS);
+    assert.equal(alice.isWatched, true);
+  }
+});
+
+test('a new conversation with the name of an earlier one does not end a replay', async () => {
+  const scenario = await twoPeople();
+  for (let i = 0; i < 3; i++) await scenario.within(scenario.bob.send('before', { to: '@alice' }));
+  await scenario.clock.advance(SETTLE_MS);
+  const { alice } = await slowReplay((post, chat) => {
+    post(ROOM, 30);
+    chat.conversations.delete('alice bob');
+    post('@alice');
+  }, scenario);
+  assert.equal(alice.isWatched, false);
+});

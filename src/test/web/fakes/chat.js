@@ -60,7 +60,7 @@ export class Chat {
   }
 
   #begin(key, members) {
-    const conversation = { key, members: [...new Set(members)], messages: [], read: {}, time: 0 };
+    const conversation = { key, members: [...new Set(members)], messages: [], read: {}, time: this.index };
     conversation.nameFor = account => (key.startsWith('#') ? key : `@${members.find(name => name !== account) ?? account}`);
     this.conversations.set(key, conversation);
     return conversation;

@@ -399,6 +399,32 @@ final class WebPageUnreadIT {
   }
 
   @Test
+  void newMessagesDoNotCountAsMissedAfterAReconnectInALivelyTeam() throws Exception {
+    RawClient wes = user("wes", "#lively", "#calm");
+    RawClient wyn = user("wyn", "#lively", "#calm");
+    send(wes, "#calm", "before");
+    ChatPage page = signIn(browsers.visitor(), servers, "wyn");
+    link(page, "#calm").click();
+    page.seesConfirmed("before");
+    ServerProcesses.await("the room is read", () -> unread(wyn, "#calm") == 0);
+    page.page().evaluate(SLEEP, 0);
+    page.page().locator(".status.lost").first().waitFor();
+    page.page().evaluate("() => wake()");
+    assertThat(page.page().locator(".status.lost")).hasCount(0);
+    // There is no pause that would end the replay.
+    for (int i = 0; i < 10; i++) {
+      send(wes, "#lively", "news " + i);
+      page.page()
+          .waitForFunction(
+              "text => document.querySelector('nav').textContent.includes(text)", "news " + i);
+      page.page().waitForTimeout(100);
+    }
+    send(wes, "#calm", "live");
+    page.seesConfirmed("live");
+    assertThat(page.log().locator(".new-line + .message").getByText("live")).hasCount(0);
+  }
+
+  @Test
   void favouritesComeFirstAndACollapsedSectionShowsWhatIsUnreadOrOpen() throws Exception {
     RawClient sam = user("sam", "#s1", "#s2", "#s3", "#s4", "#s5");
     RawClient sue = user("sue", "#s1", "#s2", "#s3", "#s4", "#s5");
