@@ -11,6 +11,7 @@ import holdfast.config.LocalSecret;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
+import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.OperatorClient;
@@ -158,7 +159,11 @@ final class OpenCommand extends ConfiguredCommand {
       }
       runs |= file.running().isPresent();
     }
-    int status = runs && !isRolling ? run("down") : 0;
+    int status = 0;
+    if (runs && !isRolling) {
+      BackgroundProcess.checkRestart(config, here);
+      status = run("down");
+    }
     return status != 0 ? status : run(runs && isRolling ? "restart" : "up");
   }
 

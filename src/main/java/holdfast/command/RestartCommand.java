@@ -64,6 +64,7 @@ final class RestartCommand extends ConfiguredCommand {
         printLine("no server started by up is running: `up` starts them");
         return ExitStatus.FAILED;
       }
+      BackgroundProcess.checkRestart(config, remaining);
       while (!remaining.isEmpty()) {
         ClusterStatus before = ClusterStatus.queryCluster(config).requireOwn();
         Set<ServerId> lockedOut = RestartOrder.lockedOut(before);

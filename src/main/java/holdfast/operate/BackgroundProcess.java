@@ -75,6 +75,21 @@ public final class BackgroundProcess {
     ServerSockets.open(member.host(), member.peerPort()).close();
   }
 
+  /// Checks that this user may start `members`. A command that restarts servers calls this before
+  /// it stops any.
+  ///
+  /// @throws IOException with a message for the operator
+  public static void checkRestart(ServerConfig config, List<Member> members) throws IOException {
+    for (Member member : members) {
+      // Stopping the server deletes its pid file, whoever owns it.
+      Path pidFile = PidFile.of(config, member.id()).path();
+      Optional<String> problem = FileOwner.accessProblem(config.directory(member.id()), pidFile);
+      if (problem.isPresent()) {
+        throw new IOException("no server was stopped: " + problem.get());
+      }
+    }
+  }
+
   /// Starts server `id` of the configuration file. `sets` overrides settings.
   public static Started start(ServerConfig config, ServerId id, List<String> sets)
       throws IOException {

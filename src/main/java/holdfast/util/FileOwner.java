@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.util.List;
 import java.util.Optional;
 
 /// Checks and adjusts file ownership. The servers and commands of one cluster may be run by
@@ -113,8 +114,8 @@ public final class FileOwner {
   /// Returns the reason why the current user must not run a server in `directory`, or empty if the
   /// user may do so. There are two possible reasons: the directory contains files that the user
   /// cannot access, or the user is root and would create files that the directory's owner cannot
-  /// access.
-  public static Optional<String> accessProblem(Path directory) throws IOException {
+  /// access. The `ignored` files are not checked.
+  public static Optional<String> accessProblem(Path directory, Path... ignored) throws IOException {
     boolean exists = Files.isDirectory(directory);
     Path existing = exists ? directory : directory.toAbsolutePath().getParent();
     Optional<String> owner = ownerForRoot(existing);
@@ -127,8 +128,9 @@ public final class FileOwner {
       return Optional.empty();
     }
     return Directories.list(directory).stream()
-        .filter(Files::isRegularFile)
+        .filter(file -> !List.of(ignored).contains(file))
         .filter(file -> !Files.isReadable(file) || !Files.isWritable(file))
+        .filter(Files::isRegularFile) // Last, because a running server may just have deleted it.
         .findFirst()
         .map(file -> describeDenied(file.toAbsolutePath(), currentUser()));
   }

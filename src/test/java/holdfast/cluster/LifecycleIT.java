@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.protocol.FreePorts;
 import holdfast.util.Processes;
 import holdfast.util.Programs;
+import holdfast.util.RootSafe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -58,6 +61,46 @@ final class LifecycleIT {
       }
       servers.passed();
     }
+  }
+
+  @Test
+  void rootStopsNoServerForARestartThatItMayNotComplete() throws Exception {
+    assumeTrue(RootSafe.isRoot(), "not root");
+    try (ServerProcesses servers =
+        ServerProcesses.create(2, ServerProcesses.LONG_ELECTION_TIMEOUT)) {
+      try {
+        // `open` restarts the servers of a new cluster with `down` and `up`.
+        String here = "--set=local.server=1";
+        Commands.ok(servers, "up", here);
+        setOwner(servers.directory(1), "nobody");
+        assertStopsNothing(servers, List.of(1), "open", here);
+        Commands.ok(servers, "up", "2");
+        assertStopsNothing(servers, List.of(1, 2), "restart");
+        Commands.ok(servers, "restart", "2");
+      } finally {
+        Commands.ok(servers, "down");
+      }
+      servers.passed();
+    }
+  }
+
+  private static void setOwner(Path file, String user) throws IOException {
+    Files.setOwner(
+        file, file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
+  }
+
+  private static void assertStopsNothing(
+      ServerProcesses servers, List<Integer> running, String... words) throws Exception {
+    List<ProcessHandle> processes = new ArrayList<>();
+    for (int number : running) {
+      String pid = Files.readString(servers.directory(number).resolve("pid")).strip();
+      processes.add(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+    }
+    Commands.Result result = Commands.run(servers, words);
+    assertEquals(1, result.status(), result.text());
+    assertMentions(result.text(), "server-1", "sudo -u nobody");
+    assertFalse(result.text().contains("server 1 stopped"), result.text());
+    assertTrue(processes.stream().allMatch(ProcessHandle::isAlive), result.text());
   }
 
   @Test
