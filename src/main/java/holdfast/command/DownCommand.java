@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -90,7 +89,7 @@ final class DownCommand extends ConfiguredCommand {
   }
 
   private void stop(ServerConfig config, Map<ServerId, ProcessHandle> running)
-      throws IOException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     if (running.isEmpty()) {
       printLine("no server started by up is running");
     }

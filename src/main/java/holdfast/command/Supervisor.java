@@ -8,6 +8,7 @@ import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.PidFile;
+import holdfast.operate.ProcessState;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.LeftoverDirectories;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,8 +96,12 @@ final class Supervisor {
       this.pidFile = PidFile.of(config, member.id());
     }
 
+    /// A child counts as alive until Java has reaped it, because it has no exit status before.
     private boolean isAlive() {
-      return process.filter(ProcessHandle::isAlive).isPresent();
+      return process.isPresent()
+          && (started.isPresent()
+              ? started.get().process().isAlive()
+              : ProcessState.isRunning(process.get()));
     }
   }
 
@@ -112,7 +116,7 @@ final class Supervisor {
   /// Keeps the given servers running, ignoring those that belong to other machines. Returns when
   /// all of them have been shut down or `stop` is called. The result is false if any of them exited
   /// with one of the `PERMANENT_FAILURES`.
-  boolean run(List<Member> members) throws ExecutionException, IOException, InterruptedException {
+  boolean run(List<Member> members) throws IOException, InterruptedException {
     List<Member> pending = new ArrayList<>(members);
     try {
       boolean isOver = false;
@@ -295,7 +299,7 @@ final class Supervisor {
           replace(server);
         }
       }
-    } catch (ChatException | ConfigException | ExecutionException | IOException e) {
+    } catch (ChatException | ConfigException | IOException e) {
       log.warn("cannot replace server {} now: {}", id, e.getMessage());
     }
   }

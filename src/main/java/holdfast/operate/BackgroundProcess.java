@@ -23,9 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /// Starts servers as background processes that outlive the command, and stops them: gracefully, or
@@ -146,7 +143,7 @@ public final class BackgroundProcess {
   /// Stops those of `members` that run on this machine, whether they were started by `up` or by
   /// systemd.
   public static void stop(ServerConfig config, List<Member> members, Consumer<String> printer)
-      throws IOException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     Map<ServerId, ProcessHandle> running = new TreeMap<>();
     for (Member member : members) {
       PidFile file = PidFile.of(config, member.id());
@@ -166,7 +163,7 @@ public final class BackgroundProcess {
   /// Stops all `running` servers concurrently. Returns true if none had to be killed.
   public static boolean stop(
       ServerConfig config, Map<ServerId, ProcessHandle> running, Consumer<String> printer)
-      throws IOException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     Map<ServerId, PidFile> locked = new TreeMap<>();
     try {
       running.keySet().forEach(id -> locked.put(id, PidFile.of(config, id).lock()));
@@ -181,7 +178,7 @@ public final class BackgroundProcess {
   /// Stops server `id` if it runs, and starts it again. A supervisor sees both as one step.
   public static Started restart(
       ServerConfig config, ServerId id, List<String> sets, Consumer<String> printer)
-      throws IOException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     Optional<ProcessHandle> process = PidFile.of(config, id).running();
     try (PidFile locked = PidFile.of(config, id).lock()) {
       if (process.isPresent()) {
@@ -193,7 +190,7 @@ public final class BackgroundProcess {
 
   private static boolean stop(
       Map<ServerId, ProcessHandle> running, Map<ServerId, PidFile> locked, Consumer<String> printer)
-      throws IOException, InterruptedException, ExecutionException {
+      throws IOException, InterruptedException {
     running.values().forEach(ProcessHandle::destroy);
     boolean isGraceful = true;
     long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
@@ -217,13 +214,10 @@ public final class BackgroundProcess {
     return isGraceful;
   }
 
+  /// Does not read the pid file, because that would release its lock.
   private static boolean awaitExit(ProcessHandle process, Duration timeout)
-      throws InterruptedException, ExecutionException {
-    try {
-      process.onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-      return true;
-    } catch (TimeoutException e) {
-      return false;
-    }
+      throws InterruptedException {
+    return Poll.until(timeout, () -> Optional.of(process).filter(it -> !ProcessState.isRunning(it)))
+        .isPresent();
   }
 }

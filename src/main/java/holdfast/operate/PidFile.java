@@ -136,7 +136,7 @@ public final class PidFile implements Closeable {
       return Optional.empty();
     }
     Optional<ProcessHandle> process =
-        ProcessHandle.of(pid.getAsLong()).filter(ProcessHandle::isAlive);
+        ProcessHandle.of(pid.getAsLong()).filter(ProcessState::isRunning);
     return process.isPresent() && isThisServer(process.get()) ? process : Optional.empty();
   }
 

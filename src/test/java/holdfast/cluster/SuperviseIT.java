@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.util.Processes;
+import holdfast.util.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,18 +20,35 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /// Tests that `supervise` tells a crash from a stop by another command. A paused supervisor stands
 /// for one that polls at the worst moment.
 @Tag("slow")
 final class SuperviseIT {
+  /// Runs its arguments, and prints the exit status. It adopts their orphans
+  /// (PR_SET_CHILD_SUBREAPER) and never reaps them, like `sleep infinity` as the first process of a
+  /// container.
+  private static final String WITHOUT_REAPER =
+      """
+      import ctypes, subprocess, sys
+      assert ctypes.CDLL(None).prctl(36, 1, 0, 0, 0) == 0
+      print(subprocess.call(sys.argv[1:], stdout=sys.stderr), flush=True)
+      sys.stdin.read()
+      """;
+
+  private final List<Process> adopters = new ArrayList<>();
   private ServerProcesses servers;
   private Process supervisor;
 
   @AfterEach
   void endProcesses() throws Exception {
-    supervisor.destroyForcibly().waitFor();
+    if (supervisor != null) {
+      supervisor.destroyForcibly().waitFor();
+    }
     serverProcesses().forEach(ProcessHandle::destroyForcibly);
+    adopters.forEach(Process::destroyForcibly);
     servers.close();
   }
 
@@ -43,6 +61,20 @@ final class SuperviseIT {
     crashAndAwaitRestart(1);
     Commands.ok(servers, "restart");
     Commands.ok(servers, "down");
+    assertAllStayDown();
+  }
+
+  @EnabledOnOs(OS.LINUX)
+  @Test
+  void serverThatIsNeverReapedCountsAsExited() throws Exception {
+    servers = ServerProcesses.create(1);
+    runWithoutReaper("up");
+    assertFalse(runWithoutReaper("restart").contains("kill"));
+    runWithoutReaper("down");
+    runWithoutReaper("up");
+    supervise();
+    crashAndAwaitRestart(1);
+    supervisor.destroy();
     assertAllStayDown();
   }
 
@@ -200,6 +232,17 @@ final class SuperviseIT {
     Commands.ok(servers, "up");
   }
 
+  /// Runs a command that must succeed, and returns its output.
+  private String runWithoutReaper(String verb) throws IOException {
+    List<String> command = new ArrayList<>(Commands.start(servers, verb).command());
+    command.addAll(0, List.of(Programs.require("python3").toString(), "-c", WITHOUT_REAPER));
+    Path output = servers.workDirectory().resolve(verb + ".log");
+    Process adopter = Processes.start(new ProcessBuilder(command).redirectError(output.toFile()));
+    adopters.add(adopter);
+    assertEquals("0", adopter.inputReader().readLine(), Files.readString(output));
+    return Files.readString(output);
+  }
+
   private void startSupervisor(String... options) throws IOException {
     List<String> words = new ArrayList<>(List.of("supervise"));
     words.addAll(List.of(options));
@@ -253,7 +296,9 @@ final class SuperviseIT {
   private List<ProcessHandle> serverProcesses() {
     String file = servers.file(1).toAbsolutePath().toString();
     return ProcessHandle.allProcesses()
-        .filter(one -> List.of(one.info().arguments().orElse(new String[0])).contains(file))
+        .filter(one ->
+            List.of(one.info().arguments().orElse(new String[0]))
+                .containsAll(List.of("server", file)))
         .toList();
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.operate.ProcessState;
 import holdfast.util.Processes;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -147,7 +148,9 @@ final class HoldfastCommandTest {
     Files.writeString(directory.resolve("pid"), process.pid() + "\n");
     assertEquals(0, run("down", config), () -> out + "" + err);
     assertEquals("server 1 stopped\n", out.toString());
-    assertFalse(process.isAlive());
+    // It has exited, but this JVM may not have reaped it yet.
+    assertFalse(ProcessState.isRunning(process.toHandle()));
+    assertEquals(143, process.waitFor(), "ended by SIGTERM");
     assertTrue(Files.notExists(directory.resolve("pid")));
   }
 
