@@ -114,6 +114,12 @@ public final class HoldfastCommand implements Runnable {
 
   /// Runs the command given by `arguments` and exits with its status.
   public static void main(String[] arguments) {
+    // The supervisor must not depend on jspawnhelper, which an update of the JDK replaces with an
+    // incompatible one. Java reads this property at the first use of the environment.
+    if (List.of(arguments).indexOf("supervise") == 0
+        && "Linux".equals(System.getProperty("os.name"))) {
+      System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
+    }
     EnvironmentProxy.allowPasswords();
     StandardOutput.install(System::exit);
     try {

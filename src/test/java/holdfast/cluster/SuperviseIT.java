@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +76,24 @@ final class SuperviseIT {
     runWithoutReaper("up");
     supervise();
     crashAndAwaitRestart(1);
+    supervisor.destroy();
+    assertAllStayDown();
+  }
+
+  @EnabledOnOs(OS.LINUX)
+  @Test
+  void crashedServerIsRestartedAfterAnUpdateOfTheJdk() throws Exception {
+    servers = ServerProcesses.create(1);
+    Path jdk = linkedJdk();
+    ProcessBuilder command = Commands.start(servers, "supervise");
+    command.command().set(0, jdk.resolve("bin/java").toString());
+    supervisor = Processes.start(command.redirectOutput(logFile().toFile()));
+    awaitRunning(1);
+    // The helper of another version refuses to work. A missing one has the same effect.
+    Files.delete(jdk.resolve("lib/jspawnhelper"));
+    crashAndAwaitRestart(1);
+    String[] flags = ProcessHandle.of(pid(1)).orElseThrow().info().arguments().orElseThrow();
+    assertFalse(String.join(" ", flags).contains("launchMechanism"));
     supervisor.destroy();
     assertAllStayDown();
   }
@@ -241,6 +261,24 @@ final class SuperviseIT {
     adopters.add(adopter);
     assertEquals("0", adopter.inputReader().readLine(), Files.readString(output));
     return Files.readString(output);
+  }
+
+  /// Returns a JDK of links to this one. The files from which Java derives its home are copies.
+  private Path linkedJdk() throws IOException {
+    Path home = Path.of(System.getProperty("java.home"));
+    Path jdk = servers.workDirectory().resolve("jdk");
+    try (Stream<Path> files = Files.walk(home)) {
+      for (Path file : files.toList()) {
+        Path copy = jdk.resolve(home.relativize(file));
+        if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
+            || Stream.of("bin/java", "libjli.so", "libjvm.so").anyMatch(file::endsWith)) {
+          Files.copy(file, copy);
+        } else {
+          Files.createSymbolicLink(copy, file);
+        }
+      }
+    }
+    return jdk;
   }
 
   private void startSupervisor(String... options) throws IOException {
