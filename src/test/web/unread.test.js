@@ -590,17 +590,20 @@ test('a pending invitation does not affect what is unread after a slow replay', 
   }
 });
 
-test('a conversation that began during a short absence opens at its first message', async () => {
-  const { clock, cluster, browsers, alice } = await twoPeople();
-  browsers.alice.goOffline();
-  for (let i = 0; i < 80; i++) cluster.chat.write('bob', 'SEND', { to: '@alice', text: 'news' });
-  await clock.advance(SHORT_MS);
-  alice.open('@bob');
-  browsers.alice.goOnline();
-  await clock.advance(RECONNECT_MS);
-  const { firstUnread, messages } = alice.state.open;
-  assert.deepEqual([firstUnread, messages[0].seq], [1, 1]);
-});
+for (const [when, historyMs] of [['during', 0], ['after', 20]]) {
+  test(`a conversation that began during a short absence opens at its first message, loaded ${when} the replay`, async () => {
+    const { clock, cluster, browsers, alice } = await twoPeople();
+    browsers.alice.goOffline();
+    for (let i = 0; i < 80; i++) cluster.chat.write('bob', 'SEND', { to: '@alice', text: 'news' });
+    await clock.advance(SHORT_MS);
+    alice.open('@bob');
+    cluster.readDelay = () => (cluster.requests.at(-1).type === 'HISTORY' ? historyMs : 0);
+    browsers.alice.goOnline();
+    await clock.advance(RECONNECT_MS);
+    const { firstUnread, messages } = alice.state.open;
+    assert.deepEqual([firstUnread, messages[0].seq], [1, 1]);
+  });
+}
 
 // ---- the end of a replay
 
@@ -706,4 +709,29 @@ test('a new conversation with the name of an earlier one does not end a replay',
     post('@alice');
   }, scenario);
   assert.equal(alice.isWatched, false);
+});
+
+test('a lagging server does not end a replay before it has the missed messages', async () => {
+  const scenario = await twoPeople();
+  const { clock, cluster, bob, within } = scenario;
+  await within(bob.send('before'));
+  await clock.advance(SETTLE_MS);
+  cluster.staleResponses.CONVERSATIONS = cluster.chat.CONVERSATIONS('alice', { limit: 1 });
+  const { alice, deliver } = await slowReplay(post => post(ROOM, 30), scenario);
+  await deliver(29);
+  assert.equal(alice.isWatched, false);
+  await deliver(1);
+  assert.equal(alice.isWatched, true);
+});
+
+test('a replay without a primary ends by its timers, and neither retries nor changes servers', async () => {
+  const { clock, cluster, browsers, alice } = await twoPeople();
+  browsers.alice.goOffline();
+  await clock.advance(SHORT_MS);
+  const sent = type => cluster.requests.filter(each => each.type === type).length;
+  const [logins, lists] = [sent('LOGIN'), sent('CONVERSATIONS')];
+  cluster.fail = type => (type === 'CONVERSATIONS' ? { code: 'NO_PRIMARY', message: '', retry: true } : undefined);
+  browsers.alice.goOnline();
+  await clock.advance(SHORT_MS);
+  assert.deepEqual([alice.isWatched, sent('LOGIN') - logins, sent('CONVERSATIONS') - lists], [true, 1, 1]);
 });

@@ -19,6 +19,9 @@ export class Cluster {
   // If true, servers respond to requests but send no events, as in a slow replay.
   holdsEvents = false;
 
+  // The responses of a lagging server, by request type. Linearizable reads do not get them.
+  staleResponses = {};
+
   chat = new Chat();
   hasPrimary = true;
 
@@ -181,6 +184,7 @@ class Link {
     if (type === 'TYPING') return respond({ payload: {} });
     if (read === 'linearizable' && !this.server.hasPrimary)
       return cluster.clock.setTimeout(() => respond({ error: NO_PRIMARY }), HOLD_MS);
+    if (read !== 'linearizable' && cluster.staleResponses[type]) return respond({ payload: cluster.staleResponses[type] });
     if (READS.has(type)) return this.#read(type, payload, injected, respond);
     this.#write({ type, payload, requestId, since }, injected, respond);
   }

@@ -133,7 +133,7 @@ export class Sync {
   // events, and nothing marks the last of those. So if any may be outstanding, the conversation is listed again.
   async whenListed(name, seq = 0) {
     const { state } = this.#store;
-    if (isListed(state, name) && (state.isReplaying || conversationOf(state, name)?.lastSeq < seq))
+    if (isListed(state, name) && (state.isReplaying || (conversationOf(state, name)?.lastSeq ?? 0) < seq))
       await this.#listAgain(name);
     while (!isListed(this.#store.state, name)) await new Promise(resolve => this.#pageWaiters.push(resolve));
   }
@@ -260,7 +260,10 @@ export class Sync {
       replay.newest = newest;
       this.#endReplayIfComplete();
     };
-    this.#requests.add({ type: 'CONVERSATIONS', payload: { limit: 1 } }).then(onResponse, () => {});
+    // A lagging server would name a message from before the missed ones. A failure is left to the timers.
+    this.#requests
+      .add({ type: 'CONVERSATIONS', payload: { limit: 1 }, read: 'linearizable', backoffMaxMs: 0 })
+      .then(onResponse, () => {});
   }
 
   #endReplayIfComplete() {
