@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
       "The copy is throttled while users are writing, and is verified after the download. It contains "
           + "password hashes: protect it as you do the servers. Use restore to create a new cluster from it.",
       "With --last, the cluster becomes read-only before the backup, so that no write is missed when you move it.",
-      "Exit status: 0 the file is complete and on disk, 1 failed, 4 rejected, for example because another cluster answers.",
+      "Exit status: 0 the file is complete and on disk, 1 failed, 4 rejected, for example if it is unclear which cluster to copy.",
       "Examples: backup monday.backup        backup --server 3 monday.backup"
     },
     mixinStandardHelpOptions = true)

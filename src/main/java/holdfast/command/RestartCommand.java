@@ -35,9 +35,10 @@ import picocli.CommandLine.Parameters;
       "Users are not interrupted: backups restart first, the primary hands over, and each server catches "
           + "up before the next one stops. Servers start with the currently installed version. This applies only "
           + "to servers started by up; for the systemd service, use systemctl restart holdfast.",
-      "Exit status: 0 all restarted; 1 this user may not start the servers, the cluster cannot tolerate "
-          + "stopping the next one, or it did not come back; 3 its port or directory is in use; 4 it was "
-          + "rejected, or another cluster answers. The remaining servers are then left running.",
+      "Exit status: 0 all restarted; 1 no server runs, this user may not start them, the cluster cannot tolerate "
+          + "stopping the next one, or a server did not come back; 2 a setting is invalid; 3 a port or directory "
+          + "is in use; 4 the cluster rejected a server, or another cluster answers. The remaining servers are "
+          + "then left running.",
       "Examples: restart        restart 2"
     },
     mixinStandardHelpOptions = true)
