@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.awaitility.Awaitility;
 
 /// A server of a fake cluster, on a real socket. Each request goes to the test's script first.
 /// Requests that the script does not handle get the protocol's normal response.
@@ -43,6 +44,7 @@ public final class FakeServer implements AutoCloseable {
   private final String id;
   private final ServerSocket listener;
   private final List<Peer> peers = new CopyOnWriteArrayList<>();
+  private final List<Thread> readers = new CopyOnWriteArrayList<>();
   private final BlockingQueue<ClientRequest> requests = new LinkedBlockingQueue<>();
   private volatile Script script = (_, _) -> false;
   private volatile boolean knowsPrimary = true;
@@ -149,6 +151,11 @@ public final class FakeServer implements AutoCloseable {
     }
   }
 
+  /// Waits until all clients have disconnected and their last requests have been handled.
+  public void awaitDisconnections() {
+    Awaitility.await().until(() -> readers.stream().noneMatch(Thread::isAlive));
+  }
+
   /// Removes and returns the received requests of that type.
   public <T extends ClientRequest> List<T> all(Class<T> type) {
     List<ClientRequest> seen = new ArrayList<>();
@@ -166,7 +173,7 @@ public final class FakeServer implements AutoCloseable {
       while (true) {
         Peer peer = new Peer(listener.accept());
         peers.add(peer);
-        Thread.ofVirtual().start(peer::read);
+        readers.add(Thread.ofVirtual().start(peer::read));
       }
     } catch (IOException e) {
       if (!refusing) {

@@ -205,6 +205,7 @@ class SavedSessionsTest {
   private Optional<String> withdrawAndQuit() {
     server.script((_, request) -> request instanceof ClientRequest.Send);
     run("alice", "/room #plans", "the door code", "/delete", "/quit");
+    server.awaitDisconnections();
     server.script((_, _) -> false);
     return Optional.of(withdrawn().getFirst().requestId());
   }
