@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.4.1. Change it with the first commit after a release.
-LAST_RELEASE=1472d239313eb0e439ab1056e08b1bd2801caf05
+# Version 1.4.2. Change it with the first commit after a release.
+LAST_RELEASE=600a36e558f5dfcd0af263a31a25104a1a2adeeb
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
