@@ -40,6 +40,9 @@ public final class Schema {
   /// The schema version of [#MAIN] in release 1.3.
   public static final int VERSION_1_3 = 4;
 
+  /// The schema version of [#MAIN] in release 1.5.
+  public static final int VERSION_1_5 = 5;
+
   /// The application id of files written by builds before release 1.0: "HOLD".
   private static final int BEFORE_VERSION_1 = 0x484F4C44;
 

@@ -216,6 +216,18 @@ final class SchemaSteps {
       new Migration(
           Command.VERSION_1_3, List.of(new Column("room_option", "is_group", "INTEGER", "0")), "");
 
+  /// Schema version 5, from release 1.5. See `Room.Keeper` for the columns of `room`.
+  private static final Migration MAIN_5 =
+      new Migration(
+          Command.VERSION_1_5,
+          List.of(
+              new Column("room", "keeper", "INTEGER", "0"),
+              new Column("room", "keeper_role", "INTEGER", "0")),
+          """
+          CREATE INDEX room_by_keeper ON room(keeper) WHERE keeper <> 0;
+          CREATE INDEX closed_room_by_name ON room(name, id) WHERE closed > 0;
+          """);
+
   private static final String SEARCH_1 =
       """
       -- id: the last id indexed in message_words. member_key: the owning data directory.
@@ -245,7 +257,7 @@ final class SchemaSteps {
       """;
 
   static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
-  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4);
+  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4, MAIN_5);
   static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2);
   static final List<String> RESCUED = List.of(RESCUED_1);
 
