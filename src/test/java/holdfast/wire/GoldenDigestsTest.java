@@ -1,7 +1,9 @@
 package holdfast.wire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import holdfast.api.PayloadDigest;
 import holdfast.chat.ChatMachine;
@@ -14,13 +16,17 @@ import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Membership;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/// Digests that versions 1.0.0 and 1.1.0 have computed. Servers of all versions compare them, so
-/// they must never change. Each line of a file is a digest and its input.
+/// Digests that released versions have computed. Servers of all versions compare them, so they must
+/// never change: a changed rule needs a new command version. Each line of a file is a digest and
+/// its input. `GoldenLogWriter` extends the log.
 final class GoldenDigestsTest {
   private record Golden(String digest, String json) {
     byte[] bytes() {
@@ -28,14 +34,17 @@ final class GoldenDigestsTest {
     }
   }
 
-  private static List<Golden> read(String file) throws IOException {
+  private static List<String> lines(String file) throws IOException {
     try (InputStream golden = GoldenDigestsTest.class.getResourceAsStream(file)) {
-      return new String(golden.readAllBytes(), UTF_8)
-          .lines()
-          .map(line -> line.split(" ", 2))
-          .map(parts -> new Golden(parts[0], parts[1]))
-          .toList();
+      return new String(golden.readAllBytes(), UTF_8).lines().toList();
     }
+  }
+
+  private static List<Golden> read(String file) throws IOException {
+    return lines(file).stream()
+        .map(line -> line.split(" ", 2))
+        .map(parts -> new Golden(parts[0], parts[1]))
+        .toList();
   }
 
   /// If this fails after a field was added to a request, the field lacks `@Since`.
@@ -60,6 +69,25 @@ final class GoldenDigestsTest {
     }
   }
 
+  /// A rule may store other rows without changing an outcome. Checksum voting would then replace
+  /// databases during an upgrade.
+  @Test
+  void aLogLeavesTheRowsThatReleasedVersionsStore(@TempDir Path directory) throws Exception {
+    Map<String, List<String>> tablesByIndex =
+        lines("golden-tables.txt").stream().collect(groupingBy(line -> line.split(" ", 2)[0]));
+    try (GoldenLog log = new GoldenLog(directory)) {
+      long index = 0;
+      for (Golden entry : read("golden-log.txt")) {
+        assertEquals(entry.digest(), log.apply(entry.bytes()), entry.json());
+        List<String> tables = tablesByIndex.remove(Long.toString(++index));
+        if (tables != null) {
+          assertIterableEquals(tables, log.tables());
+        }
+      }
+    }
+    assertEquals(Map.of(), tablesByIndex);
+  }
+
   @Test
   void everyCommandOfThatLogIsWrittenAgainAsItWas() throws Exception {
     CommandCodec codec = new CommandCodec();
@@ -79,6 +107,8 @@ final class GoldenDigestsTest {
                 CommandCodec.members(
                     m.time(), members.orElseThrow(), m.outside(), m.commandVersion());
             case Command.Seen seen -> CommandCodec.stamp(CommandCodec.body(seen), seen.time());
+            case Command.Sessions seen -> CommandCodec.stamp(CommandCodec.body(seen), seen.time());
+            case Command.Purge purge -> CommandCodec.stamp(CommandCodec.body(purge), purge.time());
             case Command other -> CommandCodec.body(other);
           };
       assertEquals(GoldenLinesTest.withShortEscapes(entry.json()), new String(again, UTF_8));
