@@ -76,6 +76,45 @@ final class WebPageUnreadIT {
       };
       """;
 
+  /// Stands for a busy browser. From the login after `busy()`, events are held back, and timers
+  /// longer than a frame do not fire. `deliver(count)` passes events on. `finish()` passes on the
+  /// rest, and fires the short timers before the web client can render.
+  private static final String BUSY_BROWSER =
+      """
+      let isArmed = false, events = null, timers = null;
+      const [realSet, realClear] = [setTimeout, clearTimeout];
+      window.setTimeout = (run, ms, ...rest) => {
+        if (!timers || !(ms > 16)) return realSet(run, ms, ...rest);
+        const id = realSet(() => {});
+        if (ms < 300) timers.set(id, run);
+        return id;
+      };
+      window.clearTimeout = id => { timers?.delete(id); realClear(id); };
+      window.busy = () => { isArmed = true; };
+      window.heldCount = text => events?.filter(([, data]) => data.includes(text)).length;
+      window.deliver = count => events.splice(0, count)
+        .forEach(([socket, data]) => socket.dispatchEvent(new MessageEvent('message', { data })));
+      window.finish = () => {
+        deliver(events.length);
+        const due = timers;
+        isArmed = false;
+        events = timers = null;
+        due.forEach(run => run());
+      };
+      window.WebSocket = class extends WebSocket {
+        constructor(...parameters) {
+          super(...parameters);
+          this.addEventListener('message', event => {
+            const { type, payload } = JSON.parse(event.data);
+            if (isArmed && payload?.token) [events, timers] = [[], new Map()];
+            if (!events || !event.isTrusted || type === 'OK') return;
+            event.stopImmediatePropagation();
+            events.push([this, event.data]);
+          });
+        }
+      };
+      """;
+
   /// Collects the requests of the web client in `sent`.
   private static final String RECORDED_SOCKETS =
       """
@@ -396,6 +435,47 @@ final class WebPageUnreadIT {
     ServerProcesses.await("the first screen is read", () -> unread(vic, "#slow") < 80);
     assertThat(page.log().getByText("missed 0")).isInViewport();
     assertThat(page.log().getByText("New since")).isInViewport();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"room", "direct", "thread"})
+  void theFirstMissedMessagesStayOnScreenIfTheReplayEndsBeforeItIsRendered(String kind)
+      throws Exception {
+    RawClient writer = user("w" + kind, "#" + kind);
+    user("r" + kind, "#" + kind);
+    String to = kind.equals("direct") ? "@rdirect" : "#" + kind;
+    send(writer, to, "before");
+    BrowserContext visitor = browsers.visitor();
+    visitor.addInitScript(BUSY_BROWSER);
+    ChatPage chat = signIn(visitor, servers, "r" + kind);
+    Page page = chat.page();
+    link(chat, "#" + kind).waitFor();
+    boolean isThread = kind.equals("thread");
+    String address = isThread ? "#/thread/thread/1" : kind.equals("room") ? "#/room" : "#/@wdirect";
+    page.evaluate("address => { location.hash = address; }", address);
+    Locator log = page.locator(isThread ? ".thread .log" : "main .log");
+    log.getByText("before").waitFor();
+    page.evaluate(SLEEP, 0);
+    page.locator(".sidebar .status.lost").waitFor();
+    for (int i = 0; i < 60; i++) {
+      if (isThread) {
+        reply(writer, to, 1, "missed " + i);
+      } else {
+        send(writer, to, "missed " + i);
+      }
+    }
+
+    page.evaluate("() => { busy(); wake(); }");
+    page.waitForFunction("() => heldCount('missed ') === 60");
+    page.evaluate("() => deliver(8)");
+    log.getByText("missed 4").waitFor();
+    page.evaluate("() => finish()");
+
+    log.getByText("missed 59").waitFor();
+    assertTrue(
+        (Boolean)
+            log.evaluate("it => it.querySelector('[data-seq=\"2\"]').offsetTop >= it.scrollTop"),
+        "the first missed message is on the screen");
   }
 
   @Test

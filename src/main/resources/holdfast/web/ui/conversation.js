@@ -19,6 +19,7 @@ import { focusMessageBox, hasMouse, MESSAGE_BOX } from './viewport.js';
 export function Conversation({ name, address }) {
   const { panel } = address;
   const open = useChat(state => (state.open?.name === name ? state.open : null));
+  const isReplaying = useChat(state => state.isReplaying);
   const peerReadSeq = useChat(state => state.conversations.find(one => one.name === name)?.peerReadSeq ?? 0);
   const ignored = useChat(state => state.preferences.ignore ?? '');
   const { replyTo, endReply, editing, editLast, actions } = useWriting(open?.messages ?? [], MESSAGE_BOX, name);
@@ -44,14 +45,14 @@ export function Conversation({ name, address }) {
       ${isRejected ? html`<${Rejected} name=${name} error=${open.error} />` : html`
         ${isReady && html`<${Missed} name=${name} openRoot=${address.root} />`}
         ${open && html`<${Log} key=${isReady} open=${open} address=${address} peerReadSeq=${peerReadSeq} ignored=${ignored}
-          editing=${editing} actions=${actions} />`}
+          isReplaying=${isReplaying} editing=${editing} actions=${actions} />`}
         <div class="phone-only"><${ConnectionStatus} /></div>
         <${Composer} id=${MESSAGE_BOX} name=${name} typing=${open?.typing ?? []} replyTo=${replyTo}
           endReply=${endReply} editLast=${editLast} />`}
     </main>
     ${isReady && panel === 'pins' && html`<${Pins} open=${open} />`}
     ${isReady && panel === 'about' && html`<${About} open=${open} />`}
-    ${hasThread && html`<${ThreadPanel} key=${address.root} open=${open} address=${address} ignored=${ignored} />`}`;
+    ${hasThread && html`<${ThreadPanel} key=${address.root} open=${open} isReplaying=${isReplaying} address=${address} ignored=${ignored} />`}`;
 }
 
 /**

@@ -23,12 +23,13 @@ const ROW_HEIGHT_MIN = 26; // In px.
 // The fields of the open conversation that this component renders.
 const SHOWN = ['pins', 'messages', 'hasOlder', 'hasNewer', 'isLoading', 'firstUnread', 'room'];
 // The fields of the state that decide what can be marked as read.
-const WATCHED = ['mentions', 'conversations', 'isReplaying'];
+const WATCHED = ['mentions', 'conversations'];
 
 /**
  * The message list. If `root` is set, it shows the thread of that message, and `open` holds the thread's messages.
+ * `isReplaying` must come from the same state as `open`: the client's state can be a frame ahead of the rendered rows.
  *
- * @extends {Component<{ open: Open, root?: number, address: any, peerReadSeq: number, ignored: string, editing: number, actions: object }>}
+ * @extends {Component<{ open: Open, isReplaying: boolean, root?: number, address: any, peerReadSeq: number, ignored: string, editing: number, actions: object }>}
  */
 export class Log extends Component {
   // The first frame has only the messages that fit on the screen, because a hundred take too long to render.
@@ -97,6 +98,7 @@ export class Log extends Component {
     const { open, address } = this.props;
     const before = previous.open.messages;
     if (this.isHeldByEdit && previous.editing !== this.props.editing) this.follow();
+    if (previous.isReplaying !== this.props.isReplaying) this.scheduleCheck();
     if (before === open.messages && previous.address === address) return;
     const last = open.messages.at(-1);
     // Sending does not move the main view if unread messages would be skipped, or for a reply written in the thread.
@@ -256,8 +258,8 @@ export class Log extends Component {
       this.timer = null;
       if (this.isPartial) return this.renderRest();
       this.loadNearby();
-      const { open, address } = this.props;
-      if (open.status === 'ready' && client.isWatched && !hidesConversation(address.panel)) this.markRead();
+      const { open, address, isReplaying } = this.props;
+      if (open.status === 'ready' && !isReplaying && client.isWatched && !hidesConversation(address.panel)) this.markRead();
     }, SEEN_DELAY_MS);
   };
 

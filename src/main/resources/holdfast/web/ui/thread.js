@@ -14,8 +14,8 @@ import { IconButton } from './parts.js';
 import { ConnectionStatus } from './status.js';
 import { focusMessageBox, isTouchScreen, REPLY_BOX } from './viewport.js';
 
-/** @param {{ open: Open, address: any, ignored: string }} props */
-export function ThreadPanel({ open, address, ignored }) {
+/** @param {{ open: Open, isReplaying: boolean, address: any, ignored: string }} props */
+export function ThreadPanel({ open, isReplaying, address, ignored }) {
   const { name, room } = open;
   const { root, reply } = address;
   const thread = open.thread?.root === root ? open.thread : null;
@@ -73,7 +73,7 @@ export function ThreadPanel({ open, address, ignored }) {
         <div class="empty"><p role="alert">${errorMessage(thread.error)}</p>
           <button type="button" class="button" onClick=${() => client.openThread(root, reply)}>Try again</button></div>` : html`
         <${Log} key=${isReady} open=${shown} root=${root} address=${target} peerReadSeq=${0} ignored=${ignored} editing=${editing}
-          actions=${actions} />`}
+          isReplaying=${isReplaying} actions=${actions} />`}
       <div class="phone-only"><${ConnectionStatus} /></div>
       <${Composer} id=${REPLY_BOX} name=${name} root=${root} canBroadcast=${thread?.canBroadcast}
         typing=${[]} replyTo=${replyTo} endReply=${endReply} editLast=${editLast} />
