@@ -112,7 +112,6 @@ test('a draft that is saved after its author has signed out is discarded', async
   alice.setDraft(ROOM, 'secret', 'alice');
   await within(alice.signIn('bob', 'correct horse'));
   alice.setDraft(ROOM, 'secret', 'alice');
-  browsers.alice.stored.set(`holdfast.draft.null/${ROOM}`, '"left by 1.3.2"');
   alice.reload();
   assert.deepEqual([...browsers.alice.stored.keys()].filter(key => key.includes('draft')), []);
 });

@@ -24,7 +24,7 @@ function begin() {
     const files = ['/', '/cluster', ...site.names.map(name => `/assets/${version}/${name}`)];
     if (path === '/files.json') return Response.json({ version, files });
     if (!files.includes(path)) return new Response('', { status: 404 });
-    return new Response(`${path} ${version}`, { headers: version === '1.1' ? {} : { 'Holdfast-Web-Version': version } });
+    return new Response(`${path} ${version}`, { headers: { 'Holdfast-Web-Version': version } });
   };
   const caches = {
     keys: async () => [...kept.keys()],
@@ -41,9 +41,7 @@ function begin() {
     showNotification: async (title, options) => void shown.push({ title, ...options }),
     getNotifications: async () => shown.filter(({ isClosed }) => !isClosed).slice(-1),
   };
-  const reloaded = [];
-  const tabs = ['visible', 'hidden'].map(state => ({ url: state, visibilityState: state, navigate: async url => reloaded.push(url) }));
-  const clients = { claim() {}, matchAll: async () => tabs };
+  const clients = { claim() {} };
   const self = { registration, clients, addEventListener: (type, listener) => (listeners[type] = listener), skipWaiting() {} };
   // Back-offs take no time, and the navigation timeout fires only if the server hangs.
   const setTimeout = (run, ms, value) => (ms < 1000 || site.hangs) && setImmediate(run, value);
@@ -60,7 +58,7 @@ function begin() {
   const load = path => fire('fetch', { request: { method: 'GET', url: new URL(path, ORIGIN).href } });
   const install = () => fire('install').then(() => fire('activate'));
   start();
-  return { site, kept, start, load, shown, reloaded, install, push: message => fire('push', { data: { json: () => message } }) };
+  return { site, kept, start, load, shown, install, push: message => fire('push', { data: { json: () => message } }) };
 }
 
 for (const fault of [{ isUp: false }, { hangs: true }]) {
@@ -83,7 +81,7 @@ test('the timeout of a file does not start while it is queued', async () => {
 });
 
 test('one reload gets a new version, whose worker then replaces the cache', async () => {
-  const { site, kept, start, load, install, reloaded } = begin();
+  const { site, kept, start, load, install } = begin();
   await install();
   site.version = 'v2';
   assert.equal(await load('/'), '/ v2');
@@ -93,7 +91,7 @@ test('one reload gets a new version, whose worker then replaces the cache', asyn
   site.isUp = true;
   start();
   await install();
-  assert.deepEqual([[...kept.keys()], reloaded], [['assets-v2'], []]);
+  assert.deepEqual([...kept.keys()], ['assets-v2']);
 });
 
 test('an installation survives a lost request, and a failed one is continued', async () => {
@@ -107,17 +105,13 @@ test('an installation survives a lost request, and a failed one is continued', a
 
 test('servers of two versions behind one address never leave a mixed cache', async () => {
   const { site, kept, load, install } = begin();
-  site.versions = ['v1', '1.1'];
+  site.versions = ['v1', 'v2'];
   await install();
   for (const [path, response] of kept.get('assets-v1')) assert.equal(await response.clone().text(), `${path} v1`);
-  assert.deepEqual([await load('/'), await load('/')], ['/ v1', '/ v1']);
-});
-
-test('a worker that replaces a 1.1 worker reloads the visible tab', async () => {
-  const { kept, install, reloaded } = begin();
-  kept.set('holdfast-old', new Map()).set('notified', new Map());
-  await install();
-  assert.deepEqual([[...kept.keys()], reloaded], [['notified', 'assets-v1'], ['visible']]);
+  await load('/');
+  await load('/');
+  site.isUp = false;
+  assert.equal(await load('/'), '/ v1');
 });
 
 test('health, chat, downloads and other origins bypass the cache', async () => {

@@ -7,9 +7,6 @@ const VERSION_HEADER = 'Holdfast-Web-Version';
 
 const CACHE_PREFIX = 'assets-';
 const CACHE = CACHE_PREFIX + VERSION;
-// The cache prefix used by the workers of release 1.1 and older. A browser may install one of those workers again
-// during a rolling upgrade.
-const LEGACY_CACHE_PREFIX = 'holdfast-';
 
 const PAGES = ['/', '/cluster'];
 const FILES = /^\/(assets\/.+|icon\.\w+|manifest\.webmanifest|emoji\.json)$/;
@@ -56,20 +53,9 @@ async function install() {
 
 async function activate() {
   const names = await caches.keys();
-  const legacy = names.filter(name => name.startsWith(LEGACY_CACHE_PREFIX));
   const outdated = names.filter(name => name.startsWith(CACHE_PREFIX) && name !== CACHE);
-  await Promise.all([...legacy, ...outdated].map(name => caches.delete(name)));
+  await Promise.all(outdated.map(name => caches.delete(name)));
   await self.clients.claim();
-  if (legacy.length > 0) await reloadVisiblePages();
-}
-
-// Reloads the visible tabs after this worker has replaced one from release 1.1 or older. Those tabs still run the old
-// web client, which cannot offer the update itself. Drafts survive the reload.
-async function reloadVisiblePages() {
-  for (const page of await self.clients.matchAll({ type: 'window' })) {
-    // Not awaited: the navigation waits until this worker is active.
-    if (page.visibilityState === 'visible') page.navigate(page.url).catch(() => {});
-  }
 }
 
 // Serves an HTML page from the network, and falls back to the cache. Trying the network first means that a single
@@ -80,12 +66,8 @@ async function servePage(event, path) {
   const timeout = new Promise(resolve => setTimeout(resolve, PAGE_TIMEOUT_MS, null));
   const response = await Promise.race([fetch(event.request).catch(() => null), timeout]);
   if (!response || response.status >= 500) return fallback;
-  const version = response.headers.get(VERSION_HEADER);
-  // A response without the version header comes from a server on release 1.1. Use the cached page, because that
-  // server's page refers to files that upgraded servers no longer have.
-  if (response.ok && !version) return fallback;
   // Refresh the cached page. Its Content-Security-Policy lists the servers, which can change without a new version.
-  if (response.ok && version === VERSION) event.waitUntil(store(path, response.clone()));
+  if (response.ok && response.headers.get(VERSION_HEADER) === VERSION) event.waitUntil(store(path, response.clone()));
   return response;
 }
 

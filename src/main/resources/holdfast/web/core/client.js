@@ -139,8 +139,6 @@ class Client {
     env.attention.subscribe(() => env.attention.isPresent && this.#refreshBestEffortState());
     env.onStorage(key => this.#onStored(Storage.nameOf(key)));
     this.#store.change({ phase: 'signedOut', servers: this.#servers.list });
-    // Releases before 1.3.3 stored the draft of a user who had signed out under this name.
-    if (this.#session.username !== 'null') this.#drafts.clear('null');
     if (this.#session.token) this.#beginAccount();
     this.#connector.start();
   }

@@ -27,7 +27,6 @@ export function watchVersion(env, ownVersion, onOtherVersion) {
   const check = async () => {
     const options = { method: 'HEAD', cache: 'no-store', signal: AbortSignal.timeout(TIMEOUT_MS) };
     const response = await env.fetch('/', options).catch(() => null);
-    // Servers on release 1.1 do not send the version header.
     const version = response?.ok && response.headers.get(VERSION_HEADER);
     if (version && version !== ownVersion) onOtherVersion(version);
     schedule(Math.min(2 * interval, response?.ok ? INTERVAL_MAX_MS : INTERVAL_UNREACHABLE_MS));

@@ -259,7 +259,8 @@ export class Log extends Component {
       if (this.isPartial) return this.renderRest();
       this.loadNearby();
       const { open, address, isReplaying } = this.props;
-      if (open.status === 'ready' && !isReplaying && client.isWatched && !hidesConversation(address.panel)) this.markRead();
+      if (open.status === 'ready' && !isReplaying && client.isWatched && !hidesConversation(address.panel))
+        this.markRead();
     }, SEEN_DELAY_MS);
   };
 
