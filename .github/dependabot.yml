@@ -8,6 +8,13 @@ updates:
     groups:
       libraries:
         update-types: [minor, patch]
+  - package-ecosystem: npm
+    directory: /.ci/linters
+    schedule:
+      interval: weekly
+    groups:
+      linters:
+        patterns: ["*"]
   - package-ecosystem: docker
     directory: /
     schedule:

@@ -27,15 +27,14 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-          # "all" and "fresh" build the last release, to upgrade from it.
-          fetch-depth: ${{ inputs.tier && '0' || '1' }}
+          # .ci/lint reads an old commit. "all" and "fresh" build the last release, to upgrade from it.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
-      # .ci/run installs geckodriver with it.
-      - if: inputs.tier
-        uses: mamba-org/setup-micromamba@v2
+      # .ci/run installs ShellCheck, Ruff and geckodriver with it.
+      - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

@@ -1,7 +1,11 @@
 // Type-checks the web client with TypeScript, which finds undefined names, arguments, fields and component properties.
-// Run as `node check.js DIRECTORY`, where the directory contains typescript.js, its lib.*.d.ts and htm.mjs.
+// Scripts must pass the `strict` check, unless .ci/unchecked-files.txt lists them.
+//
+// Run as `node check.js DIRECTORY [SCRIPTS]`, where the directory contains typescript.js, its lib.*.d.ts, htm.mjs,
+// marked.d.ts and protocol.d.ts. With SCRIPTS, checks the scripts in that directory, as if they were served beside the
+// web client.
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -12,12 +16,19 @@ const { default: htm } = await import(join(directory, 'htm.mjs'));
 const here = dirname(fileURLToPath(import.meta.url));
 const holdfast = join(here, '../../../main/resources/holdfast');
 // The demo serves its own files beside those of the web client.
-const roots = [join(holdfast, 'web'), join(holdfast, 'demo')];
+const served = [join(holdfast, 'web'), join(holdfast, 'demo')];
+const given = process.argv.slice(3).map(name => resolve(name));
+const roots = [...served, ...given];
 const LIBRARY = join(here, 'preact.d.ts');
 const WORKER = join(roots[0], 'worker.js');
+const PROTOCOL = join(directory, 'protocol.d.ts');
+const DOM = ['lib.dom.d.ts', 'lib.dom.iterable.d.ts'];
 
-// Implicit `any` errors are ignored. `noImplicitAny` is still on, because TypeScript would otherwise allow reading any
-// field.
+const project = join(here, '../../../..');
+const lenient = new Set(readFileSync(join(project, '.ci/unchecked-files.txt'), 'utf8').split(/\r?\n/).map(name => join(project, name)));
+
+// The lenient check ignores implicit `any` errors. `noImplicitAny` is still on, because TypeScript would otherwise
+// allow reading any field.
 const isImplicitAny = code => code >= 7000 && code < 7100;
 
 /** A placeholder for one `${…}` of a template. It survives htm's string concatenation and spreading (`...${…}`). */
@@ -100,16 +111,18 @@ function withoutTemplates(source) {
   return result;
 }
 
-function check(files, lib) {
+/** Compiles `files`. An import of a script that `declarations` has gets that text instead of the script's source. */
+function compile(files, lib, settings, declarations = new Map()) {
   const options = {
-    allowJs: true, checkJs: true, noEmit: true, strict: false, noImplicitAny: true, noUnusedLocals: true, skipLibCheck: true, types: [],
+    allowJs: true, checkJs: true, noImplicitAny: true, noUnusedLocals: true, skipLibCheck: true, types: [],
     target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler,
     lib: ['lib.es2023.d.ts', ...lib], // The oldest supported browsers lack later additions.
+    ...settings,
   };
   const host = ts.createCompilerHost(options);
   host.getDefaultLibLocation = () => directory;
   host.getSourceFile = (name, target) => {
-    const source = ts.createSourceFile(name, host.readFile(name), target);
+    const source = ts.createSourceFile(name, declarations.get(name) ?? host.readFile(name), target);
     if (!name.endsWith('.js')) return source;
     const text = withoutTemplates(source);
     // `self` has a more specific type in a service worker than in other workers.
@@ -120,14 +133,39 @@ function check(files, lib) {
     const root = roots.find(each => from.startsWith(each));
     const address = resolve('/', dirname(relative(root, from)), text);
     if (address === '/lib/marked.js') return { resolvedModule: { resolvedFileName: join(directory, 'marked.d.ts'), extension: '.d.ts' } };
-    const resolvedFileName = address === '/lib/preact.js' ? LIBRARY : roots.map(each => join(each, address)).find(existsSync);
+    const found = address === '/lib/preact.js' ? LIBRARY : roots.map(each => join(each, address)).find(existsSync);
+    const declared = found?.replace(/\.js$/, '.d.ts');
+    const resolvedFileName = declarations.has(declared) ? declared : found;
     return { resolvedModule: resolvedFileName && { resolvedFileName, extension: /(\.d)?\.\w+$/.exec(resolvedFileName)[0] } };
   });
-  const program = ts.createProgram(files, options, host);
-  const errors = ts.getPreEmitDiagnostics(program).filter(({ code }) => !isImplicitAny(code)).map(({ file, start, messageText }) =>
-    at(file, start, ts.flattenDiagnosticMessageText(messageText, '\n')));
-  return [...errors, ...files.filter(file => file.endsWith('.js')).flatMap(file => missingArguments(program, file))];
+  return ts.createProgram([PROTOCOL, ...files], options, host);
 }
+
+/** Returns the errors in `files` whose codes are not ignored. */
+function errorsIn(program, files, isIgnored = () => false) {
+  const sources = files.map(name => program.getSourceFile(name));
+  const diagnostics = [...program.getOptionsDiagnostics(), ...program.getGlobalDiagnostics(),
+    ...sources.flatMap(source => [...program.getSyntacticDiagnostics(source), ...program.getSemanticDiagnostics(source)])];
+  const errors = diagnostics.filter(({ code }) => !isIgnored(code)).map(({ file, start, messageText }) =>
+    at(file, start, ts.flattenDiagnosticMessageText(messageText, '\n')));
+  return [...errors, ...files.flatMap(file => missingArguments(program, file))];
+}
+
+/**
+ * Returns the declarations of the leniently checked scripts, by file name. The strict check uses these instead of the
+ * sources, in which it would take a field that starts as `null` or `[]` to be always empty.
+ */
+function declarationsOf(program) {
+  const declarations = new Map();
+  for (const source of program.getSourceFiles().filter(({ fileName }) => lenient.has(fileName))) {
+    program.emit(source, (name, text) => declarations.set(name, withTypedRequests(text)), undefined, true, undefined, true);
+  }
+  return declarations;
+}
+
+/** Gives `client.request` the protocol's types. */
+const withTypedRequests = text => text.replaceAll(/ request\(type: any, payload\?: \{\},([^]*?)\): Promise<any>/g,
+  ' request<T extends keyof Protocol.Requests>(type: T, payload?: Protocol.Requests[T],$1): Promise<Protocol.Responses[T]>');
 
 /** Finds calls with missing arguments, which TypeScript allows in JavaScript files. */
 function missingArguments(program, name) {
@@ -150,10 +188,14 @@ function missingArguments(program, name) {
 const at = (file, place, message) =>
   `${file ? `${relative(holdfast, file.fileName)}:${file.getLineAndCharacterOfPosition(place).line + 1}: ` : ''}${message}`;
 
-const scripts = roots.flatMap(root => readdirSync(root, { recursive: true }).filter(name => name.endsWith('.js') && !name.startsWith('lib/')).map(name => join(root, name)));
-const errors = [
-  ...check([LIBRARY, ...scripts.filter(name => name !== WORKER)], ['lib.dom.d.ts', 'lib.dom.iterable.d.ts']),
-  ...check([WORKER], ['lib.webworker.d.ts', 'lib.webworker.iterable.d.ts']),
-];
+const scriptsIn = root => readdirSync(root, { recursive: true }).filter(name => name.endsWith('.js') && !name.startsWith('lib/')).map(name => join(root, name));
+const scripts = served.flatMap(scriptsIn).filter(name => name !== WORKER);
+const pages = compile([LIBRARY, ...scripts], DOM, { strict: false, declaration: true, emitDeclarationOnly: true });
+const strict = given.length > 0 ? given.flatMap(scriptsIn) : scripts.filter(name => !lenient.has(name));
+const errors = errorsIn(compile([LIBRARY, ...strict], DOM, { strict: true, noEmit: true }, declarationsOf(pages)), strict);
+if (given.length === 0) {
+  const worker = compile([WORKER], ['lib.webworker.d.ts', 'lib.webworker.iterable.d.ts'], { strict: false, noEmit: true });
+  errors.push(...errorsIn(pages, scripts.filter(name => lenient.has(name)), isImplicitAny), ...errorsIn(worker, [WORKER], isImplicitAny));
+}
 errors.forEach(error => console.log(error));
 process.exitCode = errors.length > 0 ? 1 : 0;

@@ -16,7 +16,10 @@ export function useEffect(effect: () => any, inputs?: any[]): void;
 export function useLayoutEffect(effect: () => any, inputs?: any[]): void;
 
 type PropertiesOf<T> =
-  T extends new (properties: infer P) => any ? P & { key?: any } : T extends (properties: infer P) => any ? P & { key?: any } : object;
+  T extends new (properties: infer P) => any ? P & { key?: any } : T extends (properties: infer P) => any ? P & { key?: any } : Attributes;
+
+/** The attributes of an HTML element. */
+type Attributes = { [handler: `on${string}`]: ((event: any) => unknown) | false | null | undefined; [name: string]: unknown };
 
 declare global {
   /** An element of a template: see check.js. */

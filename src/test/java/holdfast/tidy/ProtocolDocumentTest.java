@@ -126,7 +126,7 @@ final class ProtocolDocumentTest {
   /// Errors that any request may get. The document lists them only once.
   private static final Set<String> COMMON_ERRORS = Set.of("BAD_REQUEST", "NOT_LOGGED_IN");
 
-  private static Set<Class<? extends OkPayload>> responseTypes(String request) {
+  static Set<Class<? extends OkPayload>> responseTypes(String request) {
     return RESPONSE_TYPES.getOrDefault(request, Set.of(OkPayload.Written.class));
   }
 

@@ -31,7 +31,9 @@ final class ScriptsTest {
   /// Matches hard-coded package registries. Scripts must use the system's configured sources, so
   /// that mirrors work.
   private static final Pattern REGISTRY =
-      Pattern.compile("repo\\d?\\.maven\\.|(deb|ftp)\\.debian\\.org|archive\\.ubuntu|docker\\.io/");
+      Pattern.compile(
+          "repo\\d?\\.maven\\.|(deb|ftp)\\.debian\\.org|archive\\.ubuntu|docker\\.io/"
+              + "|\"resolved\":|conda\\.anaconda");
 
   private static List<Path> files() throws IOException {
     List<Path> files = new ArrayList<>();

@@ -1,23 +1,27 @@
 package holdfast.tidy;
 
+import static holdfast.util.Facts.assertMentions;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.util.Cases;
 import holdfast.util.Processes;
 import holdfast.util.Programs;
+import holdfast.wire.ProtocolTypes;
 import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,12 +55,47 @@ final class WebClientScriptsTest {
   @Tag("slow")
   @Test
   void scriptsPassTheTypeCheck(@TempDir Path tools) throws Exception {
+    Result check = checkTypes(tools);
+    assertEquals(0, check.status, check.output);
+  }
+
+  /// Each line of the sample that ends with `// error` must be reported, and no other.
+  @Tag("slow")
+  @Test
+  void newScriptFailsOnAMisspeltFieldAndOnAMissingType(@TempDir Path tools) throws Exception {
+    Path samples = Path.of("src/test/resources/holdfast/tidy").toAbsolutePath();
+    List<String> lines = Files.readAllLines(samples.resolve("mistakes.js"));
+    List<Integer> marked =
+        IntStream.rangeClosed(1, lines.size())
+            .filter(line -> lines.get(line - 1).endsWith("// error"))
+            .boxed()
+            .toList();
+
+    Result check = checkTypes(tools, samples.toString());
+
+    List<Integer> reported =
+        Pattern.compile("(?m)^\\S*mistakes\\.js:(\\d+): ")
+            .matcher(check.output)
+            .results()
+            .map(found -> Integer.valueOf(found.group(1)))
+            .distinct()
+            .sorted()
+            .toList();
+    assertEquals(marked, reported, check.output);
+    assertMentions(check.output, "convrsation");
+    assertEquals(1, check.status);
+  }
+
+  private static Result checkTypes(Path tools, String... arguments) throws Exception {
     requireNode();
     unpack("org.webjars.npm/typescript", "typescript.js|lib\\..*\\.d\\.ts", tools);
     unpack("org.webjars.npm/marked", "marked.d.ts", tools);
     unpack("org.mvnpm/htm", "htm.mjs", tools);
-    Result check = run(TESTS, "node", "types/check.js", tools.toString());
-    assertEquals(0, check.status, check.output);
+    Files.writeString(
+        tools.resolve("protocol.d.ts"), ProtocolTypes.declare(ProtocolDocumentTest::responseTypes));
+    List<String> command = new ArrayList<>(List.of("node", "types/check.js", tools.toString()));
+    command.addAll(List.of(arguments));
+    return run(TESTS, command.toArray(String[]::new));
   }
 
   @Test
