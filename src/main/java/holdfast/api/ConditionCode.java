@@ -76,10 +76,7 @@ public enum ConditionCode {
   AWAITING_DATA(Level.ERROR),
   NOT_ADMITTED(Level.ERROR),
   OTHER_CLUSTER(Level.WARNING),
-  REJECTED_BY_PEER(Level.WARNING),
-
-  /// A warning from a server before 1.4.0, which sends no codes.
-  UNKNOWN(Level.WARNING);
+  REJECTED_BY_PEER(Level.WARNING);
 
   /// How urgent a condition is.
   public enum Level {

@@ -77,8 +77,8 @@ public sealed interface OkPayload {
   ///   to serve them
   /// @param commitStall present if writes fail although there is a primary; it gives the reason
   /// @param signUp the registration mode, or `closed` while single sign-on is required
-  /// @param conditions all that `why`, `warning` and `commitStall` report; absent only before 1.4.0
-  /// @param clusterId absent before 1.4.0, and until the server has applied the bootstrap entry
+  /// @param conditions all that `why`, `warning` and `commitStall` report
+  /// @param clusterId absent until the server has applied the bootstrap entry
   record Status(
       List<ServerStatus> servers,
       @JsonInclude(ALWAYS) Optional<String> primary,
@@ -109,12 +109,6 @@ public sealed interface OkPayload {
     /// Returns whether `server` has the condition `code`.
     public boolean has(ConditionCode code, ServerId server) {
       return withCode(code).anyMatch(one -> one.server().equals(server.toString()));
-    }
-
-    /// Returns whether every condition has a code. Otherwise a server runs a release before 1.4.0,
-    /// and the absence of a code proves nothing.
-    public boolean hasAllCodes() {
-      return conditions.isPresent() && !has(ConditionCode.UNKNOWN);
     }
 
     /// Returns a copy with `fault` set to the given text. If this status already has a fault, that
@@ -410,7 +404,7 @@ public sealed interface OkPayload {
   /// @param first the thread's root; absent if the caller has hidden it
   /// @param messages the replies, in ascending order
   /// @param muted whether the caller has muted the thread
-  /// @param canBroadcast whether all servers support `broadcast` in SEND
+  /// @param canBroadcast always true: SEND supports `broadcast`
   record Replies(
       Optional<HistoryMessage> first,
       List<HistoryMessage> messages,
@@ -640,9 +634,8 @@ public sealed interface OkPayload {
   /// @param sources the ids of all exports from which anything has been imported; present only on
   ///   the first page
   /// @param registration the registration mode; unlike the value in HELLO, it is never stale
-  /// @param upgraded whether the cluster can import avatars (`face`) and broadcast replies
-  ///   (`broadcast`)
-  /// @param groups whether the cluster can import groups (`group`)
+  /// @param upgraded always true: avatars (`face`) and broadcast replies can be imported
+  /// @param groups always true: groups (`group`) can be imported
   record ImportItems(
       List<ImportItem> items,
       boolean more,

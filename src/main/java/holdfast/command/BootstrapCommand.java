@@ -30,11 +30,7 @@ import picocli.CommandLine.Option;
       "Example: bootstrap"
     },
     mixinStandardHelpOptions = true)
-class BootstrapCommand extends ConfiguredCommand {
-  /// The former name of this command, kept as a hidden alias.
-  @Command(name = "found", hidden = true)
-  static final class Alias extends BootstrapCommand {}
-
+final class BootstrapCommand extends ConfiguredCommand {
   /// How long to wait for the response. It exceeds the server's own timeout, so that the server's
   /// error message arrives first.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);

@@ -17,14 +17,11 @@ import java.util.function.Predicate;
 
 /// The only source of advice that needs a comparison of servers: to remove or replace one, to let
 /// one continue alone, or to set its data aside. It decides from codes, ids and numbers, and never
-/// reads a message. If a condition may lack its code, it advises none of these steps.
+/// reads a message.
 ///
 /// @param causes why servers are unreachable
 record ClusterAdvice(
     ServerConfig config, ClusterStatus status, List<UnreachableServers.Cause> causes) {
-  private static final String OLDER_SERVERS =
-      "note: a server runs a release before 1.4.0, so the servers cannot be compared, and no irreversible step is advised. Do not follow older servers' advice to take one: upgrade them, or see \"When something is wrong\" in REFERENCE.md";
-
   /// Returns the lines with which `status` ends.
   List<String> lines() {
     List<String> lines = new ArrayList<>(otherClusters());
@@ -41,9 +38,6 @@ record ClusterAdvice(
         status.view().flatMap(this::lostMajority).ifPresent(lines::add);
       }
     }
-    if (!status.hasAllCodes()) {
-      lines.add(OLDER_SERVERS);
-    }
     return lines;
   }
 
@@ -52,9 +46,6 @@ record ClusterAdvice(
   /// @param mayBeGone selects the members whose removal may be advised if they are down
   List<String> memberSteps(Predicate<ServerStatus> mayBeGone) {
     MemberAdvice advice = new MemberAdvice(config, status.view().orElseThrow().status());
-    if (!status.hasAllCodes()) {
-      return advice.steps(_ -> false);
-    }
     List<String> lines =
         new ArrayList<>(advice.steps(mayBeGone.and(row -> !StatusTable.runs(row, status, causes))));
     lines.addAll(advice.unreadableLogs());
@@ -73,7 +64,7 @@ record ClusterAdvice(
   private List<String> otherClusters() {
     List<String> lines = new ArrayList<>(otherCluster(status.choice()).stream().toList());
     List<ServerStatus> taken = displaced(status);
-    if (!taken.isEmpty() && status.hasAllCodes()) {
+    if (!taken.isEmpty()) {
       lines.add(
           "this cluster has no primary, and another runs in place of its %s. If one was restored to succeed the other, keep the restored one: stop the old one's servers, and run the join lines that the restore printed, which rename the old data. Delete nothing"
               .formatted(MemberAdvice.names(taken)));
@@ -112,9 +103,7 @@ record ClusterAdvice(
     if (best.willContinueAlone()) {
       return Optional.of("if you cannot start the other voter, wait: no command is needed");
     }
-    if (!best.offersToContinue()
-        || !status.hasAllCodes()
-        || !status.bestSurvivor().equals(Optional.of(best))) {
+    if (!best.offersToContinue() || !status.bestSurvivor().equals(Optional.of(best))) {
       return Optional.empty();
     }
     boolean isOneSilent =
@@ -164,7 +153,7 @@ record ClusterAdvice(
             .formatted(
                 status.choice().others().isEmpty() ? "" : "nothing was restored yet, and ",
                 MemberAdvice.names(missing),
-                view.willContinueAlone() || view.offersToContinue() || !status.hasAllCodes()
+                view.willContinueAlone() || view.offersToContinue()
                     ? ""
                     : ": `restore` creates a new cluster from them"));
   }
@@ -200,11 +189,6 @@ record ClusterAdvice(
       lines.add(
           "warning: another cluster runs in place of %s. If it was restored to succeed this one, do not continue: users would write to both; see %s."
               .formatted(MemberAdvice.names(displaced(status)), ClusterChoice.SECTION));
-    }
-    if (!status.hasAllCodes()) {
-      lines.add(
-          "warning: a server runs a release before 1.4.0, so this command cannot tell whether another server is about to continue by itself, or whether server %s has its database."
-              .formatted(survivor.id()));
     }
     return lines;
   }

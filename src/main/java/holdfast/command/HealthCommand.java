@@ -99,10 +99,7 @@ final class HealthCommand extends ConfiguredCommand {
       return health;
     }
     if (own.choice().conflict().isPresent()) {
-      return new ServerHealth(
-          false,
-          "server %s belongs to another cluster than this machine; see `status`"
-              .formatted(member.id()));
+      return new ServerHealth(false, own.choice().conflict().get());
     }
     // `/readyz` omits this check: a stall affects all servers, and they can still serve reads.
     Optional<String> stall = own.responses().getFirst().status().commitStall();

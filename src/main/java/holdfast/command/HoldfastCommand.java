@@ -72,7 +72,6 @@ public final class HoldfastCommand implements Runnable {
           UserCommand.RegistrationCommand.class,
           UserCommand.SsoCommand.class,
           BootstrapCommand.class,
-          BootstrapCommand.Alias.class,
           MemberCommands.Transfer.class,
           SurvivorCommand.class,
           CertificateCommand.class,

@@ -148,11 +148,6 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
     if (survivor && (Timeline.of(view.term()).creator() != 0 || down.term() != view.term())) {
       return Optional.of(start + "copy of some writes, if any server has continued alone");
     }
-    if (!view.hasAllCodes()) {
-      return Optional.of(
-          "warning: a server runs a release before 1.4.0, so this command cannot tell whether server %s has the only copy of some data"
-              .formatted(down.serverId()));
-    }
     if (view.has(ConditionCode.NO_INTACT_DATABASE)
         || view.has(ConditionCode.NO_DATABASE_MAJORITY)) {
       return Optional.of(start + "intact database");

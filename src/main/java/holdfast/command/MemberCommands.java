@@ -382,16 +382,6 @@ final class MemberCommands {
       ServerConfig config = options.load();
       Member next = JoinClient.at(config, successor, address);
       ClusterStatus.Response view = viewBefore(config);
-      // Servers before 1.3.4 remove the old member before they reject such a successor.
-      if (view.status().row(subject).isPresent()
-          && view.row(next)
-              .filter(row -> row.voter() || !next.sameAddress(row.member()))
-              .isPresent()) {
-        printError(
-            "rejected: server %s is already a member; --by needs an unused number"
-                .formatted(successor));
-        return ExitStatus.REJECTED;
-      }
       if (!canReach(config, address, view.members())) {
         return ExitStatus.REJECTED;
       }

@@ -113,10 +113,7 @@ final class StatusCommand extends ConfiguredCommand {
     List<UnreachableServers.Cause> causes = UnreachableServers.causes(config, servers, status);
     List<String> reports = new ArrayList<>(StatusTable.messages(config, status, causes));
     causes.forEach(cause -> reports.add(cause.sentence()));
-    // An older server's advice is quoted as it is, and not turned into a command to paste.
-    if (status.hasAllCodes()) {
-      reports.replaceAll(report -> PrintedCommand.in(spec, report));
-    }
+    reports.replaceAll(report -> PrintedCommand.in(spec, report));
     List<String> sentences = new ArrayList<>(new ClusterAdvice(config, status, causes).lines());
     UnreachableServers.withOldSecret(status).ifPresent(sentences::add);
     if (status.responses().isEmpty() && causes.isEmpty()) {
@@ -130,11 +127,14 @@ final class StatusCommand extends ConfiguredCommand {
             .conflict()
             .map(why ->
                 StatusTable.wrap(
-                        "warning: "
-                            + why
-                            + ". The table shows "
-                            + PeerIdentity.nameOf(status.choice().id().orElseThrow())
-                            + ".")
+                        "warning: %s.%s"
+                            .formatted(
+                                why,
+                                status
+                                    .choice()
+                                    .id()
+                                    .map(id -> " The table shows " + PeerIdentity.nameOf(id) + ".")
+                                    .orElse("")))
                     + "\n")
             .orElse("")
         + StatusTable.of(config, status, causes, System.currentTimeMillis())

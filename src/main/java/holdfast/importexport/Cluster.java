@@ -28,16 +28,12 @@ public final class Cluster {
   /// @param fileBytes the space left under `files.limit`
   /// @param diskBytes the usable disk space
   /// @param sources the IDs of all imported exports
-  /// @param isUpgraded whether all servers can store avatars and broadcast replies
-  /// @param hasGroups whether all servers can store that a room is a group
   record Status(
       Map<Long, ImportItem> items,
       long fileBytes,
       long diskBytes,
       List<Long> sources,
-      Optional<String> registration,
-      boolean isUpgraded,
-      boolean hasGroups) {}
+      Optional<String> registration) {}
 
   public Cluster(OperatorClient client) {
     this.client = client;
@@ -76,9 +72,7 @@ public final class Cluster {
             first.fileBytes(),
             first.diskBytes(),
             first.sources().orElse(List.of()),
-            first.registration(),
-            first.upgraded(),
-            first.groups());
+            first.registration());
       }
     }
   }

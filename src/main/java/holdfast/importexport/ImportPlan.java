@@ -316,11 +316,6 @@ final class ImportPlan {
             : shortened(Texts.line(channel.title, Integer.MAX_VALUE), TITLE_CHARACTERS_MAX, name);
     String topic = shortened(resolve(channel.topic, channel, changed), TOPIC_CHARACTERS_MAX, name);
     boolean isGroup = channel.name.isEmpty();
-    if (isGroup && !before.hasGroups()) {
-      changed.list(
-          "groups that notify only members who choose All messages, because not all servers are upgraded",
-          name);
-    }
     ImportAdmin creation =
         new ImportAdmin.ImportRoom(
             PLAIN,
@@ -331,7 +326,7 @@ final class ImportPlan {
             topic,
             !setting.equals(PUBLIC),
             channel.isArchived,
-            isGroup && before.hasGroups());
+            isGroup);
     conversations.put(channel.key, new Conversation(item, name, creation, owners, members));
     table.propose(
         ROOM,

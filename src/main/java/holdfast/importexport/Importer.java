@@ -224,9 +224,7 @@ public final class Importer implements Closeable {
         continue;
       }
       String username = account.getValue().username();
-      if (!before.isUpgraded()) {
-        plan.skipped.add("avatars, since not all servers are upgraded", username);
-      } else if (files.fault(image.get()).equals(Optional.of(Fault.NOT_DOWNLOADED))) {
+      if (files.fault(image.get()).equals(Optional.of(Fault.NOT_DOWNLOADED))) {
         plan.skipped.add("linked avatars that were not downloaded", username);
       } else if (files.avatar(image.get()).isEmpty()) {
         plan.skipped.add("avatars that are missing, too large, or not PNG, JPEG or GIF", username);

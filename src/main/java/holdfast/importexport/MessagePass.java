@@ -92,10 +92,6 @@ final class MessagePass {
           "replies converted to plain messages because the first message of their thread is not imported");
     }
     boolean isBroadcast = replyTo.isPresent() && post.flags().contains(Flag.BROADCAST);
-    if (isBroadcast && !plan.before.isUpgraded()) {
-      changed.add(
-          "broadcast replies converted to plain replies because not all servers are upgraded");
-    }
     for (int i = 0; i < count; i++) {
       long seq = lastSeqs.merge(item, 1L, Long::sum);
       if (i == 0 && post.parent().isEmpty()) {
@@ -122,7 +118,7 @@ final class MessagePass {
               post.flags().contains(Flag.NOTICE),
               i == 0 && !isDeleted ? reactions(post) : List.of(),
               attached.stream().map(MessagePass::sent).toList(),
-              isBroadcast && plan.before.isUpgraded()),
+              isBroadcast),
           attached,
           notDownloaded);
     }

@@ -88,8 +88,12 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     }
     return rejection(
         VERSION,
-        "server %s runs an older version of Holdfast, which this cluster no longer supports: upgrade it to the version of the other servers"
-            .formatted(other.max() < own.min() ? Integer.toString(peer) : self.toString()));
+        "server %s runs an older version of Holdfast, which this cluster no longer supports: %s"
+            .formatted(
+                other.max() < own.min() ? Integer.toString(peer) : self.toString(),
+                other.max() < PeerIdentity.COMMAND_VERSION_MIN
+                    ? PeerIdentity.FULL_UPGRADE
+                    : "upgrade it to the version of the other servers"));
   }
 
   private Optional<PeerLinks.Rejection> checkMembership(int peer, PeerIdentity other) {

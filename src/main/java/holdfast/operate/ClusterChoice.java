@@ -10,6 +10,7 @@ import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -17,16 +18,19 @@ import java.util.stream.Stream;
 /// config files may list former members. Only cluster ids decide: a restore raises the term, so a
 /// higher term proves nothing. A missing id conflicts with nothing.
 ///
-/// @param id the chosen cluster's id or a prefix of it, if known
+/// @param id the chosen cluster's id, if known
 /// @param others the responses of all other clusters
-/// @param conflict why the chosen cluster is not known to be this machine's. It may then be read,
-///   but not changed
+/// @param conflict why the chosen cluster is not known to be this machine's, or cannot be judged.
+///   It may then be read, but not changed
 public record ClusterChoice(Optional<String> id, List<Response> others, Optional<String> conflict) {
   /// Accepts the responses of all clusters.
   static final ClusterChoice ANY = new ClusterChoice(Optional.empty(), List.of(), Optional.empty());
 
   /// The documentation section that messages refer to.
   public static final String SECTION = "\"Two clusters\" in REFERENCE.md";
+
+  /// The releases whose servers report neither their cluster nor the codes of their conditions.
+  private static final Pattern UNSUPPORTED_RELEASE = Pattern.compile("1\\.[0-3]\\.\\d+");
 
   public ClusterChoice {
     others = List.copyOf(others);
@@ -35,6 +39,10 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
   /// Chooses this machine's cluster. If that is unknown or silent, chooses the one with the most
   /// reliable response.
   static ClusterChoice of(ServerConfig config, List<Response> responses) {
+    Optional<String> unsupported = unsupportedRelease(responses);
+    if (unsupported.isPresent()) {
+      return new ClusterChoice(Optional.empty(), List.of(), unsupported);
+    }
     List<String> own = ownIds(config, responses);
     List<Response> identified =
         responses.stream().filter(one -> one.cluster().isPresent()).toList();
@@ -64,6 +72,18 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
     return new ClusterChoice(shown, rest, Optional.of(conflict));
   }
 
+  /// Says what to do if a running server is too old. The absence of a condition then proves
+  /// nothing, so no step that depends on it may be advised or taken.
+  private static Optional<String> unsupportedRelease(List<Response> responses) {
+    return responses.stream()
+        .flatMap(one -> one.status().servers().stream())
+        .filter(row -> row.up() && UNSUPPORTED_RELEASE.matcher(row.version()).matches())
+        .findFirst()
+        .map(row ->
+            "server %s runs Holdfast %s, which is too old for a rolling upgrade: %s"
+                .formatted(row.serverId(), row.version(), PeerIdentity.FULL_UPGRADE));
+  }
+
   /// Returns the ids that this machine's servers report, or else those in their data. An address
   /// alone counts last, because on loopback it is also that of other installations' servers.
   private static List<String> ownIds(ServerConfig config, List<Response> responses) {
@@ -81,10 +101,7 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
 
   /// Returns one id per cluster.
   private static List<String> reportedIds(Stream<Response> responses) {
-    List<String> ids = responses.flatMap(one -> one.cluster().stream()).distinct().toList();
-    return ids.stream()
-        .filter(id -> ids.stream().noneMatch(other -> !other.equals(id) && other.startsWith(id)))
-        .toList();
+    return responses.flatMap(one -> one.cluster().stream()).distinct().toList();
   }
 
   private static boolean runsHere(ServerConfig config, Member server) {
@@ -100,12 +117,9 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
     return responses.stream().filter(one -> differ(one.cluster(), id)).toList();
   }
 
-  /// Returns whether both ids are known, and differ. Either may be only a prefix.
+  /// Returns whether both ids are known, and differ.
   static boolean differ(Optional<String> one, Optional<String> other) {
-    return one.isPresent()
-        && other.isPresent()
-        && !one.get().startsWith(other.get())
-        && !other.get().startsWith(one.get());
+    return one.isPresent() && other.isPresent() && !one.equals(other);
   }
 
   /// Says which clusters answer where, such as `cluster ab12cd34 answers at 10.0.0.1:8091`.
@@ -113,7 +127,7 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
     return reportedIds(responses.stream()).stream()
         .map(id ->
             responses.stream()
-                .filter(one -> one.cluster().filter(id::startsWith).isPresent())
+                .filter(one -> one.cluster().filter(id::equals).isPresent())
                 .map(one -> new HostPort(one.member().host(), one.member().clientPort()).toString())
                 .collect(Collectors.joining(", ", PeerIdentity.nameOf(id) + " answers at ", "")))
         .collect(Collectors.joining("; "));

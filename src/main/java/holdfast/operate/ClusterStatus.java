@@ -3,7 +3,6 @@ package holdfast.operate;
 import holdfast.api.ClientRequest;
 import holdfast.api.ConditionCode;
 import holdfast.api.ErrorCode;
-import holdfast.api.IndexToken;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.api.ServerStatus;
@@ -62,9 +61,12 @@ public record ClusterStatus(
   /// The STATUS response of one server.
   ///
   /// @param json the payload as received
-  /// @param cluster the id of the server's cluster, if known; before 1.4.0, only a prefix of it
-  public record Response(
-      Member member, OkPayload.Status status, String json, Optional<String> cluster) {
+  public record Response(Member member, OkPayload.Status status, String json) {
+    /// Returns the id of the server's cluster, if it has one.
+    public Optional<String> cluster() {
+      return status.clusterId();
+    }
+
     /// Returns the status that the responding server reports for itself, if any.
     public Optional<ServerStatus> own() {
       return row(member);
@@ -348,15 +350,7 @@ public record ClusterStatus(
       byte[] json = socket.askJson(new ClientRequest.Status(RequestHeader.PLAIN), timeout);
       failures.busy.remove(member.id());
       OkPayload.Status status = ClientCodec.payload(OkPayload.Status.class, json);
-      Optional<String> cluster;
-      try {
-        cluster = clusterOf(socket, status, timeout);
-      } catch (ChatException.Rejected | IOException e) {
-        // The response is usable without an id: a change checks it again, on its own connection.
-        cluster = Optional.empty();
-      }
-      return Optional.of(
-          new Response(member, status, new String(json, StandardCharsets.UTF_8), cluster));
+      return Optional.of(new Response(member, status, new String(json, StandardCharsets.UTF_8)));
     } catch (ChatException.Rejected e) {
       if (e.code() == ErrorCode.BUSY) {
         failures.busy.add(member.id());
@@ -386,17 +380,6 @@ public record ClusterStatus(
     }
   }
 
-  /// Returns the cluster id of the server that sent `status` on `link`, or empty if it has none.
-  /// Before 1.4.0, only the index in HELLO shows it, and only a prefix.
-  static Optional<String> clusterOf(DirectClient link, OkPayload.Status status, Duration timeout)
-      throws IOException {
-    if (status.conditions().isPresent()) {
-      return status.clusterId();
-    }
-    var hello = new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
-    return link.ask(hello, OkPayload.Hello.class, timeout).index().flatMap(IndexToken::clusterTag);
-  }
-
   /// Returns the primary's response. If several servers claim to be primary, the one with the
   /// highest term wins.
   public Optional<Response> primary() {
@@ -420,11 +403,8 @@ public record ClusterStatus(
   /// Returns the most reliable response: the primary's, or else that of the best server to continue
   /// alone, or else the one with the highest term.
   public Optional<Response> view() {
-    // Without codes, it is unknown whether a server offers to continue alone.
     boolean mayContinue =
-        !hasAllCodes()
-            || responses.stream()
-                .anyMatch(one -> one.willContinueAlone() || one.offersToContinue());
+        responses.stream().anyMatch(one -> one.willContinueAlone() || one.offersToContinue());
     return primary()
         .or(() -> bestSurvivor().filter(_ -> mayContinue))
         .or(() ->
@@ -442,11 +422,6 @@ public record ClusterStatus(
         .filter(one -> one.status().fault().isEmpty())
         .filter(one -> !one.status().has(ConditionCode.DATABASE_LOST, one.member().id()))
         .max(BY_DATA.thenComparing(one -> one.status().primary().isPresent()));
-  }
-
-  /// Returns false if a server runs a release before 1.4.0, so that a condition may lack its code.
-  public boolean hasAllCodes() {
-    return responses.stream().allMatch(one -> one.status().hasAllCodes());
   }
 
   /// Returns whether another cluster answers at the address of `member`.

@@ -128,7 +128,7 @@ public final class OperatorClient implements Closeable {
       throws IOException {
     ClientRequest request = new ClientRequest.Status(RequestHeader.PLAIN);
     OkPayload.Status status = link.ask(request, OkPayload.Status.class, AUTHENTICATION_TIMEOUT);
-    Optional<String> id = ClusterStatus.clusterOf(link, status, AUTHENTICATION_TIMEOUT);
+    Optional<String> id = status.clusterId();
     if (ClusterChoice.differ(id, Optional.of(expected))) {
       throw new ChatException.Rejected(
           "server %s belongs to %s, not to %s; see `status`"

@@ -89,7 +89,7 @@ final class RequestDispatcher implements ChatService {
     this.admin = admin;
     this.files = files;
     this.names = new NameResolver(clients.names(), node.reads());
-    Audiences audiences = new Audiences(clients.names(), node.reads(), node.views());
+    Audiences audiences = new Audiences(clients.names(), node.reads());
     this.commands = new WriteCommands(names, node.reads(), files, audiences);
     this.readHandler = new ReadHandler(node, clients, loginHandler, names, webPush);
     this.writeHandler = new WriteHandler(node, clients, loginHandler::token);

@@ -504,9 +504,8 @@ public final class Reads {
   }
 
   /// See `ThreadReads.isUnread`.
-  public boolean isUnread(long account, Message message, boolean hasFlags) {
-    return indexed(
-        (main, rows) -> new ThreadReads(main, rows).isUnread(account, message, hasFlags));
+  public boolean isUnread(long account, Message message) {
+    return indexed((main, rows) -> new ThreadReads(main, rows).isUnread(account, message));
   }
 
   /// Returns the room messages of which `account` was notified, limited to ids below `before`. A

@@ -59,7 +59,7 @@ final class Handshake {
   private static final String OTHER_PROTOCOL = "OTHER_PROTOCOL";
   private static final String NOT_PROVEN = "NOT_PROVEN";
   private static final String OTHER_PROTOCOL_REASON =
-      "the peer runs a version of Holdfast with an incompatible server-to-server protocol; run the same version on all servers (rolling upgrades need release 1.2.0 or later)";
+      "the peer runs a version of Holdfast with an incompatible server-to-server protocol; run the same version on all servers";
   private static final String NOT_PROVEN_REASON =
       "the peer failed to authenticate; check that both servers have the same cluster.secret";
 

@@ -225,15 +225,6 @@ final class HoldfastCommandTest {
   }
 
   @Test
-  void foundIsAHiddenAliasOfBootstrap() {
-    assertEquals(1, run("found", config, "--yes"));
-    assertTrue(out.toString().contains("no server answers"), out::toString);
-    Set<String> listed = HoldfastCommand.commandLine().getHelp().subcommands().keySet();
-    assertTrue(listed.contains("bootstrap"), listed::toString);
-    assertFalse(listed.contains("found"), listed::toString);
-  }
-
-  @Test
   void everyCommandHasHelpWithExample() {
     for (String command : HoldfastCommand.commandLine().getSubcommands().keySet()) {
       assertEquals(0, run(command, "--help"), command);

@@ -11,13 +11,11 @@ import static holdfast.api.ConditionCode.NO_INTACT_DATABASE;
 import static holdfast.api.ConditionCode.NO_QUORUM;
 import static holdfast.api.ConditionCode.TAKEOVER_NEEDS_OPERATOR;
 import static holdfast.api.ConditionCode.TAKEOVER_PENDING;
-import static holdfast.api.ConditionCode.UNKNOWN;
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.api.ConditionCode;
-import holdfast.api.IndexToken;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.api.StatusCondition;
@@ -69,8 +67,7 @@ final class MemberAdviceTest {
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Map<Integer, OkPayload.Status> responses = new ConcurrentHashMap<>();
 
-  /// The clusters of servers before 1.4.0, which only the index in HELLO shows.
-  private final Map<Integer, String> olderClusters = new ConcurrentHashMap<>();
+  private String release = "1.4.2";
 
   @BeforeEach
   void listen() throws IOException {
@@ -94,22 +91,11 @@ final class MemberAdviceTest {
                 new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
         if (in.readLine() != null && responses.containsKey(id)) {
           socket.getOutputStream().write(ClientCodec.ok(Optional.of("1"), responses.get(id)));
-          if (olderClusters.containsKey(id) && in.readLine() != null) {
-            socket.getOutputStream().write(hello(id, olderClusters.get(id)));
-          }
         }
       } catch (IOException e) {
         // The test has closed the listener.
       }
     }
-  }
-
-  private static byte[] hello(int id, String cluster) {
-    return """
-    {"type":"OK","id":2,"payload":{"protocol":1,"cluster":"holdfast","server_id":"%d","role":"BACKUP","term":1,"primary":null,"servers":[],"solo":false,"index":"%s"}}
-    """
-        .formatted(id, IndexToken.text(cluster, 9))
-        .getBytes(StandardCharsets.UTF_8);
   }
 
   @AfterEach
@@ -138,7 +124,7 @@ final class MemberAdviceTest {
               kind == 'V' || kind == 'v',
               0,
               0,
-              "1.2.0",
+              release,
               Optional.empty(),
               Optional.empty(),
               Optional.empty()));
@@ -177,10 +163,6 @@ final class MemberAdviceTest {
       responses.compute(
           id, (_, one) -> TestPayloads.with(one, one.conditions(), Optional.of(cluster)));
     }
-  }
-
-  private void runsOlderRelease(int id) {
-    responses.compute(id, (_, one) -> TestPayloads.with(one, Optional.empty(), Optional.empty()));
   }
 
   private ServerConfig config() throws Exception {
@@ -289,46 +271,25 @@ final class MemberAdviceTest {
     assertEquals("remove 2", advised(""));
   }
 
-  @Test
-  void nothingIrreversibleIsAdvisedWhileAConditionMayLackItsCode() {
-    primary("VVv", TERM, condition(UNKNOWN, TWO));
-    assertEquals("", advised(""));
-    assertMentions(run("status"), "1.4.0", "not follow");
-    OkPayload.Status view = responses.get(1);
-    assertMentions(
-        new MemberAdvice(view, false).onlyCopy(view.servers().get(2)), "cannot tell", "server 3");
+  @ParameterizedTest
+  @CsvSource({"1.0.0", "1.2.0", "1.3.4"})
+  void nothingIsAdvisedOrChangedWhileAServerIsTooOldForARollingUpgrade(String older)
+      throws Exception {
+    LocalSecret.forServer(config());
     primary("VVv", TERM);
-    respond(TWO, Optional.of("1"), rows("VVv", 9), TERM);
     assertEquals("replace 3", advised(""));
-    runsOlderRelease(2);
+    release = older;
+    primary("VVv", TERM);
+    responses.compute(1, (_, one) -> TestPayloads.with(one, Optional.empty(), Optional.empty()));
     assertEquals("", advised(""));
-    withoutPrimary(TERM, 10, TAKEOVER_NEEDS_OPERATOR, ONE);
-    withoutPrimary(TERM, 60, TAKEOVER_NEEDS_OPERATOR, TWO);
-    runsOlderRelease(2);
-    assertEquals("", advised(""));
-    assertMentions(run("survivor continue 1 --yes"), "server 2", "more recent data", "cannot tell");
-  }
-
-  @Test
-  void textOfAnOlderServerIsQuotedUnchanged() {
-    String text =
-        "if the other servers cannot be started, `survivor continue 1` lets server 1 continue with the data it has";
-    responses.put(
-        1,
-        TestPayloads.status(
-            rows("Vvv", 9),
-            Optional.empty(),
-            TERM,
-            2,
-            0,
-            false,
-            Optional.of("dolor; " + text),
-            Optional.empty()));
-    runsOlderRelease(1);
-    assertMentions(run("status"), text, "not follow");
-    withoutPrimary(TERM, 60, NO_QUORUM, TWO);
-    runsOlderRelease(2);
-    assertEquals("", advised(""), "the server with the most data is quoted");
+    for (String command :
+        List.of(
+            "status",
+            "remove 3 --yes",
+            "survivor continue 1 --yes",
+            "backup --last " + directory.resolve("b.backup"))) {
+      assertMentions(run(command), "server 1", older, "stop all servers");
+    }
   }
 
   @Test
@@ -365,8 +326,7 @@ final class MemberAdviceTest {
     assertMentions(run(command), "another cluster", "server 2");
     responses.clear();
     respond(TWO, Optional.of("2"), rows("vVV", 9), TERM);
-    runsOlderRelease(2);
-    assertMentions(run(command), "server 2", "is primary", "1.4.0");
+    assertMentions(run(command), "server 2", "is primary");
   }
 
   @Test
@@ -399,30 +359,25 @@ final class MemberAdviceTest {
   }
 
   @Test
-  void copyThatRunsAnOlderReleaseIsNotTakenForThisMachinesCluster() {
+  void restoredCopyIsNotTakenForThisMachinesCluster() {
     String here = "status --set=local.server=1";
     primary("VVV", TERM);
     belongsTo("aaaaaaaa1234", 1);
     respond(TWO, Optional.of("2"), rows("vV", 9), LATER_TIMELINE);
-    runsOlderRelease(2);
-    olderClusters.put(2, "bbbbbbbb1234");
+    belongsTo("bbbbbbbb1234", 2);
     assertMentions(run(here), "server 1 is primary", "another cluster", "cluster bbbbbbbb");
-    olderClusters.put(2, "aaaaaaaa1234");
+    belongsTo("aaaaaaaa1234", 2);
     assertMentions(run(here), "split brain");
   }
 
   @Test
-  void copyThatRunsAnOlderReleaseIsNotChanged() throws Exception {
+  void restoredCopyIsNotChanged() throws Exception {
     LocalSecret.forServer(config());
     String stop = "backup --last --server 2 --set=local.server=1 " + directory.resolve("b.backup");
     primary("VVV", TERM);
     belongsTo("aaaaaaaa1234", 1);
     respond(TWO, Optional.of("2"), rows("vV", 9), LATER_TIMELINE);
-    runsOlderRelease(2);
-    olderClusters.put(2, "bbbbbbbb1234");
-    assertMentions(run(stop), "server 2 belongs to cluster bbbbbbbb");
-    runsOlderRelease(1);
-    olderClusters.put(1, "aaaaaaaa1234");
+    belongsTo("bbbbbbbb1234", 2);
     assertMentions(run(stop), "server 2 belongs to cluster bbbbbbbb");
   }
 
@@ -437,16 +392,6 @@ final class MemberAdviceTest {
     watch.add(config().server(ONE), Optional.empty());
     assertEquals(0, watch.await(Duration.ofMinutes(1), false));
     assertMentions(printed.getLast(), "server 1 is primary");
-  }
-
-  @Test
-  void serversOfTwoReleasesAreOneCluster() {
-    primary("VVV", TERM);
-    belongsTo("aaaaaaaa1234", 1);
-    respond(TWO, Optional.of("1"), rows("VVV", 9), TERM);
-    runsOlderRelease(2);
-    olderClusters.put(2, "aaaaaaaa1234");
-    assertFalse(run("status").contains("aaaa"));
   }
 
   @Test

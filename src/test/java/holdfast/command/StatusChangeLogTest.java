@@ -27,9 +27,7 @@ final class StatusChangeLogTest {
     OkPayload.Status status =
         TestPayloads.status(rows, primary, term, 2, 1, false, Optional.empty(), Optional.empty());
     return new ClusterStatus(
-        Arrays.stream(up)
-            .map(id -> new ClusterStatus.Response(member(id), status, "", Optional.empty()))
-            .toList(),
+        Arrays.stream(up).map(id -> new ClusterStatus.Response(member(id), status, "")).toList(),
         Set.of(),
         Set.of(),
         Set.of(),

@@ -71,7 +71,7 @@ final class RestartOrderTest {
             Optional.empty(),
             Optional.empty());
     return new ClusterStatus(
-        List.of(new ClusterStatus.Response(member(1), status, "", Optional.empty())),
+        List.of(new ClusterStatus.Response(member(1), status, "")),
         Set.of(),
         Set.of(),
         Set.of(),

@@ -33,8 +33,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests peer links from other versions to a server of this version. The test impersonates 1.0.0,
-/// 1.1.0 and a hypothetical next version.
+/// Tests peer links from other versions to a server of this version. The test impersonates 1.2.0,
+/// 1.4.2 and a hypothetical next version.
 final class RollingUpgradeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -156,9 +156,9 @@ final class RollingUpgradeTest {
     }
   }
 
-  /// Servers without a cluster are at command version 1, which 1.0.0 can read.
+  /// Servers without a cluster are at command version 1, which 1.2.0 can read.
   @Test
-  void version110IsRejectedEvenWhileItCouldReadTheLog() throws Exception {
+  void version120IsRejectedEvenWhileItCouldReadTheLog() throws Exception {
     Path file =
         Files.writeString(
             tempDir.resolve("servers.properties"),
@@ -168,13 +168,14 @@ final class RollingUpgradeTest {
         ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off"));
     try (Server _ =
         Processes.withoutForks(() -> Server.start(config, new ServerId(1), TestServers.CHEAP))) {
-      HandshakeResult rejected = dial(config, release(Command.VERSION_1_1), 3, 1);
+      HandshakeResult rejected = dial(config, release(Command.VERSION_1_2), 3, 1);
       assertTrue(rejected.text().startsWith("VERSION: server 3 runs an older"), rejected::text);
+      assertTrue(rejected.text().contains("stop all servers"), rejected::text);
 
-      HandshakeResult linked = dial(config, release(Command.VERSION_1_2), 3, 1);
+      HandshakeResult linked = dial(config, release(Command.VERSION_1_3), 3, 1);
       assertEquals("linked", linked.text());
-      // A server of 1.1.0 makes the same check when this server dials it.
-      assertFalse(linked.by().orElseThrow().commandVersions().overlaps(new Versions(2, 2)));
+      // A server of 1.2.0 makes the same check when this server dials it.
+      assertFalse(linked.by().orElseThrow().commandVersions().overlaps(new Versions(1, 3)));
     }
   }
 

@@ -6,6 +6,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.CommandCodec;
+import holdfast.wire.peer.PeerIdentity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,17 +60,28 @@ public final class CommandVersions {
     return Math.max(common, inUse());
   }
 
+  /// Assumes the oldest supported version for a server that has not connected. If it is older, it
+  /// is rejected when it does.
   private int versionOf(ServerId server) {
-    return server.equals(self) ? ownVersion : reported.getOrDefault(server, 1);
+    return server.equals(self)
+        ? ownVersion
+        : reported.getOrDefault(server, PeerIdentity.COMMAND_VERSION_MIN);
   }
 
   /// Returns a rejection if `command` needs a newer command version than the locally applied log
   /// allows. This server may not have applied the entry that raised the command version yet, so the
-  /// caller must confirm a read index before it treats the rejection as final.
+  /// caller must confirm a read index before it treats the rejection as final. The rejection can be
+  /// retried if the primary raises the command version far enough without waiting for any member.
   public Optional<RequestRejectedException> rejection(byte[] command) {
     int version = CommandCodec.versionOf(command);
     if (version <= inUse()) {
       return Optional.empty();
+    }
+    if (version <= PeerIdentity.COMMAND_VERSION_MIN) {
+      return Optional.of(
+          new RequestRejectedException(
+              ErrorCode.BUSY,
+              "write rejected: the cluster has not migrated the data of an older release yet; retry soon"));
     }
     List<String> reasons = new ArrayList<>();
     for (Member member : membership.get().members()) {

@@ -180,7 +180,7 @@ public final class PendingWrites {
   /// Finishes the command version checks for which this server has caught up or timed out. Each
   /// write is then either sent, or failed if its command version is still too new.
   private void endVersionChecks() {
-    while (!versionChecks.isEmpty() && versionChecks.getFirst().readIndex().isDone()) {
+    while (!versionChecks.isEmpty() && isDecided(versionChecks.getFirst())) {
       VersionCheck check = versionChecks.removeFirst();
       WriteSession session = check.session();
       PendingWrite write = check.write();
@@ -196,6 +196,15 @@ public final class PendingWrites {
         held.add(session);
       }
     }
+  }
+
+  /// A write that is about to become possible, because the primary is migrating old data, waits as
+  /// long as it would for a primary.
+  private boolean isDecided(VersionCheck check) {
+    PendingWrite write = check.write();
+    return check.readIndex().isDone()
+        && (monotonic.nanos() - write.arrivedNanos() >= HOLD_NANOS
+            || versionRejection.apply(write.body()).filter(why -> why.code().retry()).isEmpty());
   }
 
   private static RequestRejectedException versionUnconfirmed() {

@@ -29,8 +29,7 @@ import org.slf4j.event.Level;
 /// (`WarningLog`).
 ///
 /// A message gives only advice that is safe whatever the other servers' state is. Advice that needs
-/// a comparison comes from `ClusterAdvice`, which decides from [#code]. The commands of 1.3.4 match
-/// a few phrases instead, which `ConditionTest` pins.
+/// a comparison comes from `ClusterAdvice`, which decides from [#code].
 public sealed interface Condition {
   /// Returns the server that the condition concerns.
   ServerId server();

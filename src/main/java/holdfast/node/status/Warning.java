@@ -1,6 +1,5 @@
 package holdfast.node.status;
 
-import holdfast.api.ConditionCode;
 import holdfast.api.StatusCondition;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.peer.PeerFrame;
@@ -41,12 +40,9 @@ public record Warning(Optional<ServerId> server, String text, StatusCondition co
   /// Reads a WARNINGS frame. A line begins with the sender's name if its text lacks one.
   static List<Warning> fromPeer(ServerId peer, PeerFrame.Warnings frame) {
     List<Warning> warnings = new ArrayList<>();
-    for (int i = 0; i < frame.warnings().size(); i++) {
+    for (int i = 0; i < Math.min(frame.warnings().size(), frame.conditions().size()); i++) {
       String line = frame.warnings().get(i);
-      StatusCondition condition =
-          i < frame.conditions().size()
-              ? frame.conditions().get(i)
-              : StatusCondition.of(ConditionCode.UNKNOWN, peer, line);
+      StatusCondition condition = frame.conditions().get(i);
       warnings.add(
           line.startsWith(prefix(peer))
               ? new Warning(Optional.of(peer), line.substring(prefix(peer).length()), condition)

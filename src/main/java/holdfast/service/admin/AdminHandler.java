@@ -104,7 +104,7 @@ public final class AdminHandler {
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
     this.storage =
         new FileRequests(consistency, store.reads(), clients.names(), files.limitBytes());
-    this.imports = new ImportRequests(replicaExecutor, consistency, views, store.reads(), files);
+    this.imports = new ImportRequests(replicaExecutor, consistency, store.reads(), files);
     this.users =
         new UserRequests(
             replicaExecutor,

@@ -24,7 +24,6 @@ import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
-import holdfast.node.status.ClusterViews;
 import holdfast.service.files.FileService;
 import holdfast.service.write.WriteFuture;
 import holdfast.session.ClientConnection;
@@ -62,7 +61,6 @@ final class ImportRequests {
 
   private final ReplicaExecutor replicaExecutor;
   private final ReadConsistency consistency;
-  private final ClusterViews views;
   private final Reads reads;
   private final FileService files;
   private final AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
@@ -70,12 +68,10 @@ final class ImportRequests {
   ImportRequests(
       ReplicaExecutor replicaExecutor,
       ReadConsistency consistency,
-      ClusterViews views,
       Reads reads,
       FileService files) {
     this.replicaExecutor = replicaExecutor;
     this.consistency = consistency;
-    this.views = views;
     this.reads = reads;
     this.files = files;
   }
@@ -104,9 +100,9 @@ final class ImportRequests {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     long fileBytes = files.bytesBelowLimit();
     long diskBytes = files.bytesOnDisk();
-    // Read the registration mode and the command version from the database rather than from
-    // `ClusterViews`. `ClusterViews` is updated only once per tick, so it may not show the
-    // operator's latest change yet.
+    // Read the registration mode from the database rather than from `ClusterViews`, which is
+    // updated
+    // only once per tick, and so may not show the operator's latest change yet.
     return reads.imports(rows -> {
       List<OkPayload.ImportItem> items =
           rows.page(request.source(), request.after(), PAGE_ITEMS).stream()
@@ -119,8 +115,8 @@ final class ImportRequests {
           diskBytes,
           request.after() == 0 ? Optional.of(rows.sources(SOURCES_MAX)) : Optional.empty(),
           Optional.of(rows.registration().text()),
-          rows.commandVersion() >= Command.VERSION_1_2,
-          rows.commandVersion() >= Command.VERSION_1_3);
+          true,
+          true);
     });
   }
 
@@ -287,11 +283,7 @@ final class ImportRequests {
       ImportedMessage message, ConversationId conversation, Map<String, Long> accounts)
       throws RequestRejectedException, InterruptedException {
     long sender = accounts.get(message.sender());
-    boolean isMigrated = views.mayLog(Command.VERSION_1_2);
-    String requestId =
-        isMigrated
-            ? Message.importedRequestId(nonce())
-            : Message.importedRequestId(message.time(), nonce());
+    String requestId = Message.importedRequestId(nonce());
     return new Command.ImportMessage(
         UNSTAMPED,
         new RequestKey(sender, Optional.empty(), requestId, NO_PAYLOAD),
@@ -306,7 +298,7 @@ final class ImportRequests {
             .map(one -> new Command.ImportedReaction(one.emoji(), accounts.get(one.by())))
             .toList(),
         message.files().isEmpty() ? List.of() : files.attach(sender, message.files()),
-        isMigrated ? message.time() : 0,
+        message.time(),
         message.broadcast());
   }
 

@@ -226,7 +226,7 @@ public final class PushSender implements Workers.Work {
     return reads
         .messageAt(conversation, receiver.seq())
         .filter(message -> !message.deleted() && !reads.blocked(account).contains(message.sender()))
-        .filter(message -> reads.isUnread(account, message, views.mayLog(Command.VERSION_1_1)))
+        .filter(message -> reads.isUnread(account, message))
         .filter(message -> !ignored.contains(names.accountName(message.sender())))
         .map(message -> payload(account, name, message, hasText));
   }

@@ -281,8 +281,7 @@ public final class Queries {
             request.after().isPresent(),
             root.map(budget::bytesOf).orElse(0L),
             login);
-    return new OkPayload.Replies(
-        root, page.messages(), page.more(), thread.muted(), thread.canBroadcast());
+    return new OkPayload.Replies(root, page.messages(), page.more(), thread.muted(), true);
   }
 
   private OkPayload mentions(ClientRequest.Mentions request, Login login) {

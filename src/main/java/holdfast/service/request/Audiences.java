@@ -1,11 +1,9 @@
 package holdfast.service.request;
 
 import holdfast.api.NameSyntax;
-import holdfast.chat.Command;
 import holdfast.chat.Mentions;
 import holdfast.chat.model.Audience;
 import holdfast.chat.model.Message;
-import holdfast.node.status.ClusterViews;
 import holdfast.quota.Quota;
 import holdfast.session.NameCache;
 import holdfast.storage.Reads;
@@ -20,8 +18,7 @@ import java.util.stream.Stream;
 
 /// Computes the audience of a new room message, which is the set of accounts to notify. The
 /// audience is stored in the command rather than computed by the state machine, so a new release
-/// can change these rules without making replicas diverge. Commands carry no audience until all
-/// servers can read command version 2. Thread-safe; may block on the read pool.
+/// can change these rules without making replicas diverge. Thread-safe; may block on the read pool.
 public final class Audiences {
 
   /// The largest room, in members, in which replies notify the members who want all messages.
@@ -36,12 +33,10 @@ public final class Audiences {
 
   private final NameCache names;
   private final Reads reads;
-  private final ClusterViews views;
 
-  public Audiences(NameCache names, Reads reads, ClusterViews views) {
+  public Audiences(NameCache names, Reads reads) {
     this.names = names;
     this.reads = reads;
-    this.views = views;
   }
 
   /// Returns the audience of a room member's message. Returns empty without blocking if the message
@@ -49,7 +44,7 @@ public final class Audiences {
   ///
   /// @param parent the message being replied to; the followers of its thread are notified
   public Optional<Audience> ofMessage(String text, Optional<Message> parent) {
-    if ((parent.isEmpty() && !Mentions.mayBeIn(text)) || !views.mayLog(Command.VERSION_1_1)) {
+    if (parent.isEmpty() && !Mentions.mayBeIn(text)) {
       return Optional.empty();
     }
     Audience mentioned = mentionedIn(text);
@@ -61,15 +56,13 @@ public final class Audiences {
         reads.threadContext(parent, MENTION_WINDOW_REPLIES, SMALL_ROOM_MEMBERS_MAX);
     List<Long> accounts = new ArrayList<>(mentioned.accounts());
     accounts.addAll(followers(thread));
-    return views.mayLog(Command.VERSION_1_2)
-        ? new Audience(accounts, mentioned.all(), thread.root().id(), mentioned.accounts())
-        : new Audience(accounts, mentioned.all());
+    return new Audience(accounts, mentioned.all(), thread.root().id(), mentioned.accounts());
   }
 
   /// Returns the audience of a webhook's post. An `@all` in the text is ignored, because the post
   /// may quote untrusted text.
   public Optional<Audience> ofPost(String text, boolean all) {
-    return (all || Mentions.mayBeIn(text)) && views.mayLog(Command.VERSION_1_1)
+    return all || Mentions.mayBeIn(text)
         ? Optional.of(new Audience(mentionedIn(text).accounts(), all))
         : Optional.empty();
   }
@@ -79,10 +72,8 @@ public final class Audiences {
   private List<Long> followers(ThreadReads.Context thread) {
     Set<Long> involved = new HashSet<>(thread.participants());
     Set<Long> mentioned = new LinkedHashSet<>();
-    if (views.mayLog(Command.VERSION_1_2)) {
-      involved.addAll(thread.subscribers());
-      thread.texts().forEach(text -> mentioned.addAll(reads.mentionedIn(text)));
-    }
+    involved.addAll(thread.subscribers());
+    thread.texts().forEach(text -> mentioned.addAll(reads.mentionedIn(text)));
     Set<Long> listeners =
         reads.threadListeners(
             thread.root(), Stream.concat(involved.stream(), mentioned.stream()).toList());

@@ -2,7 +2,6 @@ package holdfast.service.token;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
-import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.StoredFile;
@@ -12,7 +11,6 @@ import holdfast.session.Login;
 import holdfast.storage.Reads;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -28,11 +26,8 @@ public final class FileLinks {
 
   private static final int ID_BYTES = 16;
 
-  /// The total length of a link's fields. Until the cluster has command version 3, links lack
-  /// `begin`. Both formats are accepted until they expire.
-  private static final int FIELDS_BYTES_1_1 = 3 * Long.BYTES + Integer.BYTES + ID_BYTES;
-
-  private static final int FIELDS_BYTES = FIELDS_BYTES_1_1 + Long.BYTES;
+  /// The total length of a link's fields.
+  private static final int FIELDS_BYTES = 4 * Long.BYTES + Integer.BYTES + ID_BYTES;
 
   /// The interval at which the link to a file changes. Browsers can cache the file for as long as
   /// its link stays the same. After a link has changed, the previous link remains valid for one
@@ -85,8 +80,7 @@ public final class FileLinks {
     // The token key is always present here. It is missing only until the bootstrap entry is
     // applied, and no client can log in before that.
     byte[] key = views.tokenKey().orElseThrow();
-    int length = views.mayLog(Command.VERSION_1_2) ? FIELDS_BYTES : FIELDS_BYTES_1_1;
-    return PREFIX + tokens.sign(key, Arrays.copyOf(fields, length));
+    return PREFIX + tokens.sign(key, fields);
   }
 
   private int week() {
@@ -99,11 +93,8 @@ public final class FileLinks {
     String signed = path.substring(PREFIX.length()).split("/", -1)[0];
     return views
         .tokenKey()
-        .flatMap(key ->
-            tokens
-                .open(key, signed, FIELDS_BYTES)
-                .or(() -> tokens.open(key, signed, FIELDS_BYTES_1_1)))
-        .map(fields -> ByteBuffer.wrap(Arrays.copyOf(fields, FIELDS_BYTES)))
+        .flatMap(key -> tokens.open(key, signed, FIELDS_BYTES))
+        .map(ByteBuffer::wrap)
         .flatMap(fields -> {
           long account = fields.getLong();
           long generation = fields.getLong();

@@ -53,12 +53,6 @@ public final class ImportReads {
             .first(row -> row.getString(1)));
   }
 
-  /// Returns the cluster's command version: the newest command version that may be used in log
-  /// entries.
-  public long commandVersion() {
-    return main.number("SELECT command_version FROM state");
-  }
-
   /// Returns the source ids of the exports that have been imported, wholly or in part, in ascending
   /// order.
   public List<Long> sources(int limit) {

@@ -60,13 +60,8 @@ public final class ThreadReads {
   ///
   /// @param root the thread's first message, or empty if the requesting account has hidden it
   /// @param replies in ascending order
-  /// @param canBroadcast whether a reply can also be shown in the room's main view. The schema is
-  ///   migrated to store such broadcasts only once all servers support them
   public record ThreadPage(
-      Optional<ShownMessage> root,
-      Page<ShownMessage> replies,
-      boolean muted,
-      boolean canBroadcast) {}
+      Optional<ShownMessage> root, Page<ShownMessage> replies, boolean muted) {}
 
   /// Creates a reader. `main` and `index` must use the same read transaction.
   public ThreadReads(Sqlite main, IndexRows index) {
@@ -189,9 +184,7 @@ public final class ThreadReads {
   /// account should still be notified of it. Usually a message is unread if it comes after the
   /// account's read position. A room reply that appears only in its thread, however, stays unread
   /// until it is marked as seen.
-  ///
-  /// @param hasFlags whether the cluster's command version supports `UNSEEN` flags
-  public boolean isUnread(long account, Message message, boolean hasFlags) {
+  public boolean isUnread(long account, Message message) {
     boolean isAhead = message.seq() > index.readSeq(account, message.conversation());
     if (!message.conversation().isRoom() || message.replyToSeq().isEmpty()) {
       return isAhead;
@@ -203,7 +196,7 @@ public final class ThreadReads {
               || message.toAll()
               || root(message).filter(root -> isMuted(account, root)).isEmpty());
     }
-    boolean mayLackFlag = isNamed ? !hasFlags : message.toAll();
+    boolean mayLackFlag = !isNamed && message.toAll();
     return messageRows.hasFlag(account, MessageFlag.UNSEEN, message.id())
         || (mayLackFlag && isAhead);
   }
@@ -229,8 +222,7 @@ public final class ThreadReads {
                     ? Optional.empty()
                     : Optional.of(shown(List.of(root)).getFirst()),
                 replies(account, root, before, after, limit),
-                isMuted(account, root),
-                ReplyIndex.hasBroadcasts(main)));
+                isMuted(account, root)));
   }
 
   private Page<ShownMessage> replies(

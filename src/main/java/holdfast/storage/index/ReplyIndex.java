@@ -31,13 +31,7 @@ public final class ReplyIndex {
   /// Returns an SQL expression for the column `broadcast` of the tables `reply` and `message`.
   /// Before schema version 3 that column does not exist, so the expression is the constant 0.
   public static String broadcastColumn(Sqlite main) {
-    return hasBroadcasts(main) ? "broadcast" : "0";
-  }
-
-  /// Returns whether the schema can store broadcasts: thread replies that also appear in the room's
-  /// main view. The schema is migrated once all servers support them.
-  public static boolean hasBroadcasts(Sqlite main) {
-    return Schema.isAtLeast(main, Schema.VERSION_1_2);
+    return Schema.isAtLeast(main, Schema.VERSION_1_2) ? "broadcast" : "0";
   }
 
   /// Returns whether a message with this `reply_to_seq` is a reply. A value that does not point to

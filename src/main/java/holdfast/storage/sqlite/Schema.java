@@ -43,9 +43,6 @@ public final class Schema {
   /// The schema version of [#MAIN] in release 1.5.
   public static final int VERSION_1_5 = 5;
 
-  /// The application id of files written by builds before release 1.0: "HOLD".
-  private static final int BEFORE_VERSION_1 = 0x484F4C44;
-
   /// The size of a database page, in bytes.
   public static final int PAGE_BYTES = 4096;
 
@@ -255,11 +252,6 @@ public final class Schema {
 
   private int knownVersion(Sqlite sqlite, Path file) throws StoreException {
     long foundId = sqlite.number("PRAGMA application_id");
-    if (foundId == BEFORE_VERSION_1) {
-      throw StoreException.rejected(
-          file
-              + " was written by a build of Holdfast older than release 1.0; run `backup --last` with the last pre-1.0 build, then run `restore` with release 1.1.0 (see docs/CHANGELOG.md)");
-    }
     if (foundId != applicationId) {
       throw new StoreException(
           StoreException.Kind.REJECTED,

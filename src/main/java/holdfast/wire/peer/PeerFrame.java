@@ -226,7 +226,7 @@ public sealed interface PeerFrame {
   /// The sender's warnings for operators. A primary includes warnings about the whole cluster. The
   /// frame is resent while the warnings apply, and an empty list clears them.
   ///
-  /// @param conditions the same warnings with their codes, in the same order; empty before 1.4.0
+  /// @param conditions the same warnings with their codes, in the same order
   record Warnings(
       @JacksonInject("term") long term,
       List<String> warnings,

@@ -40,6 +40,13 @@ public record PeerIdentity(
   /// `PeerLinks.frameVersion`). A new field does not require a new frame version.
   public static final int FRAME_VERSION = 2;
 
+  /// The oldest command version that a running server must support: that of the last release.
+  public static final int COMMAND_VERSION_MIN = Command.VERSION_1_3;
+
+  /// Tells an operator how to upgrade from a release that is too old for a rolling upgrade.
+  public static final String FULL_UPGRADE =
+      "stop all servers, install the new version on every machine, and start them again; the data is kept";
+
   /// The command versions that a server announces while it belongs to no cluster.
   public static final Versions ALL_COMMANDS = commandsFor(1, CommandCodec.VERSION);
 
@@ -57,13 +64,13 @@ public record PeerIdentity(
   }
 
   /// Returns the command versions that a server announces. Two servers connect only if their ranges
-  /// overlap. The range starts at command version 3, so servers of releases before 1.2 are rejected
-  /// even while the cluster still uses their command version.
+  /// overlap. The range starts at [#COMMAND_VERSION_MIN], so older servers are rejected even while
+  /// the cluster still uses their command version.
   ///
   /// @param inUse the cluster's current command version
   /// @param newest the newest command version that the server can read
   public static Versions commandsFor(int inUse, int newest) {
-    return new Versions(Math.max(inUse, Command.VERSION_1_2), newest);
+    return new Versions(Math.max(inUse, COMMAND_VERSION_MIN), newest);
   }
 
   /// Returns a copy that announces `own` as its address, or no address if `own` is empty.

@@ -13,22 +13,29 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.CommandCodec;
+import holdfast.wire.peer.PeerIdentity;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Tests server 1 during a rolling upgrade to a fictitious version 2.
+/// Tests server 1 during a rolling upgrade from the last release.
 final class CommandVersionsTest {
+  private static final int OLD = PeerIdentity.COMMAND_VERSION_MIN;
+  private static final int NEW = OLD + 1;
   private static final RequestKey KEY =
       new RequestKey(1, Optional.empty(), "r", Digest.of(new byte[0]));
   private static final byte[] KICK = CommandCodec.body(TestCommands.kick(0, KEY, 2, 3));
-  private static final byte[] TELEPORT = "{\"v\":2,\"type\":\"TELEPORT\"}".getBytes(UTF_8);
+  private static final byte[] TELEPORT = teleport(NEW);
 
-  private int inUse = 1;
+  private int inUse = OLD;
   private Membership membership = members(3);
   private final CommandVersions versions =
-      new CommandVersions(new ServerId(1), 2, () -> inUse, () -> membership);
+      new CommandVersions(new ServerId(1), NEW, () -> inUse, () -> membership);
+
+  private static byte[] teleport(int version) {
+    return ("{\"v\":" + version + ",\"type\":\"TELEPORT\"}").getBytes(UTF_8);
+  }
 
   private static Membership members(int withKeys) {
     return new Membership(
@@ -51,36 +58,43 @@ final class CommandVersionsTest {
 
   @Test
   void aNewCommandWaitsForEveryMemberThatEverRan() {
-    versions.onHandshake(new ServerId(2), 1);
-    assertEquals(1, versions.common(membership));
+    versions.onHandshake(new ServerId(2), OLD);
+    assertEquals(OLD, versions.common(membership));
     assertEquals(Optional.empty(), rejection(KICK));
     assertMentions(rejection(TELEPORT), "server 2", "older version", "server 3", "not been seen");
-    versions.onHandshake(new ServerId(2), 2);
-    versions.onHandshake(new ServerId(3), 2);
-    assertEquals(2, versions.common(membership));
+    versions.onHandshake(new ServerId(2), NEW);
+    versions.onHandshake(new ServerId(3), NEW);
+    assertEquals(NEW, versions.common(membership));
     assertEquals(ErrorCode.UNKNOWN_TYPE, versions.rejection(TELEPORT).orElseThrow().code());
-    inUse = 2;
+    inUse = NEW;
     assertEquals(Optional.empty(), rejection(TELEPORT));
   }
 
   @Test
   void aMemberThatIsDownMakesTheRejectionFinal() {
-    versions.onHandshake(new ServerId(2), 2);
+    versions.onHandshake(new ServerId(2), NEW);
     assertEquals(ErrorCode.UNKNOWN_TYPE, versions.rejection(TELEPORT).orElseThrow().code());
+  }
+
+  @Test
+  void aMemberThatIsDownDoesNotDelayTheMigrationOfOlderData() {
+    inUse = 1;
+    assertEquals(OLD, versions.common(membership));
+    assertEquals(ErrorCode.BUSY, versions.rejection(teleport(OLD)).orElseThrow().code());
   }
 
   @Test
   void aMemberThatNeverRanIsNotWaitedFor() {
     membership = members(2);
-    versions.onHandshake(new ServerId(2), 2);
-    assertEquals(2, versions.common(membership));
+    versions.onHandshake(new ServerId(2), NEW);
+    assertEquals(NEW, versions.common(membership));
   }
 
   @Test
   void theVersionInUseNeverDecreases() {
-    inUse = 2;
-    versions.onHandshake(new ServerId(2), 1);
-    assertEquals(2, versions.common(membership));
+    inUse = NEW;
+    versions.onHandshake(new ServerId(2), OLD);
+    assertEquals(NEW, versions.common(membership));
     assertEquals(List.of(), rejection(TELEPORT).stream().toList());
   }
 }

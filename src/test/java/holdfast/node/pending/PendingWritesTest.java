@@ -40,7 +40,9 @@ class PendingWritesTest {
   private final List<String> accepted = new ArrayList<>();
   private final List<String> applied = new ArrayList<>();
   private final List<CompletableFuture<Void>> readIndexes = new ArrayList<>();
+  private long nowNanos;
   private boolean isUpgraded;
+  private ErrorCode tooNew = ErrorCode.UNKNOWN_TYPE;
   private boolean open = true;
   private boolean repeatable = true;
   private AckLevel ack = AckLevel.MAJORITY;
@@ -49,7 +51,7 @@ class PendingWritesTest {
       new PendingWrites(
           () -> machine,
           body ->
-              Optional.of(new RequestRejectedException(ErrorCode.UNKNOWN_TYPE, "upgrade server 3"))
+              Optional.of(new RequestRejectedException(tooNew, "upgrade server 3"))
                   .filter(
                       _ -> !isUpgraded && new String(body, StandardCharsets.UTF_8).equals("new")),
           new PendingWrites.Channel() {
@@ -79,7 +81,7 @@ class PendingWritesTest {
             }
           },
           5 * SECOND,
-          System::nanoTime,
+          () -> nowNanos,
           1);
 
   private static RequestKey keyOf(String requestId) {
@@ -199,6 +201,30 @@ class PendingWritesTest {
     pendingWrites.sendHeld();
     assertEquals(List.of(), failures);
     assertEquals(List.of("new", "b", "c"), submitted);
+  }
+
+  @Test
+  void writesWaitWhileTheDataOfAnOlderReleaseIsMigrated() {
+    tooNew = ErrorCode.BUSY;
+    submit("new", 0);
+    submit("b", 0);
+    readIndexes.getFirst().complete(null);
+    pendingWrites.sendHeld();
+    assertEquals(List.of(), submitted);
+    isUpgraded = true;
+    pendingWrites.sendHeld();
+    assertEquals(List.of(), failures);
+    assertEquals(List.of("new", "b"), submitted);
+  }
+
+  @Test
+  void aWriteWaitsForAMigrationNoLongerThanForAPrimary() {
+    tooNew = ErrorCode.BUSY;
+    submit("new", 0);
+    readIndexes.getFirst().complete(null);
+    nowNanos = PendingWrites.HOLD_NANOS;
+    pendingWrites.sendHeld();
+    assertEquals(List.of("new BUSY"), failures);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package holdfast.node.status;
 
-import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,9 +10,7 @@ import holdfast.tidy.GeneratedTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -39,23 +36,9 @@ final class ConditionTest {
     }
   }
 
-  /// The commands of 1.3.4 lose a safeguard if one of these changes.
+  /// `replace` of 1.4.2 matches these phrases during an upgrade.
   @Test
-  void messagesKeepThePhrasesThatOlderCommandsMatch() {
-    assertMentions(
-        new Condition.TakeoverPending(ONE, TWO, Duration.ofSeconds(10)).text(),
-        "will continue alone once");
-    assertMentions(new Condition.TakeoverNeedsOperator(ONE).text(), "`survivor continue N`");
-    assertMentions(new Condition.DatabaseLost(ONE).text(), "server 1 has lost its database");
-    assertMentions(
-        new Condition.DatabaseCorrupt(ONE, "a page", true).text(),
-        "no in-sync voter has an intact database");
-    assertMentions(
-        new Condition.DatabaseDiffers(ONE, TWO, false).text(), "no majority shows which");
-    assertMentions(new Condition.FilesMissing(ONE, 2, 1, true).text(), "server 1 lacks 2");
-    assertEquals(
-        "no cluster yet: server 1 cannot reach server 2, and bootstraps a cluster only after every server in the config file has confirmed that it has no data. Start the missing servers, or run `bootstrap` to proceed without them",
-        new Condition.AwaitingBootstrap(ONE, TWO, new TreeMap<>(), true).text());
+  void rejectionsKeepThePhrasesThatTheLastReleaseMatches() {
     assertEquals("former member", MemberRules.FORMER_MEMBER);
     assertEquals("already a member", MemberRules.ALREADY_A_MEMBER);
   }

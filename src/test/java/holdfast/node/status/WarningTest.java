@@ -2,6 +2,7 @@ package holdfast.node.status;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.api.ConditionCode;
 import holdfast.api.StatusCondition;
 import holdfast.replication.log.ServerId;
 import holdfast.wire.peer.PeerFrame;
@@ -11,7 +12,12 @@ import org.junit.jupiter.api.Test;
 
 final class WarningTest {
   private static Warning from(int peer, String line) {
-    return Warning.fromPeer(new ServerId(peer), new PeerFrame.Warnings(1, List.of(line), List.of()))
+    return Warning.fromPeer(
+            new ServerId(peer),
+            new PeerFrame.Warnings(
+                1,
+                List.of(line),
+                List.of(StatusCondition.of(ConditionCode.CLOCK_OFF, new ServerId(peer), line))))
         .getFirst();
   }
 
@@ -32,9 +38,10 @@ final class WarningTest {
   }
 
   @Test
-  void aWarningOfAnOlderServerHasTheCodeUnknown() {
+  void aWarningWithoutItsCodeIsIgnored() {
     assertEquals(
-        new StatusCondition("UNKNOWN", "warning", "2", "slow"), from(2, "slow").condition());
+        List.of(),
+        Warning.fromPeer(new ServerId(2), new PeerFrame.Warnings(1, List.of("slow"), List.of())));
   }
 
   @Test

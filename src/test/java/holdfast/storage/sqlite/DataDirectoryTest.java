@@ -15,7 +15,6 @@ import holdfast.storage.DatabaseFile;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
-import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.StoreException.Kind;
 import holdfast.util.Processes;
 import java.io.IOException;
@@ -332,16 +331,6 @@ final class DataDirectoryTest {
         assertEquals(4, store.savedCommitIndex());
       }
     }
-  }
-
-  @Test
-  void aDatabaseFromBeforeVersion1IsRejectedWithUpgradeInstructions() throws IOException {
-    Files.createDirectories(data());
-    change(main(), "CREATE TABLE log(x)", "PRAGMA application_id=" + 0x484F4C44);
-    assertMentions(rejection().getMessage(), "backup --last", "1.1.0");
-    Path backup = Files.move(main(), temp.resolve("last.backup"));
-    assertMentions(
-        assertThrows(StoreException.class, () -> StateFile.verified(backup)).getMessage(), "1.1.0");
   }
 
   @Test
