@@ -2,15 +2,14 @@ package holdfast.command;
 
 import holdfast.importexport.MattermostWriter;
 import holdfast.storage.snapshot.BackupChecksum;
+import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -69,7 +68,8 @@ final class ExportCommand extends ConfiguredCommand {
       }
       return written.missingFiles() > 0 ? ExitStatus.FAILED : 0;
     } finally {
-      delete(Files.exists(directory.resolve("import.jsonl")) ? scratch : directory);
+      Directories.deleteRecursively(
+          Files.exists(directory.resolve("import.jsonl")) ? scratch : directory);
     }
   }
 
@@ -85,15 +85,5 @@ final class ExportCommand extends ConfiguredCommand {
       printed.toString().lines().forEach(this::printLine);
     }
     return Files.exists(file);
-  }
-
-  private static void delete(Path tree) throws IOException {
-    if (Files.exists(tree)) {
-      try (Stream<Path> all = Files.walk(tree)) {
-        for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
-    }
   }
 }

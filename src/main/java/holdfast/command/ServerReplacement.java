@@ -19,9 +19,9 @@ import holdfast.replication.member.MemberRules;
 import holdfast.server.LeftoverDirectories;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.DirectorySummary;
-import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.DurableFiles;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -161,8 +161,8 @@ record ServerReplacement(ServerConfig config, List<String> sets, Member old) {
     String why = "no server number is left";
     for (ServerId id : ids) {
       OwnerOnly.createDirectories(marker.getParent());
-      DataDirectory.sync(Files.writeString(marker, id.toString()));
-      DataDirectory.sync(marker.getParent());
+      DurableFiles.sync(Files.writeString(marker, id.toString()));
+      DurableFiles.sync(marker.getParent());
       var next =
           new Member(id, old.host(), old.clientPort(), old.peerPort(), false, Optional.empty());
       MemberChange.Replace change = new MemberChange.Replace(old.id(), next);

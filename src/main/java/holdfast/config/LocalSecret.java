@@ -1,23 +1,19 @@
 package holdfast.config;
 
+import holdfast.util.DurableFiles;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import holdfast.util.RootSafe;
 import holdfast.util.TextFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.Optional;
-import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,30 +78,17 @@ public final class LocalSecret {
   ///
   /// @param file see `ServerConfig.secretFile`
   public static void write(Path file, ClusterSecret secret) throws IOException {
-    Path directory = OwnerOnly.createDirectories(file.toAbsolutePath().getParent());
-    Path draft = writeTemporary(directory, secret.text());
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-    fsync(directory);
+    try (DurableFiles.Draft draft = new DurableFiles.Draft(file)) {
+      write(draft, secret.text());
+      draft.commit();
+    }
   }
 
-  /// Writes and fsyncs a temporary file that only the owner of `directory` can read.
-  private static Path writeTemporary(Path directory, String secret) throws IOException {
-    Path draft = RootSafe.draftOf(directory.resolve(FILE));
-    // Create and write the file through a single channel. If the file were opened a second time,
-    // the directory's owner could replace it with a symbolic link in between.
-    try (FileChannel channel =
-        FileChannel.open(
-            draft,
-            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            OwnerOnly.fileAttributes(draft))) {
-      ByteBuffer bytes = StandardCharsets.UTF_8.encode(secret + "\n");
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      FileOwner.inherit(draft);
-      channel.force(true);
-    }
-    return draft;
+  /// Writes a draft that only the owner of its directory can read.
+  private static void write(DurableFiles.Draft draft, String secret) throws IOException {
+    OwnerOnly.createDirectories(draft.path().toAbsolutePath().getParent());
+    draft.write((secret + "\n").getBytes(StandardCharsets.UTF_8));
+    FileOwner.inherit(draft.path());
   }
 
   private static ClusterSecret read(Path file) throws IOException {
@@ -126,15 +109,13 @@ public final class LocalSecret {
   /// Creates the file atomically and durably. If another process creates it concurrently, the first
   /// one wins.
   private static void create(Path file) throws IOException {
-    Path directory = OwnerOnly.createDirectories(file.toAbsolutePath().getParent());
     byte[] random = new byte[RANDOM_BYTES];
     new SecureRandom().nextBytes(random);
-    Path draft = writeTemporary(directory, ClusterSecret.generate(random));
-    try {
-      publish(draft, file);
-      fsync(directory);
-    } finally {
-      Files.deleteIfExists(draft);
+    try (DurableFiles.Draft draft = new DurableFiles.Draft(file)) {
+      write(draft, ClusterSecret.generate(random));
+      DurableFiles.sync(draft.path(), LinkOption.NOFOLLOW_LINKS);
+      publish(draft.path(), file);
+      DurableFiles.sync(file.toAbsolutePath().getParent());
     }
   }
 
@@ -148,12 +129,6 @@ public final class LocalSecret {
       if (!Files.exists(file)) {
         Files.move(draft, file);
       }
-    }
-  }
-
-  private static void fsync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 }

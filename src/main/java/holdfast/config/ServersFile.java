@@ -1,15 +1,13 @@
 package holdfast.config;
 
 import holdfast.replication.log.Member;
+import holdfast.util.DurableFiles;
 import holdfast.util.RootSafe;
 import holdfast.util.TextFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -104,27 +102,16 @@ public final class ServersFile {
     // If `file` is a symbolic link, replace the link's target, so that the link itself is
     // preserved.
     Path target = RootSafe.resolve(file);
-    Path draft = RootSafe.draftOf(target);
-    try {
-      RootSafe.createLike(target, draft, text.getBytes(StandardCharsets.UTF_8));
-      ServerConfig.loadForClient(draft, Map.of(), List.of());
-      sync(draft);
-      Files.move(
-          draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      sync(target.getParent());
+    DurableFiles.Draft draft = new DurableFiles.Draft(target);
+    try (draft) {
+      RootSafe.createLike(target, draft.path(), text.getBytes(StandardCharsets.UTF_8));
+      ServerConfig.loadForClient(draft.path(), Map.of(), List.of());
+      draft.commit();
     } catch (ConfigException e) {
       // Report the real file name instead of the temporary one.
       throw new ConfigException(
           "the edited config file would be invalid: "
-              + e.getMessage().replace(draft.toString(), file.toString()));
-    } finally {
-      Files.deleteIfExists(draft);
-    }
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path)) {
-      channel.force(true);
+              + e.getMessage().replace(draft.path().toString(), file.toString()));
     }
   }
 

@@ -6,6 +6,7 @@ import holdfast.operate.JavaCommand;
 import holdfast.operate.Poll;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Directories;
 import holdfast.util.ProcessEnd;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /// A cluster of real server processes on this machine, with a temporary directory and free ports.
 /// Closing it kills all servers and deletes the directory.
@@ -125,7 +124,7 @@ public final class LocalCluster implements AutoCloseable {
   synchronized void destroy(ServerId id) throws IOException, InterruptedException {
     processes.remove(id).destroyForcibly().waitFor();
     members.removeIf(member -> member.id().equals(id));
-    remove(config.directory(id));
+    Directories.deleteRecursively(config.directory(id));
   }
 
   /// Runs an operator's command, such as `remove 3`, without a terminal.
@@ -267,16 +266,7 @@ public final class LocalCluster implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     if (!keepsFiles) {
-      remove(directory);
-    }
-  }
-
-  /// Deletes a directory recursively.
-  static void remove(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+      Directories.deleteRecursively(directory);
     }
   }
 }

@@ -6,6 +6,7 @@ import holdfast.api.RequestHeader;
 import holdfast.client.ChatClient;
 import holdfast.operate.Poll;
 import holdfast.replication.log.ServerId;
+import holdfast.util.Directories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -240,7 +241,7 @@ public final class LossCheck {
         }
         return connection;
       } finally {
-        LocalCluster.remove(directory);
+        Directories.deleteRecursively(directory);
       }
     } catch (IOException e) {
       throw new SQLException("cannot copy " + file, e);

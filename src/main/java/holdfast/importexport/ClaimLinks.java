@@ -3,7 +3,9 @@ package holdfast.importexport;
 import static holdfast.api.RequestHeader.PLAIN;
 
 import holdfast.api.ImportAdmin;
+import holdfast.util.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -45,7 +47,7 @@ public final class ClaimLinks {
     StringBuilder content = new StringBuilder();
     links.forEach(
         (username, link) -> content.append(username).append('\t').append(link).append('\n'));
-    NameTable.replace(file, content.toString());
+    DurableFiles.replace(file, content.toString().getBytes(StandardCharsets.UTF_8));
     for (String username : usernames) {
       activate(username, links.get(username));
     }

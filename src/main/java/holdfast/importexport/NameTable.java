@@ -1,12 +1,11 @@
 package holdfast.importexport;
 
 import holdfast.api.NameSyntax;
-import holdfast.util.OwnerOnly;
+import holdfast.util.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -100,15 +99,7 @@ final class NameTable {
   /// Writes the proposed names to the file, unless the file already exists.
   void saveProposal() throws IOException {
     if (!Files.exists(file)) {
-      replace(file, proposal.toString());
+      DurableFiles.replace(file, proposal.toString().getBytes(StandardCharsets.UTF_8));
     }
-  }
-
-  /// Replaces a file atomically, and makes it readable only by its owner.
-  static void replace(Path file, String content) throws IOException {
-    Path part = file.resolveSibling(file.getFileName() + ".part");
-    OwnerOnly.createFile(part);
-    Files.writeString(part, content, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
   }
 }

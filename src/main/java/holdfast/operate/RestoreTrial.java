@@ -10,8 +10,8 @@ import holdfast.replication.log.Member;
 import holdfast.server.Server;
 import holdfast.server.StartException;
 import holdfast.storage.snapshot.StateFile;
-import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Directories;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -54,7 +54,7 @@ public final class RestoreTrial {
         }
       }
     } finally {
-      DataDirectory.deleteRecursively(directory);
+      Directories.deleteRecursively(directory);
     }
   }
 

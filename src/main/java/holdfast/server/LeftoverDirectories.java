@@ -12,6 +12,7 @@ import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Directories;
+import holdfast.util.DurableFiles;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import holdfast.wire.CommandCodec;
@@ -135,7 +136,7 @@ public final class LeftoverDirectories {
       isLeftover = false;
     }
     Path target = Files.move(directory, newName(directory, isLeftover ? ".unused-" : ".old-"));
-    DataDirectory.sync(target.getParent());
+    DurableFiles.sync(target.getParent());
     return target;
   }
 
@@ -143,7 +144,7 @@ public final class LeftoverDirectories {
   /// location. The directory itself stays, because it contains the server's pid file and output.
   static Path moveOut(DataDirectory data) throws IOException {
     Path target = OwnerOnly.createDirectories(newName(data.directory(), ".unused-"));
-    DataDirectory.sync(target.getParent());
+    DurableFiles.sync(target.getParent());
     // Move the log last. If the server crashes halfway, the next start rebuilds the database from
     // the log and retries the move.
     for (String name :
@@ -154,7 +155,7 @@ public final class LeftoverDirectories {
             DataDirectory.LOG)) {
       if (Files.exists(data.file(name))) {
         Files.move(data.file(name), target.resolve(name));
-        DataDirectory.sync(target);
+        DurableFiles.sync(target);
         data.sync();
       }
     }

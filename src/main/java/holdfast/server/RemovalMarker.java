@@ -2,13 +2,11 @@ package holdfast.server;
 
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.DurableFiles;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,10 +36,8 @@ final class RemovalMarker {
         OwnerOnly.createFile(file);
       }
       Files.writeString(file, message + "\n");
-      try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
-        written.force(true);
-      }
-      DataDirectory.sync(directory);
+      DurableFiles.sync(file);
+      DurableFiles.sync(directory);
     } catch (IOException e) {
       log.warn(
           "cannot write {} ({}), which marks this server as removed from the cluster; do not restart this server",

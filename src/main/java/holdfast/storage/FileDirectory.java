@@ -5,6 +5,7 @@ import holdfast.chat.model.StoredFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.util.Check;
 import holdfast.util.Directories;
+import holdfast.util.DurableFiles;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -137,9 +138,9 @@ public final class FileDirectory {
   /// power failure.
   public void sync(StoredFile file) throws IOException {
     checkThread();
-    DataDirectory.sync(path(file).getParent());
-    DataDirectory.sync(root);
-    DataDirectory.sync(root.getParent());
+    DurableFiles.sync(path(file).getParent());
+    DurableFiles.sync(root);
+    DurableFiles.sync(root.getParent());
   }
 
   /// Returns the names of the existing shards.
@@ -248,10 +249,10 @@ public final class FileDirectory {
     if (Files.isDirectory(root)) {
       FileOwner.inherit(root);
       for (String shard : shards()) {
-        DataDirectory.sync(root.resolve(shard));
+        DurableFiles.sync(root.resolve(shard));
       }
-      DataDirectory.sync(root);
-      DataDirectory.sync(root.getParent());
+      DurableFiles.sync(root);
+      DurableFiles.sync(root.getParent());
     }
   }
 

@@ -2,6 +2,7 @@ package holdfast.transport;
 
 import holdfast.transport.tls.KeySalt;
 import holdfast.transport.tls.PeerEncryption;
+import holdfast.util.Hmac;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
@@ -9,7 +10,6 @@ import holdfast.wire.peer.PeerIdentity;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -20,8 +20,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLSocket;
 
 /// The mutual authentication at the start of a link between servers. Each side proves that it knows
@@ -65,7 +63,6 @@ final class Handshake {
 
   private static final int NONCE_BYTES = 32;
   private static final Pattern SALT = Pattern.compile("[0-9a-f]{32}");
-  private static final String ALGORITHM = "HmacSHA256";
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final HexFormat HEX = HexFormat.of();
 
@@ -380,13 +377,7 @@ final class Handshake {
   }
 
   private static String proof(byte[] key, String text) {
-    try {
-      Mac mac = Mac.getInstance(ALGORITHM);
-      mac.init(new SecretKeySpec(key, ALGORITHM));
-      return HEX.formatHex(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime does not support " + ALGORITHM, e);
-    }
+    return HEX.formatHex(Hmac.sha256(key, text));
   }
 
   private static String nonce() {

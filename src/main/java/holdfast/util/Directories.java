@@ -4,10 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Lists directories.
+/// Lists and deletes directories.
 public final class Directories {
   private Directories() {}
 
@@ -18,6 +19,17 @@ public final class Directories {
       return entries.toList();
     } catch (UncheckedIOException e) {
       throw e.getCause();
+    }
+  }
+
+  /// Deletes a directory and its contents, if it exists. Symbolic links are not followed.
+  public static void deleteRecursively(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      try (Stream<Path> files = Files.walk(directory)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
     }
   }
 }

@@ -15,7 +15,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 
 /// File operations that root can perform in a directory of another user. That user can replace any
 /// file with a symbolic link at any time, to make root read or overwrite the link's target. So a
@@ -110,11 +109,6 @@ public final class RootSafe {
   private static boolean isDirectoryOf(String user, Path path) throws IOException {
     PosixFileAttributes attributes = attributes(path);
     return attributes.isDirectory() && attributes.owner().getName().equals(user);
-  }
-
-  /// Returns an unpredictable name for a temporary file next to `file`.
-  public static Path draftOf(Path file) {
-    return file.resolveSibling(file.getFileName() + "." + UUID.randomUUID() + ".new");
   }
 
   /// Creates `file` with the given content, and with the owner, group and permissions of `model`.

@@ -13,6 +13,7 @@ import holdfast.protocol.TestServers;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.Directories;
 import holdfast.util.Facts;
 import java.io.IOException;
 import java.net.BindException;
@@ -50,7 +51,7 @@ final class ServerReplacementTest {
       servers.server(lost).close();
       assertNotReplaced(lost);
 
-      DataDirectory.deleteRecursively(original.directory(old.id()).resolve(DataDirectory.LOG));
+      Directories.deleteRecursively(original.directory(old.id()).resolve(DataDirectory.LOG));
       try (var _ = new ServerSocket(old.clientPort(), 1, InetAddress.getByName(old.host()))) {
         assertThrows(BindException.class, () -> replace(lost));
       }
@@ -68,7 +69,7 @@ final class ServerReplacementTest {
       Files.writeString(original.file(), text);
       assertEquals(Optional.of(5), replace(lost));
       assertEquals(List.of(new ServerId(5)), ServerReplacement.current(config(), old.id(), false));
-      DataDirectory.deleteRecursively(original.directory(old.id()));
+      Directories.deleteRecursively(original.directory(old.id()));
       assertTrue(ServerReplacement.current(config(), old.id(), true).contains(new ServerId(5)));
       List<Member> members = ClusterStatus.queryCluster(config()).members(original);
       assertEquals(3, config().servers().size());

@@ -13,6 +13,7 @@ import holdfast.server.Server;
 import holdfast.server.StartException;
 import holdfast.storage.RawSql;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -177,7 +178,7 @@ final class BitFlipCluster {
 
   /// Restores the original data directories.
   void reset() throws IOException {
-    DataDirectory.deleteRecursively(config().dataDir());
+    Directories.deleteRecursively(config().dataDir());
     copy(original, config().dataDir());
   }
 

@@ -9,6 +9,7 @@ import holdfast.command.HoldfastCommand;
 import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.Directories;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -150,7 +151,7 @@ final class CorruptLogTest {
     servers.restart(1);
     send("after the restart", 1);
     assertTrue(status(1, "warning").contains("log-damaged"));
-    DataDirectory.deleteRecursively(directory(1).resolve("log-damaged"));
+    Directories.deleteRecursively(directory(1).resolve("log-damaged"));
     await().until(() -> !status(1, "warning").contains("log-damaged"));
   }
 

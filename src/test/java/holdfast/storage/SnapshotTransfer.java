@@ -3,8 +3,8 @@ package holdfast.storage;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.snapshot.SnapshotStore;
-import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.util.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +58,7 @@ public final class SnapshotTransfer {
     }
     for (String name : List.of("rescued.db", "log", "holdfast.db").subList(0, steps)) {
       if (Files.exists(done.resolve(name))) {
-        DataDirectory.deleteRecursively(directory.resolve(name));
+        Directories.deleteRecursively(directory.resolve(name));
         Files.move(done.resolve(name), directory.resolve(name));
       }
     }

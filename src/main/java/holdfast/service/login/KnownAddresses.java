@@ -1,5 +1,7 @@
 package holdfast.service.login;
 
+import holdfast.util.DurableFiles;
+import holdfast.util.Hmac;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,9 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -21,8 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -154,10 +152,7 @@ public final class KnownAddresses {
       Files.writeString(file, text(added), StandardOpenOption.APPEND);
       return;
     }
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    OwnerOnly.createFile(temporary);
-    Files.writeString(temporary, text(all));
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.replace(file, text(all).getBytes(StandardCharsets.UTF_8));
   }
 
   /// Formats the hashes of (account, address) pairs, one per line. The newline is written before
@@ -170,14 +165,7 @@ public final class KnownAddresses {
   }
 
   private long hash(String username, String origin) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(key.get(), "HmacSHA256"));
-      byte[] hash = mac.doFinal((username + "\n" + origin).getBytes(StandardCharsets.UTF_8));
-      return ByteBuffer.wrap(hash).getLong();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime does not support HmacSHA256", e);
-    }
+    return ByteBuffer.wrap(Hmac.sha256(key.get(), username + "\n" + origin)).getLong();
   }
 
   private void warn(IOException e) {

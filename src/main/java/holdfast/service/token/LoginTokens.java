@@ -1,7 +1,7 @@
 package holdfast.service.token;
 
+import holdfast.util.Hmac;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -9,8 +9,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /// Login tokens, valid on every server. A token is `h1.` + base64url(account id, generation, begin,
 /// session, HMAC-SHA-256). While the cluster secret is being rotated, a token has two HMACs, so
@@ -123,16 +121,8 @@ public final class LoginTokens {
   }
 
   private List<byte[]> macs(byte[] key, byte[] fields) {
-    return secretKeys.get().stream().map(secret -> hmac(hmac(secret, key), fields)).toList();
-  }
-
-  private static byte[] hmac(byte[] key, byte[] data) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(key, "HmacSHA256"));
-      return mac.doFinal(data);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime does not support HmacSHA256", e);
-    }
+    return secretKeys.get().stream()
+        .map(secret -> Hmac.sha256(Hmac.sha256(secret, key), fields))
+        .toList();
   }
 }

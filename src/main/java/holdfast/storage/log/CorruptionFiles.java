@@ -1,7 +1,7 @@
 package holdfast.storage.log;
 
-import holdfast.storage.sqlite.DataDirectory;
 import holdfast.util.Directories;
+import holdfast.util.DurableFiles;
 import holdfast.util.OwnerOnly;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -45,14 +45,14 @@ final class CorruptionFiles {
 
   void markLostTail(long term) throws IOException {
     OwnerOnly.createFile(log.resolve(LOST_TAIL_PREFIX + term));
-    DataDirectory.sync(log);
+    DurableFiles.sync(log);
   }
 
   void clearLostTail() throws IOException {
     for (Path marker : markers()) {
       Files.delete(marker);
     }
-    DataDirectory.sync(log);
+    DurableFiles.sync(log);
   }
 
   private List<Path> markers() throws IOException {
@@ -75,7 +75,7 @@ final class CorruptionFiles {
       out.write(tail.written());
       out.getFD().sync();
     }
-    DataDirectory.sync(quarantineDirectory);
+    DurableFiles.sync(quarantineDirectory);
   }
 
   /// Saves `file` in the quarantine directory, before it is deleted.
@@ -91,7 +91,7 @@ final class CorruptionFiles {
         out.getFD().sync();
       }
     }
-    DataDirectory.sync(quarantineDirectory);
+    DurableFiles.sync(quarantineDirectory);
   }
 
   private Path quarantinePath(String name) throws IOException {
@@ -99,7 +99,7 @@ final class CorruptionFiles {
     synchronized (this) {
       mayHaveQuarantine = true;
     }
-    DataDirectory.sync(quarantineDirectory.getParent());
+    DurableFiles.sync(quarantineDirectory.getParent());
     return quarantineDirectory.resolve(name);
   }
 }

@@ -3,9 +3,9 @@ package holdfast.storage.log;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskMonitor;
+import holdfast.util.DurableFiles;
 import holdfast.util.OwnerOnly;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -176,7 +176,7 @@ final class LogFile {
       }
       file.getFD().sync();
     }
-    DataDirectory.sync(path.getParent());
+    DurableFiles.sync(path.getParent());
   }
 
   /// Fills the file with zeros, one page per write. The kernel would cache larger writes in larger

@@ -14,6 +14,7 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskMonitor;
 import holdfast.util.Check;
 import holdfast.util.Directories;
+import holdfast.util.DurableFiles;
 import holdfast.util.OwnerOnly;
 import holdfast.util.ProcessEnd;
 import java.io.ByteArrayInputStream;
@@ -198,7 +199,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     byte[] key = new byte[MEMBER_KEY_BYTES];
     new SecureRandom().nextBytes(key);
     Path staging = directory.resolve(STAGING);
-    DataDirectory.deleteRecursively(staging);
+    Directories.deleteRecursively(staging);
     OwnerOnly.createDirectory(staging);
     LogFile first = new LogFile(staging, 1);
     first.allocate(settings.fileBytes());
@@ -219,7 +220,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
       first.close();
     }
     Files.move(staging, directory.resolve(DataDirectory.LOG), StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.sync(directory);
+    DurableFiles.sync(directory);
   }
 
   /// Reads the log of `directory` without modifying it.
@@ -371,7 +372,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
   /// failure could leave a gap.
   private void deleteDurably(LogFile file) throws IOException {
     Files.deleteIfExists(file.path);
-    DataDirectory.sync(logDirectory);
+    DurableFiles.sync(logDirectory);
   }
 
   // ---- what the log holds

@@ -1,7 +1,7 @@
 package holdfast.storage.snapshot;
 
 import holdfast.chat.model.Digest;
-import holdfast.storage.sqlite.DataDirectory;
+import holdfast.util.DurableFiles;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public record BackupChecksum(boolean failed, String text) {
       write(target, recorded(backup));
     }
     Files.move(backup, target, StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.sync(target.toAbsolutePath().getParent());
+    DurableFiles.sync(target.toAbsolutePath().getParent());
     Files.deleteIfExists(fileOf(backup));
   }
 
@@ -67,8 +67,8 @@ public record BackupChecksum(boolean failed, String text) {
     try (OutputStream out = OwnerOnly.newFile(fileOf(backup))) {
       out.write(line.getBytes(StandardCharsets.UTF_8));
     }
-    SnapshotFiles.force(fileOf(backup));
-    DataDirectory.sync(backup.toAbsolutePath().getParent());
+    DurableFiles.sync(fileOf(backup));
+    DurableFiles.sync(backup.toAbsolutePath().getParent());
   }
 
   static String hash(Path file) throws IOException {

@@ -6,6 +6,7 @@ import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ public final class BackupFile {
       StateFile copied = StateFile.verified(draft);
       BackupChecksum.write(target, BackupChecksum.hash(draft));
       Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
-      DataDirectory.sync(target.toAbsolutePath().getParent());
+      DurableFiles.sync(target.toAbsolutePath().getParent());
       return copied.at(target);
     } catch (DiskFullException | DiskFailedException e) {
       throw new IOException(e.getMessage(), e);
@@ -59,7 +60,7 @@ public final class BackupFile {
         copy.add(part);
         long bytes = Files.size(draft);
         if (bytes - syncedBytes >= SnapshotBuilder.SYNC_BYTES) {
-          SnapshotFiles.force(draft);
+          DurableFiles.sync(draft);
           syncedBytes = bytes;
         }
         progress.added(bytes, part.bytes());

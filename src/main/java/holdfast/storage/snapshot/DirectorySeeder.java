@@ -10,6 +10,7 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.util.DurableFiles;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,7 +102,7 @@ public final class DirectorySeeder {
         sqlite.inTransaction(() -> assignCluster(sqlite, stateFile.time(), cluster));
         keySalt = SnapshotState.of(sqlite).keySalt();
       }
-      SnapshotFiles.force(database);
+      DurableFiles.sync(database);
       LogFiles.create(
           directory,
           LogFiles.Settings.OFFLINE,

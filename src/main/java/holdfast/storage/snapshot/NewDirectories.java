@@ -4,6 +4,7 @@ import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Directories;
+import holdfast.util.DurableFiles;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -49,12 +50,12 @@ public final class NewDirectories {
   public static NewDirectories begin(Path dataDir) throws IOException {
     NewDirectories created = new NewDirectories(dataDir);
     created.discard();
-    DataDirectory.deleteRecursively(dataDir.resolve(READY));
+    Directories.deleteRecursively(dataDir.resolve(READY));
     OwnerOnly.createDirectories(dataDir);
     OwnerOnly.createDirectory(created.staging());
     FileOwner.inherit(created.staging());
     Files.createDirectory(created.work());
-    DataDirectory.sync(dataDir);
+    DurableFiles.sync(dataDir);
     return created;
   }
 
@@ -79,15 +80,15 @@ public final class NewDirectories {
 
   /// Commits the replacement of the old directories.
   public void commit() throws IOException {
-    DataDirectory.deleteRecursively(work());
-    DataDirectory.sync(staging());
+    Directories.deleteRecursively(work());
+    DurableFiles.sync(staging());
     Files.move(staging(), dataDir.resolve(READY), StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.sync(dataDir);
+    DurableFiles.sync(dataDir);
   }
 
   /// Deletes the new databases, unless they are committed.
   public void discard() throws IOException {
-    DataDirectory.deleteRecursively(staging());
+    Directories.deleteRecursively(staging());
   }
 
   /// Moves the new log and database of a committed restore into `directory`, in which no server may
@@ -118,7 +119,7 @@ public final class NewDirectories {
             Optional.of(
                 directory.resolveSibling(directory.getFileName() + OLD + STAMP.format(now)));
         Files.move(directory, renamed.get());
-        DataDirectory.sync(ready.getParent());
+        DurableFiles.sync(ready.getParent());
       }
       if (!Files.isDirectory(directory)) {
         OwnerOnly.createDirectory(directory);
@@ -126,11 +127,11 @@ public final class NewDirectories {
       }
       if (isUntouched) {
         Files.move(seeded.resolve(DataDirectory.LOG), directory.resolve(DataDirectory.LOG));
-        DataDirectory.sync(directory);
+        DurableFiles.sync(directory);
       }
       Files.move(added, directory.resolve(DataDirectory.MAIN), StandardCopyOption.ATOMIC_MOVE);
-      DataDirectory.sync(directory);
-      DataDirectory.sync(ready.getParent());
+      DurableFiles.sync(directory);
+      DurableFiles.sync(ready.getParent());
       Files.delete(seeded);
       if (Directories.list(ready).stream().allMatch(lockFile::equals)) {
         Files.delete(lockFile);

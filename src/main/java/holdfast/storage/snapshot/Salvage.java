@@ -17,6 +17,7 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,7 +167,7 @@ public final class Salvage {
       throw StoreException.rejected(
           "nothing can be salvaged from %s: %s".formatted(source, e.getMessage()));
     }
-    SnapshotFiles.force(target);
+    DurableFiles.sync(target);
     return losses;
   }
 

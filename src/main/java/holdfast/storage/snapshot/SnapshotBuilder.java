@@ -10,6 +10,7 @@ import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Check;
+import holdfast.util.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,7 +223,7 @@ public final class SnapshotBuilder implements AutoCloseable {
     database().run("DROP TABLE progress");
     database().run("PRAGMA journal_mode=DELETE");
     close();
-    SnapshotFiles.force(file);
+    DurableFiles.sync(file);
   }
 
   /// Deletes the copy.

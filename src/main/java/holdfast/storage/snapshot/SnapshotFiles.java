@@ -99,11 +99,4 @@ final class SnapshotFiles {
       out.force(true);
     }
   }
-
-  /// Fsyncs a file. No database connection may have it open.
-  static void force(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      channel.force(true);
-    }
-  }
 }

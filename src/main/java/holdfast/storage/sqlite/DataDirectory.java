@@ -1,6 +1,7 @@
 package holdfast.storage.sqlite;
 
 import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.util.DurableFiles;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -11,13 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +96,7 @@ public final class DataDirectory implements AutoCloseable {
     Path parent = path.toAbsolutePath().getParent();
     OwnerOnly.createDirectories(path);
     if (parent != null) {
-      sync(parent);
+      DurableFiles.sync(parent);
     }
   }
 
@@ -198,17 +197,6 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// Deletes a directory and its contents, if it exists.
-  public static void deleteRecursively(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
-  }
-
   /// Creates an empty file that only its owner can access. SQLite's companion files inherit the
   /// permissions.
   public static void create(Path file) throws IOException {
@@ -245,7 +233,7 @@ public final class DataDirectory implements AutoCloseable {
 
   /// Makes the creation and deletion of files in the directory durable.
   public void sync() throws IOException {
-    sync(directory);
+    DurableFiles.sync(directory);
   }
 
   @Override
@@ -263,12 +251,5 @@ public final class DataDirectory implements AutoCloseable {
   /// files.
   public static Path withSuffix(Path file, String suffix) {
     return file.resolveSibling(file.getFileName() + suffix);
-  }
-
-  /// Makes the creation, renaming and deletion of files in `directory` durable.
-  public static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 }

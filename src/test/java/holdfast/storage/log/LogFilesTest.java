@@ -18,6 +18,7 @@ import holdfast.storage.StoreFixture;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.util.Check;
+import holdfast.util.Directories;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -180,7 +181,7 @@ final class LogFilesTest {
 
   private Path copyOf(Map<String, byte[]> files) throws IOException {
     Path copy = temp.resolve("copy");
-    DataDirectory.deleteRecursively(copy);
+    Directories.deleteRecursively(copy);
     Path logDirectory = Files.createDirectories(copy.resolve(DataDirectory.LOG));
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       Files.write(logDirectory.resolve(file.getKey()), file.getValue());
@@ -408,7 +409,7 @@ final class LogFilesTest {
     log.clearLostTail();
     reopen();
     assertEquals(0, log.lostTailTerm());
-    DataDirectory.deleteRecursively(log.quarantineDirectory().orElseThrow());
+    Directories.deleteRecursively(log.quarantineDirectory().orElseThrow());
     assertEquals(Optional.empty(), log.quarantineDirectory());
   }
 

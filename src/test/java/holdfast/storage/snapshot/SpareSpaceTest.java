@@ -15,6 +15,7 @@ import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Directories;
 import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,7 +106,7 @@ final class SpareSpaceTest {
   @Test
   void startupDeletesLeftoverCopiesFirst() throws Exception {
     source().close();
-    DataDirectory.deleteRecursively(temp.resolve(DataDirectory.LOG));
+    Directories.deleteRecursively(temp.resolve(DataDirectory.LOG));
     Files.writeString(temp.resolve("snapshot-tail-7"), "left over");
     CommandCodec codec = new CommandCodec();
     assertThrows(

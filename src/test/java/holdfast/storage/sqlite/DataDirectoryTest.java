@@ -16,6 +16,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.util.Directories;
 import holdfast.util.Processes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -273,7 +274,7 @@ final class DataDirectoryTest {
     Files.delete(mark);
     Files.createDirectories(mark.resolve("content"));
     assertEquals(Kind.DISK, rejection().kind());
-    DataDirectory.deleteRecursively(mark);
+    Directories.deleteRecursively(mark);
     Files.writeString(mark, "a bad page");
     try (SqliteStore store = open()) {
       assertEquals(3, store.appliedIndex());
@@ -338,9 +339,9 @@ final class DataDirectoryTest {
     open().close();
     Path older = Files.move(data().resolve("log"), temp.resolve("older"));
     assertTrue(rejection().getMessage().contains("may have lost a vote"));
-    DataDirectory.deleteRecursively(data());
+    Directories.deleteRecursively(data());
     writeThreeFiles(false);
-    DataDirectory.deleteRecursively(data().resolve("log"));
+    Directories.deleteRecursively(data().resolve("log"));
     Files.move(older, data().resolve("log"));
     assertTrue(rejection().getMessage().contains("may have lost a vote"));
   }
