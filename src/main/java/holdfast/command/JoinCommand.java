@@ -7,6 +7,7 @@ import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.BackgroundProcess;
+import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -168,12 +169,12 @@ class JoinCommand extends SetupCommand {
             .map(one -> "server %s at %s port %d".formatted(one.id(), one.host(), one.clientPort()))
             .collect(Collectors.joining(" or "));
     printLine("checking the line with %s, for up to %d s".formatted(others, timeout.toSeconds()));
-    long deadline = System.nanoTime() + timeout.toNanos();
-    LineCheck check = LineCheck.of(config, own, enrollment.cluster());
-    while (!check.isFinal() && System.nanoTime() - deadline < 0) {
-      Thread.sleep(CHECK_INTERVAL);
-      check = LineCheck.of(config, own, enrollment.cluster());
-    }
+    LineCheck check =
+        Poll.latest(
+            timeout,
+            CHECK_INTERVAL,
+            () -> LineCheck.of(config, own, enrollment.cluster()),
+            LineCheck::isFinal);
     if (check.objection().isPresent()) {
       throw rejected(
           "this line is outdated: %s. Use the line from the latest `restore`, or from `add` on a machine of the cluster"

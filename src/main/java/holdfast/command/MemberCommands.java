@@ -102,18 +102,15 @@ final class MemberCommands {
     private static ClusterStatus awaitStable(
         ServerConfig config, List<Member> members, Predicate<OkPayload.Status> isCurrent)
         throws InterruptedException {
-      long deadline = System.nanoTime() + STABLE_TIMEOUT.toNanos();
-      while (true) {
-        ClusterStatus status = ClusterStatus.query(config, members, STATUS_TIMEOUT);
-        if (System.nanoTime() - deadline >= 0
-            || status
-                .view()
-                .filter(view -> isStable(config, view) && isCurrent.test(view.status()))
-                .isPresent()) {
-          return status;
-        }
-        Thread.sleep(POLL_INTERVAL);
-      }
+      return Poll.latest(
+          STABLE_TIMEOUT,
+          POLL_INTERVAL,
+          () -> ClusterStatus.query(config, members, STATUS_TIMEOUT),
+          status ->
+              status
+                  .view()
+                  .filter(view -> isStable(config, view) && isCurrent.test(view.status()))
+                  .isPresent());
     }
 
     /// Warns if removing `subject` lowers fault tolerance. Returns false if the operator cancels.

@@ -87,19 +87,15 @@ final class ConfigReader {
     int number = 0;
     for (String raw : text.split("\n", -1)) {
       number++;
-      String line = raw.strip();
-      if (line.isEmpty() || line.startsWith("#") || line.startsWith("!")) {
+      if (ConfigLine.isIgnored(raw)) {
         continue;
       }
       String where = file + ":" + number;
-      int equals = line.indexOf('=');
-      if (equals < 1) {
-        throw new ConfigException(where + ": expected key=value: " + line);
-      }
-      ConfigValue value =
-          requireKnown(
-              new ConfigValue(
-                  line.substring(0, equals).strip(), line.substring(equals + 1).strip(), where));
+      ConfigLine line =
+          ConfigLine.parse(raw)
+              .orElseThrow(
+                  () -> new ConfigException(where + ": expected key=value: " + raw.strip()));
+      ConfigValue value = requireKnown(new ConfigValue(line.key(), line.value(), where));
       if (ConfigKey.isLocal(value.key()) != isLocal) {
         throw value.invalidWithoutValue(
             isLocal

@@ -46,14 +46,12 @@ public final class ServersFile {
     int at = -1;
     int afterServers = -1;
     for (String line : before.lines().toList()) {
-      int equals = line.indexOf('=');
-      boolean isSetting = equals > 0 && !line.strip().startsWith("#");
-      if (isSetting && replaced.test(line.substring(0, equals).strip())) {
+      Optional<String> key = ConfigLine.parse(line).map(ConfigLine::key);
+      if (key.filter(replaced).isPresent()) {
         at = at < 0 ? lines.size() : at;
       } else {
         lines.add(line);
-        afterServers =
-            isSetting && line.strip().startsWith("server.") ? lines.size() : afterServers;
+        afterServers = key.orElse("").startsWith("server.") ? lines.size() : afterServers;
       }
     }
     List<String> added =
@@ -88,11 +86,14 @@ public final class ServersFile {
 
   /// Returns the value of `key` in the config text.
   static Optional<String> valueOf(String key, String text) {
-    return lineOf(key, text).map(line -> line.substring(line.indexOf('=') + 1).strip());
+    return lineOf(key, text).flatMap(ConfigLine::parse).map(ConfigLine::value);
   }
 
   private static Optional<String> lineOf(String key, String text) {
-    return text.lines().filter(line -> line.split("=", 2)[0].strip().equals(key)).findFirst();
+    return text.lines()
+        .filter(
+            line -> ConfigLine.parse(line).filter(setting -> setting.key().equals(key)).isPresent())
+        .findFirst();
   }
 
   /// Validates `text` and replaces the file atomically and durably.

@@ -1,21 +1,15 @@
 package holdfast.importexport;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import holdfast.util.Emoji;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.MappingIterator;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Translates between emoji and the names that Slack and Mattermost give them.
 final class EmojiNames {
-  private static final String SOURCE = "/jemoji/emojis.json";
-
   /// Mattermost's names for the skin tones, in the order of Slack's `skin-tone-2` to `skin-tone-6`.
   private static final List<String> TONES =
       List.of("light", "medium_light", "medium", "medium_dark", "dark");
@@ -25,13 +19,7 @@ final class EmojiNames {
   private static final Map<String, String> NAMES = new HashMap<>();
 
   static {
-    try (InputStream source = EmojiNames.class.getResourceAsStream(SOURCE);
-        MappingIterator<JsonNode> all =
-            JsonMapper.shared().readerFor(JsonNode.class).readValues(source)) {
-      all.forEachRemaining(EmojiNames::learn);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Emoji.forEachEntry(EmojiNames::learn);
   }
 
   private EmojiNames() {}
@@ -41,15 +29,11 @@ final class EmojiNames {
   /// meaning takes precedence.
   private static void learn(JsonNode item) {
     String emoji = item.path("emoji").asString();
-    for (JsonNode alias : item.path("slackAliases")) {
-      EMOJI.put(bare(alias), emoji);
-      NAMES.putIfAbsent(emoji, bare(alias));
+    for (String name : Emoji.names(item, "slackAliases")) {
+      EMOJI.put(inMattermost(name), emoji);
+      NAMES.putIfAbsent(emoji, inMattermost(name));
     }
-    item.path("githubAliases").forEach(alias -> EMOJI.putIfAbsent(bare(alias), emoji));
-  }
-
-  private static String bare(JsonNode alias) {
-    return inMattermost(alias.asString().replaceAll("^:|:$", ""));
+    Emoji.names(item, "githubAliases").forEach(name -> EMOJI.putIfAbsent(name, emoji));
   }
 
   private static String inMattermost(String name) {

@@ -2,7 +2,9 @@ package holdfast.importexport;
 
 import holdfast.api.NameSyntax;
 import holdfast.util.DurableFiles;
+import holdfast.util.TextDecoder;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,12 +48,20 @@ final class NameTable {
     Set<String> ids = new HashSet<>();
     workspace.people.keySet().forEach(key -> ids.add(id(PERSON, key)));
     workspace.channels.keySet().forEach(key -> ids.add(id(ROOM, key)));
-    List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+    List<String> lines = Files.exists(file) ? lines(file) : List.of();
     for (int i = 0; i < lines.size(); i++) {
-      String line = lines.get(i).replace("\uFEFF", "").strip();
+      String line = lines.get(i).strip();
       if (!line.isEmpty() && !line.startsWith("#")) {
         add(line.split("\t", -1), file + ", line " + (i + 1), ids);
       }
+    }
+  }
+
+  private static List<String> lines(Path file) throws IOException {
+    try {
+      return TextDecoder.decode(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+    } catch (CharacterCodingException e) {
+      throw new ImportException("%s is not UTF-8 text: save it as UTF-8", file);
     }
   }
 

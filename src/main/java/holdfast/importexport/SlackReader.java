@@ -463,10 +463,7 @@ final class SlackReader {
                   Character.isLetterOrDigit(next) && (next <= 'z' || shown.equals(target));
               return wouldJoin && !isCode ? shown + " " : shown;
             });
-    return Texts.withEmoji(converted)
-        .replace("&lt;", "<")
-        .replace("&gt;", ">")
-        .replace("&amp;", "&");
+    return SlackFormat.withoutEntities(Texts.withEmoji(converted));
   }
 
   private static String linkOrMention(String target, String label, boolean isCode) {

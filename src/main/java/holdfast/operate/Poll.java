@@ -2,6 +2,7 @@ package holdfast.operate;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Polls until a condition holds. Used to wait for other processes, which have no way to notify
 /// this process.
@@ -16,10 +17,13 @@ public final class Poll {
   /// @param <T> the result
   /// @param <E> an exception that ends the polling
   @FunctionalInterface
-  public interface Probe<T, E extends Exception> {
-    /// Returns the result, or empty to continue.
-    Optional<T> poll() throws E, InterruptedException;
+  public interface Query<T, E extends Exception> {
+    T poll() throws E, InterruptedException;
   }
+
+  /// A poll that returns the result, or empty to continue.
+  @FunctionalInterface
+  public interface Probe<T, E extends Exception> extends Query<Optional<T>, E> {}
 
   /// Polls until `probe` returns a result, or returns empty after `timeout`. Always polls once more
   /// after the deadline.
@@ -31,12 +35,19 @@ public final class Poll {
   /// Like [#until(Duration, Probe)], with `interval` between two polls.
   public static <T, E extends Exception> Optional<T> until(
       Duration timeout, Duration interval, Probe<T, E> probe) throws E, InterruptedException {
+    return latest(timeout, interval, probe, Optional::isPresent);
+  }
+
+  /// Polls until a result `isFinal` or `timeout` has passed, and returns the last result.
+  public static <T, E extends Exception> T latest(
+      Duration timeout, Duration interval, Query<T, E> query, Predicate<T> isFinal)
+      throws E, InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       boolean isLast = System.nanoTime() - deadline >= 0;
-      Optional<T> found = probe.poll();
-      if (found.isPresent() || isLast) {
-        return found;
+      T result = query.poll();
+      if (isFinal.test(result) || isLast) {
+        return result;
       }
       Thread.sleep(interval);
     }

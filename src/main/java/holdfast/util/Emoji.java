@@ -3,14 +3,17 @@ package holdfast.util;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Replaces emoji names like `:tada:`.
+/// Replaces common emoji names like `:tada:`, and reads JEmoji's list of all emoji.
 public final class Emoji {
   /// Matches an emoji name only if it is surrounded by white space, so that text like `root:x:0:0`
   /// is left alone.
@@ -36,6 +39,27 @@ public final class Emoji {
     return NAME.matcher(text)
         .replaceAll(
             name -> Matcher.quoteReplacement(ALL.getOrDefault(name.group(1), name.group())));
+  }
+
+  /// Passes each entry of JEmoji's data to `action`, in Unicode's order. The data is too large to
+  /// keep in memory.
+  public static void forEachEntry(Consumer<JsonNode> action) {
+    try (InputStream source = Emoji.class.getResourceAsStream("/jemoji/emojis.json");
+        MappingIterator<JsonNode> all =
+            JsonMapper.shared().readerFor(JsonNode.class).readValues(source)) {
+      all.forEachRemaining(action);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Returns the names in one field of an entry, such as `slackAliases`, without outer colons.
+  public static List<String> names(JsonNode entry, String field) {
+    return entry
+        .path(field)
+        .valueStream()
+        .map(name -> name.asString().replaceAll("^:|:$", ""))
+        .toList();
   }
 
   private static Map<String, String> read() {

@@ -2,7 +2,6 @@ package holdfast.util;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
@@ -19,11 +18,9 @@ public final class TextFile {
   /// The maximum file size, in bytes.
   public static final long BYTES_MAX = 1L << 20;
 
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
-
   private TextFile() {}
 
-  /// Reads the whole text, without a leading byte order mark.
+  /// Reads the whole text, by the rules of [TextDecoder] for UTF-8.
   ///
   /// @throws NotTextException if it is too large, or not UTF-8
   public static String read(Path file, LinkOption... options) throws IOException {
@@ -32,9 +29,7 @@ public final class TextFile {
           "the file is larger than the limit of 1 MiB; check that the path is correct");
     }
     try (InputStream in = Files.newInputStream(file, options)) {
-      String text =
-          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(in.readAllBytes())).toString();
-      return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+      return TextDecoder.decode(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (CharacterCodingException e) {
       throw new NotTextException("not UTF-8 text");
     }

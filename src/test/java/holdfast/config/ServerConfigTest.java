@@ -258,6 +258,8 @@ final class ServerConfigTest {
     assertSecret("a secret of the cluster", load(ONE + "cluster.secret.file=s\n"));
     Files.writeString(
         temp.resolve("s"), "\uFEFFa secret of the cluster", StandardCharsets.UTF_16LE);
+    assertSecret("a secret of the cluster", load(ONE + "cluster.secret.file=s\n"));
+    Files.writeString(temp.resolve("s"), "a secret of the clüster", StandardCharsets.ISO_8859_1);
     assertEquals(
         "servers.properties:2: cluster.secret.file=s: not UTF-8 text",
         errorOf(ONE + "cluster.secret.file=s\n"));

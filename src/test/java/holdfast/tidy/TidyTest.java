@@ -214,7 +214,7 @@ class TidyTest {
         noClasses()
             .that()
             .haveNameNotMatching(
-                ".*\\.(Emoji|EmojiList|EmojiNames|ErrorMessages|Workspace|SavedSessions|Script)(\\$.*)?")
+                ".*\\.(Emoji|EmojiList|ErrorMessages|Workspace|SavedSessions|Script)(\\$.*)?")
             .should()
             .callMethod(JsonMapper.class, "shared")
             .orShould()

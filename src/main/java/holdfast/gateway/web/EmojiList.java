@@ -1,7 +1,6 @@
 package holdfast.gateway.web;
 
-import java.io.IOException;
-import java.io.InputStream;
+import holdfast.util.Emoji;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -9,7 +8,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.MappingIterator;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -20,8 +18,6 @@ import tools.jackson.databind.node.ObjectNode;
 /// The list uses Unicode's emoji groups, in Unicode's order. The format of an entry is described in
 /// `ui/emoji-data.js`.
 final class EmojiList {
-  private static final String SOURCE = "/jemoji/emojis.json";
-
   private static final Pattern TONES_AND_SELECTORS =
       Pattern.compile("[\\x{1F3FB}-\\x{1F3FF}\\x{FE0F}]");
 
@@ -32,38 +28,32 @@ final class EmojiList {
   private EmojiList() {}
 
   /// Returns the list as JSON.
-  static byte[] json() throws IOException {
+  static byte[] json() {
     ArrayNode list = JsonMapper.shared().createArrayNode();
     Map<String, ArrayNode> groups = new HashMap<>();
     Map<String, ObjectNode> entries = new HashMap<>();
-    try (InputStream source = EmojiList.class.getResourceAsStream(SOURCE);
-        MappingIterator<JsonNode> all =
-            JsonMapper.shared().readerFor(JsonNode.class).readValues(source)) {
-      while (all.hasNext()) {
-        JsonNode item = all.next();
-        String emoji = item.path("emoji").asString();
-        if (!item.path("qualification").asString().equals("fully-qualified")) {
-          continue;
-        }
-        String base = TONES_AND_SELECTORS.matcher(emoji).replaceAll("");
-        if (!item.path("hasFitzpatrick").asBoolean()) {
-          ArrayNode group =
-              groups.computeIfAbsent(
-                  item.path("group").asString(),
-                  name -> list.addObject().put("name", name).putArray("emoji"));
-          entries.put(base, describe(item, group.addObject()));
-        } else if (entries.containsKey(base) && !DARKER_TONES.matcher(emoji).find()) {
-          entries.get(base).put("light", emoji);
-        }
+    Emoji.forEachEntry(item -> {
+      String emoji = item.path("emoji").asString();
+      if (!item.path("qualification").asString().equals("fully-qualified")) {
+        return;
       }
-    }
+      String base = TONES_AND_SELECTORS.matcher(emoji).replaceAll("");
+      if (!item.path("hasFitzpatrick").asBoolean()) {
+        ArrayNode group =
+            groups.computeIfAbsent(
+                item.path("group").asString(),
+                name -> list.addObject().put("name", name).putArray("emoji"));
+        entries.put(base, describe(item, group.addObject()));
+      } else if (entries.containsKey(base) && !DARKER_TONES.matcher(emoji).find()) {
+        entries.get(base).put("light", emoji);
+      }
+    });
     return JsonMapper.shared().writeValueAsBytes(list);
   }
 
   private static ObjectNode describe(JsonNode item, ObjectNode entry) {
-    Set<String> names = new LinkedHashSet<>();
-    item.path("slackAliases").forEach(alias -> names.add(alias.asString().replace(":", "")));
-    item.path("githubAliases").forEach(alias -> names.add(alias.asString().replace(":", "")));
+    Set<String> names = new LinkedHashSet<>(Emoji.names(item, "slackAliases"));
+    names.addAll(Emoji.names(item, "githubAliases"));
     entry.put("emoji", item.path("emoji").asString());
     entry.put("label", item.path("description").asString());
     names.forEach(entry.putArray("names")::add);

@@ -2,6 +2,7 @@ package holdfast.transport.tls;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.AlgorithmParameters;
@@ -64,6 +65,7 @@ import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
 import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.util.IPAddress;
 
 /// The certificate authority of a cluster. Its P-256 key is derived from `cluster.secret` and the
@@ -101,7 +103,6 @@ public final class ClusterAuthority {
 
   private static final int SERIAL_BITS = 127;
   private static final int KEY_ID_BYTES = 20;
-  private static final int PEM_COLUMNS = 64;
 
   /// Maximum length of a server's certificate chain, which holds the certificates of the server,
   /// the authority and the previous authority.
@@ -256,14 +257,13 @@ public final class ClusterAuthority {
   /// Returns the root certificate with which other programs verify the servers, in PEM format. It
   /// has the name and key of [#certificate], but key identifiers, and so its own serial number.
   public String pem() {
-    try {
-      return "-----BEGIN CERTIFICATE-----\n%s\n-----END CERTIFICATE-----\n"
-          .formatted(
-              Base64.getMimeEncoder(PEM_COLUMNS, new byte[] {'\n'})
-                  .encodeToString(certify(this, serialNumber(keyId())).getEncoded()));
+    StringWriter text = new StringWriter();
+    try (JcaPEMWriter pem = new JcaPEMWriter(text)) {
+      pem.writeObject(certify(this, serialNumber(keyId())));
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("cannot encode the root certificate", e);
     }
+    return text.toString();
   }
 
   /// Returns the SHA-256 fingerprint of the authority's public key, in the format of ssh.

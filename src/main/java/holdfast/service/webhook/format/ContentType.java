@@ -1,12 +1,11 @@
 package holdfast.service.webhook.format;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.util.CaseMapping;
-import java.nio.ByteBuffer;
+import holdfast.util.TextDecoder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.util.Map;
@@ -20,8 +19,6 @@ import org.eclipse.jetty.http.HttpField;
 /// @param charset the declared charset, or UTF-8
 /// @param boundary separates the parts of a multipart body; otherwise empty
 record ContentType(Kind kind, Charset charset, String boundary) {
-  private static final String BYTE_ORDER_MARK = "\ufeff";
-
   enum Kind {
     JSON,
     TEXT,
@@ -65,18 +62,12 @@ record ContentType(Kind kind, Charset charset, String boundary) {
     };
   }
 
-  /// Decodes text in this charset. If the charset is UTF-8 but the bytes start with a UTF-16 byte
-  /// order mark, as PowerShell's output does, decodes them as UTF-16.
+  /// Decodes text in this charset, by the rules of [TextDecoder].
   ///
   /// @throws RequestRejectedException BAD_REQUEST if the bytes are not valid in the charset
   String decode(byte[] bytes) throws RequestRejectedException {
-    ByteBuffer buffer = ByteBuffer.wrap(bytes);
-    char first = bytes.length < Character.BYTES ? 0 : buffer.getChar(0);
-    boolean isUtf16 = first == '\ufeff' || first == '\ufffe';
-    Charset actual = isUtf16 && charset.equals(UTF_8) ? UTF_16 : charset;
     try {
-      String text = actual.newDecoder().decode(buffer).toString();
-      return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+      return TextDecoder.decode(bytes, charset);
     } catch (CharacterCodingException e) {
       throw invalidText();
     }

@@ -1,5 +1,6 @@
 package holdfast.service.webhook.format;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.mapping;
@@ -7,7 +8,6 @@ import static java.util.stream.Collectors.mapping;
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import java.io.ByteArrayOutputStream;
-import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +22,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.MultiPart;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.UrlEncoded;
 
 /// A URL-encoded or multipart form.
 ///
@@ -45,7 +46,7 @@ record Form(Map<String, String> fields, List<String> files) {
   /// The `Content-Type` header cannot do that, because `curl -d` labels both as a form.
   private static final Pattern ENCODED_FIELD = Pattern.compile("[\\w.%\\[\\]-]++=\\S*+");
 
-  private static final Pattern REPLACEMENT_CHARACTER = Pattern.compile("(?i)%EF%BF%BD|\ufffd");
+  private static final Pattern BARE_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
 
   /// Returns the content of the field that wraps the actual body, if there is one.
   Optional<String> wrapped() {
@@ -64,23 +65,20 @@ record Form(Map<String, String> fields, List<String> files) {
     boolean isForm =
         text.startsWith(PAYLOAD + "=")
             || Stream.of(pairs).allMatch(ENCODED_FIELD.asMatchPredicate());
-    if (!isForm || pairs.length > FIELDS_MAX) {
+    if (!isForm || pairs.length > FIELDS_MAX || BARE_PERCENT.matcher(text).find()) {
       return Optional.empty();
     }
     List<Map.Entry<String, String>> fields = new ArrayList<>();
-    for (String pair : pairs) {
-      String[] sides = pair.split("=", 2);
-      String value;
-      try {
-        value = sides.length < 2 ? "" : URLDecoder.decode(sides[1], type.charset());
-      } catch (IllegalArgumentException e) {
-        return Optional.empty();
-      }
-      // URLDecoder replaces invalid bytes instead of reporting them.
-      if (value.contains("\ufffd") && !REPLACEMENT_CHARACTER.matcher(pair).find()) {
-        throw type.invalidText();
-      }
-      fields.add(Map.entry(sides[0], value));
+    try {
+      UrlEncoded.decodeTo(
+          text, (name, value) -> fields.add(Map.entry(name, value)), type.charset());
+    } catch (IllegalArgumentException e) {
+      throw type.invalidText();
+    }
+    // Jetty reports invalid bytes only in UTF-8, and replaces them in other charsets.
+    if (!type.charset().equals(UTF_8)
+        && fields.stream().anyMatch(field -> field.getValue().contains("\ufffd"))) {
+      throw type.invalidText();
     }
     return Optional.of(of(fields, List.of()));
   }

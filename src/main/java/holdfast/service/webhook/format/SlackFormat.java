@@ -179,6 +179,11 @@ public final class SlackFormat {
   }
 
   private static String unescaped(String text) {
-    return Emoji.expand(text).replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&");
+    return withoutEntities(Emoji.expand(text));
+  }
+
+  /// Decodes the three HTML entities that Slack uses.
+  public static String withoutEntities(String text) {
+    return text.replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&");
   }
 }

@@ -142,6 +142,10 @@ final class WebhookBodyTest {
     assertEquals("Tür", read("\ufeff{\"text\":\"Tür\"}".getBytes(UTF_16LE)).text());
     assertEquals(ErrorCode.BAD_REQUEST, rejection(latin));
     assertEquals(ErrorCode.BAD_REQUEST, rejection("text=T%FCr".getBytes(UTF_8), FORM));
+    assertEquals("アア", text("text=%83A%83%41", FORM + "; charset=shift_jis"));
+    assertEquals(
+        ErrorCode.BAD_REQUEST,
+        rejection("text=T%FCr".getBytes(UTF_8), FORM + "; charset=shift_jis"));
   }
 
   @Test
