@@ -9,6 +9,7 @@ import holdfast.util.LogThrottle;
 import holdfast.util.ProcessEnd;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,13 @@ final class Checkpointer implements AutoCloseable {
   /// When the WAL is longer than this, the writer finishes the checkpoint.
   private static final long WAL_PAGES_MAX = (32L << 20) / Schema.PAGE_BYTES;
 
+  /// The WAL is emptied this often, so that it keeps no deleted text (`Sqlite.tryTruncateWal`). It
+  /// must then grow again, which slows down fsyncs for a moment.
+  static final Duration TRUNCATE_INTERVAL = Duration.ofHours(12);
+
+  /// The delay before another attempt to empty the WAL, if it was in use.
+  private static final Duration TRUNCATE_RETRY = Duration.ofSeconds(1);
+
   /// The minimum interval between two warnings about a full disk.
   private static final Duration DISK_FULL_LOG_INTERVAL = Duration.ofMinutes(10);
 
@@ -51,7 +59,10 @@ final class Checkpointer implements AutoCloseable {
   private final SyncedFile file;
   private final Sqlite sqlite;
   private final Thread thread;
+  private final InstantSource clock;
   private long copiedAtNanos = System.nanoTime();
+  private long truncatedAtMs;
+  private long truncateRetryNanos = copiedAtNanos;
 
   /// True if a transaction has been committed since the checkpoint thread last checked for work.
   private volatile boolean isWritten;
@@ -66,7 +77,9 @@ final class Checkpointer implements AutoCloseable {
   ///   SQLite itself fsyncs the file only when a checkpoint reaches the end of the WAL, and under
   ///   load only the writer's checkpoints do. Without the extra fsyncs, the writer would have to
   ///   wait for all previously copied pages to reach the disk
-  Checkpointer(Path database, SyncedFile file) {
+  Checkpointer(Path database, SyncedFile file, InstantSource clock) {
+    this.clock = clock;
+    truncatedAtMs = clock.millis();
     this.file = file;
     sqlite = Sqlite.open(database, CACHE_KIB);
     thread = ProcessEnd.criticalThread("checkpoint").daemon().unstarted(this::run);
@@ -87,6 +100,7 @@ final class Checkpointer implements AutoCloseable {
       }
       try {
         isCopied = (isCopied && !isBusy) || round();
+        truncateIfDue();
       } catch (DiskFullException e) {
         logDiskFull(e);
         isCopied = false;
@@ -129,6 +143,19 @@ final class Checkpointer implements AutoCloseable {
       tooLong = wal.pages() > WAL_PAGES_MAX && wal.pages() - wal.copied() < COPY_PAGES_MIN;
     }
     return wal.pages() == wal.copied();
+  }
+
+  private void truncateIfDue() {
+    long now = clock.millis();
+    if (Math.abs(now - truncatedAtMs) >= TRUNCATE_INTERVAL.toMillis()
+        && System.nanoTime() - truncateRetryNanos >= 0) {
+      truncateRetryNanos = System.nanoTime() + TRUNCATE_RETRY.toNanos();
+      // Truncating blocks the writer, so leave it little to copy.
+      var _ = copy();
+      if (sqlite.tryTruncateWal()) {
+        truncatedAtMs = now;
+      }
+    }
   }
 
   private Sqlite.WalState copy() {

@@ -165,8 +165,6 @@ public final class SqliteStore implements Store, AutoCloseable {
     SyncedFile mainFile = register(new SyncedFile(data.main()));
     main = register(Sqlite.open(data.main(), MAIN_CACHE_KIB, "journal_mode=WAL"));
     main.run("PRAGMA synchronous=NORMAL");
-    // Overwrite deleted content with zeros.
-    main.run("PRAGMA secure_delete=ON");
     SnapshotInstall.dropCopiedLog(main);
     main.checkpoint(Sqlite.CheckpointMode.TRUNCATE);
     data.preallocateWal(settings.walBytesReserved());
@@ -190,7 +188,7 @@ public final class SqliteStore implements Store, AutoCloseable {
         new Reads(pool, index, settings, clusterId().orElse(""), appliedId(), state.timelines());
     Sqlite searched = register(Sqlite.openQueryOnly(data.main(), SEARCH_CACHE_KIB));
     SearchIndexer search = register(new SearchIndexer(searched, words, reads::announcedId));
-    checkpointer = register(new Checkpointer(data.main(), mainFile));
+    checkpointer = register(new Checkpointer(data.main(), mainFile, settings.log().clock()));
     if (settings.log().background()) {
       search.start();
       checkpointer.start();

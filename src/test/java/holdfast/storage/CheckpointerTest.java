@@ -15,6 +15,7 @@ import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.SyncedFile;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.InstantSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -56,7 +57,7 @@ final class CheckpointerTest {
   @Test
   void theBackgroundThreadSyncsWhatItCopied() throws Exception {
     write(2 * MIB);
-    try (Checkpointer checkpointer = new Checkpointer(data.main(), file)) {
+    try (Checkpointer checkpointer = new Checkpointer(data.main(), file, InstantSource.system())) {
       checkpointer.start();
       await().untilAsserted(() -> verify(file).sync());
       assertEquals(wal().pages(), wal().copied());
@@ -68,7 +69,7 @@ final class CheckpointerTest {
   void theWriterFinishesTheCheckpointOfALongLog() throws Exception {
     write(33 * MIB);
     long before = wal().pages();
-    try (Checkpointer checkpointer = new Checkpointer(data.main(), file)) {
+    try (Checkpointer checkpointer = new Checkpointer(data.main(), file, InstantSource.system())) {
       checkpointer.start();
       await().untilAsserted(() -> verify(file, atLeast(2)).sync());
       await()
@@ -86,7 +87,7 @@ final class CheckpointerTest {
     DiskFailedException failure = new DiskFailedException("failed", new SQLException());
     doThrow(failure).when(file).sync();
     write(2 * MIB);
-    try (Checkpointer checkpointer = new Checkpointer(data.main(), file)) {
+    try (Checkpointer checkpointer = new Checkpointer(data.main(), file, InstantSource.system())) {
       checkpointer.start();
       await().untilAsserted(() -> verify(file).sync());
       DiskFailedException told =

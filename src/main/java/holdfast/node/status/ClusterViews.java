@@ -43,6 +43,7 @@ public final class ClusterViews {
   private volatile int commandVersion;
   private volatile Registration registration = Registration.OPEN;
   private volatile boolean isSsoRequired;
+  private volatile long appliedTime;
   private volatile long lastIndex;
   private volatile boolean isLagging;
   private volatile boolean hasRescuedWrites = true;
@@ -150,6 +151,11 @@ public final class ClusterViews {
     return time.now();
   }
 
+  /// Returns the time of the last applied command.
+  public long appliedTime() {
+    return appliedTime;
+  }
+
   /// Adopts the cluster time reported by the primary, which may be this server.
   public void onTime(long ms) {
     time.onReported(ms);
@@ -246,6 +252,7 @@ public final class ClusterViews {
             host.connections(),
             host.stats());
     time.onApplied(store.chat().time());
+    appliedTime = store.chat().time();
     lastIndex = own.lastIndex();
     isLagging = diagnosis.lagging();
     hasRescuedWrites = rescue.waiting() > 0;

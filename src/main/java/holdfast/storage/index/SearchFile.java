@@ -92,7 +92,10 @@ public final class SearchFile implements AutoCloseable {
       }
       // After a power failure, the index may be ahead of the main database. Index the messages
       // after `appliedId` again, because their content may differ when they are reapplied.
-      sqlite.query("UPDATE searched SET id = ?1 WHERE id > ?1").with(appliedId).update();
+      sqlite
+          .query("UPDATE searched SET id = ?1, has_removed = 1 WHERE id > ?1")
+          .with(appliedId)
+          .update();
       return new SearchFile(sqlite);
     } catch (StoreException | RuntimeException e) {
       sqlite.close();
@@ -102,7 +105,10 @@ public final class SearchFile implements AutoCloseable {
 
   private static void create(Sqlite sqlite, String memberKey) {
     Schema.SEARCH.create(sqlite);
-    sqlite.query("INSERT INTO searched VALUES (1, 0, ?)").set(1, memberKey).update();
+    sqlite
+        .query("INSERT INTO searched(one, id, member_key) VALUES (1, 0, ?)")
+        .set(1, memberKey)
+        .update();
     // By default, FTS5 merges whenever words are added, for as long as it sees fit. The indexer
     // merges in small steps instead.
     command(sqlite, "automerge", 0);
@@ -142,6 +148,36 @@ public final class SearchFile implements AutoCloseable {
           .set(2, words)
           .update();
     }
+  }
+
+  /// Records that the words of a message were replaced or removed. FTS5 only marks them as deleted,
+  /// and keeps them until their segment is merged.
+  void markRemovedWords() {
+    sqlite.query("UPDATE searched SET has_removed = 1").update();
+  }
+
+  boolean hasRemovedWords() {
+    return sqlite.query("SELECT has_removed FROM searched").number() != 0;
+  }
+
+  /// Starts to merge all segments into one, which omits the removed words. [#mergeSegments]
+  /// continues the merge, even after a restart.
+  void eraseRemovedWords() {
+    sqlite.inTransaction(() -> {
+      command(sqlite, "merge", -MERGE_PAGES);
+      sqlite.query("UPDATE searched SET has_removed = 0").update();
+    });
+  }
+
+  /// See `Sqlite.tryTruncateWal`.
+  boolean tryTruncateWal() {
+    return sqlite.tryTruncateWal();
+  }
+
+  /// Returns the size of the pages in use.
+  long bytes() {
+    long pages = sqlite.number("PRAGMA page_count") - sqlite.number("PRAGMA freelist_count");
+    return pages * Schema.PAGE_BYTES;
   }
 
   /// Advances the id up to which all messages are searchable. Call it last in the transaction that

@@ -63,6 +63,12 @@ public final class SearchIndexer implements AutoCloseable {
   /// The delay after startup before indexing begins, if there is a backlog of more than one step.
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /// Erasing removed words rewrites the whole index. The next erasure therefore waits for one
+  /// second per this many bytes of the index, but at most for `ERASE_INTERVAL_MAX`.
+  private static final long ERASE_BYTES_PER_SECOND = 4 << 10;
+
+  private static final Duration ERASE_INTERVAL_MAX = Duration.ofDays(1);
+
   /// The minimum interval between two warnings about a full disk.
   private static final Duration DISK_FULL_LOG_INTERVAL = Duration.ofMinutes(10);
 
@@ -78,6 +84,12 @@ public final class SearchIndexer implements AutoCloseable {
 
   /// Whether there may be segments to merge.
   private boolean unmerged = true;
+
+  /// The earliest time of the next erasure.
+  private long eraseNanos = System.nanoTime();
+
+  /// Whether the write-ahead log may hold erased words. It may after a crash.
+  private boolean isWalStale = true;
 
   private record Row(long id, ConversationId conversation, String text, List<Attachment> files) {}
 
@@ -163,12 +175,28 @@ public final class SearchIndexer implements AutoCloseable {
       index.checkpointIfLong();
       pauseIfDue();
     }
+    if (!unmerged) {
+      erase();
+    }
     long from = index.searchedId();
     Batch first = read(from);
     if (first.upTo() > from) {
       index.inTransaction(() -> put(first));
       unmerged = true;
       index.checkpointIfLong();
+    }
+  }
+
+  /// Removes the words of deleted and edited messages from the files. No merge may be in progress.
+  private void erase() {
+    isWalStale = isWalStale && !index.tryTruncateWal();
+    if (System.nanoTime() - eraseNanos >= 0 && index.hasRemovedWords()) {
+      index.eraseRemovedWords();
+      unmerged = true;
+      isWalStale = true;
+      long seconds =
+          Math.min(index.bytes() / ERASE_BYTES_PER_SECOND, ERASE_INTERVAL_MAX.toSeconds());
+      eraseNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     }
   }
 
@@ -182,15 +210,21 @@ public final class SearchIndexer implements AutoCloseable {
   /// indexed or none are left.
   private void put(Batch first) {
     Batch found = first;
-    int rows = putWords(found);
+    long indexed = index.searchedId();
+    int rows = putWords(found, indexed);
     while (found.more() && rows < STEP_ROWS && !thread.isInterrupted()) {
-      found = read(found.upTo());
-      rows += putWords(found);
+      indexed = found.upTo();
+      found = read(indexed);
+      rows += putWords(found, indexed);
     }
     index.moveSearchedId(found.upTo());
   }
 
-  private int putWords(Batch found) {
+  /// @param indexed the id up to which messages are already in the index
+  private int putWords(Batch found, long indexed) {
+    if (!found.rows().isEmpty() && found.rows().firstKey() <= indexed) {
+      index.markRemovedWords();
+    }
     found
         .rows()
         .forEach((id, row) -> {

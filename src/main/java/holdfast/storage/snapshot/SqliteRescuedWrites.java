@@ -78,7 +78,6 @@ public final class SqliteRescuedWrites implements RescuedWrites, AutoCloseable {
             CACHE_KIB,
             "journal_mode=WAL",
             "synchronous=FULL",
-            "secure_delete=ON",
             "wal_autocheckpoint=" + CHECKPOINT_PAGES);
     try {
       if (Schema.isEmpty(rows)) {

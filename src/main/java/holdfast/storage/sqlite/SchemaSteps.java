@@ -242,6 +242,10 @@ final class SchemaSteps {
   /// all messages to be indexed again.
   private static final String SEARCH_2 = "UPDATE searched SET id = 0";
 
+  /// Schema version 3 of the search index. See `SearchFile.eraseRemovedWords` for the column.
+  private static final String SEARCH_3 =
+      "ALTER TABLE searched ADD COLUMN has_removed INTEGER NOT NULL DEFAULT 0";
+
   private static final String RESCUED_1 =
       """
       -- See RescuedCommand. done: see SqliteRescuedWrites.
@@ -258,7 +262,7 @@ final class SchemaSteps {
 
   static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
   static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4, MAIN_5);
-  static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2);
+  static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2, SEARCH_3);
   static final List<String> RESCUED = List.of(RESCUED_1);
 
   private SchemaSteps() {}

@@ -92,6 +92,8 @@ public final class Sqlite implements AutoCloseable {
     try {
       sqlite.run("PRAGMA cache_size=-" + cacheKib);
       sqlite.run("PRAGMA temp_store=MEMORY");
+      // Overwrite deleted content with zeros.
+      sqlite.run("PRAGMA secure_delete=ON");
       sqlite.run("PRAGMA wal_autocheckpoint=0");
       sqlite.run("PRAGMA journal_size_limit=" + WAL_BYTES_KEPT);
       for (String pragma : pragmas) {
@@ -355,6 +357,18 @@ public final class Sqlite implements AutoCloseable {
       return new WalState(row.getLong(2), row.getLong(3));
     } catch (SQLException e) {
       throw failure(file, e);
+    }
+  }
+
+  /// Copies the write-ahead log into the file, and empties it. A log that is merely reused keeps
+  /// old versions of pages, and thus deleted text, beyond its end. Returns false, without waiting,
+  /// if another connection is using the log.
+  public boolean tryTruncateWal() {
+    run("PRAGMA busy_timeout=0");
+    try {
+      return checkpoint(CheckpointMode.TRUNCATE).pages() == 0;
+    } finally {
+      run("PRAGMA busy_timeout=" + BUSY_TIMEOUT_MS);
     }
   }
 
