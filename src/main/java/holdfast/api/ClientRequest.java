@@ -76,6 +76,13 @@ public sealed interface ClientRequest {
   /// A write that changes messages or read positions.
   sealed interface MessageWrite extends PlainWrite {}
 
+  /// A write that may say what its author had seen, in fields that need command version 5. It is
+  /// valid without them. They are not part of the digest, because one attempt may reach a server
+  /// that ignores them, and the next a server that does not.
+  sealed interface Assuming extends PlainWrite {
+    PlainWrite withoutAssumptions();
+  }
+
   /// A write that concerns a room.
   sealed interface RoomWrite extends PlainWrite {}
 
@@ -169,6 +176,8 @@ public sealed interface ClientRequest {
 
   /// Signs in with a username and a password, with a token, or with a ticket. To sign in as a
   /// guest, the client sets `guest` and gives only a username.
+  ///
+  /// @param markEnd whether [ServerEvent.CaughtUp] follows the missed events
   record Login(
       RequestHeader header,
       Optional<String> username,
@@ -176,7 +185,8 @@ public sealed interface ClientRequest {
       Optional<String> token,
       Optional<String> ticket,
       Optional<String> cursor,
-      @JsonInclude(NON_DEFAULT) boolean guest)
+      @JsonInclude(NON_DEFAULT) boolean guest,
+      @Since(Command.VERSION_1_5) @JsonInclude(NON_DEFAULT) boolean markEnd)
       implements Open {
     public Login {
       username =
@@ -186,7 +196,13 @@ public sealed interface ClientRequest {
       cursor.ifPresent(EventCursor::check);
     }
 
-    /// Creates a login request with `guest` set to false.
+    /// Returns a login by `newToken` that asks for the same events as this one.
+    public Login withToken(String newToken) {
+      Optional<String> none = Optional.empty();
+      return new Login(header, none, none, Optional.of(newToken), none, cursor, false, markEnd);
+    }
+
+    /// Creates a login request with `guest` and `markEnd` set to false.
     public Login(
         RequestHeader header,
         Optional<String> username,
@@ -194,7 +210,7 @@ public sealed interface ClientRequest {
         Optional<String> token,
         Optional<String> ticket,
         Optional<String> cursor) {
-      this(header, username, password, token, ticket, cursor, false);
+      this(header, username, password, token, ticket, cursor, false, false);
     }
 
     /// Returns a request to sign in as a guest.
@@ -206,7 +222,8 @@ public sealed interface ClientRequest {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          true);
+          true,
+          false);
     }
 
     public static Login byPassword(RequestHeader header, String username, String password) {
@@ -316,12 +333,30 @@ public sealed interface ClientRequest {
     }
   }
 
-  /// Sets a preference, or removes it if `value` is absent.
-  record SetPreference(RequestHeader header, String name, Optional<String> value)
-      implements PlainWrite {
+  /// Sets a preference, or removes it if `value` is absent. With `add` or `remove`, the preference
+  /// is a list of words, and only that word changes. `value` is then the list that the client
+  /// expects as the result, and is stored instead while the cluster is being upgraded.
+  record SetPreference(
+      RequestHeader header,
+      String name,
+      Optional<String> value,
+      @Since(Command.VERSION_1_5) Optional<String> add,
+      @Since(Command.VERSION_1_5) Optional<String> remove)
+      implements Assuming {
     public SetPreference {
       Rules.preferenceName(name);
       Rules.preferenceValue(value);
+      Rules.listChange(value, add, remove);
+    }
+
+    /// Creates a request that replaces the whole value.
+    public SetPreference(RequestHeader header, String name, Optional<String> value) {
+      this(header, name, value, Optional.empty(), Optional.empty());
+    }
+
+    @Override
+    public SetPreference withoutAssumptions() {
+      return new SetPreference(header, name, value);
     }
   }
 
@@ -368,6 +403,8 @@ public sealed interface ClientRequest {
   /// @param to `@account` or `#room`
   /// @param notice whether bots must not reply to the message
   /// @param broadcast whether a reply also appears in the room itself, not only in its thread
+  /// @param seen the seq up to which the sender has seen the conversation; later messages stay
+  ///   unread
   record Send(
       RequestHeader header,
       String to,
@@ -375,11 +412,13 @@ public sealed interface ClientRequest {
       Optional<Long> replyTo,
       @JsonInclude(NON_DEFAULT) boolean notice,
       @JsonInclude(NON_EMPTY) List<SentFile> files,
-      @Since(Command.VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast)
-      implements MessageWrite {
+      @Since(Command.VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast,
+      @Since(Command.VERSION_1_5) Optional<Long> seen)
+      implements MessageWrite, Assuming {
     public Send {
       to = Rules.conversation("to", to);
       Rules.message(text);
+      Rules.count("seen", seen);
       replyTo.ifPresent(seq -> Rules.seq("reply_to", seq));
       if (!files.isEmpty()) {
         files = Rules.files(files);
@@ -387,6 +426,30 @@ public sealed interface ClientRequest {
       if (broadcast && replyTo.isEmpty()) {
         throw new InvalidRequestException("`broadcast` is allowed only in a reply; add `reply_to`");
       }
+    }
+
+    /// Creates a message that marks the whole conversation as read.
+    public Send(
+        RequestHeader header,
+        String to,
+        String text,
+        Optional<Long> replyTo,
+        boolean notice,
+        List<SentFile> files,
+        boolean broadcast) {
+      this(header, to, text, replyTo, notice, files, broadcast, Optional.empty());
+    }
+
+    /// Returns this request with another value of `seen`.
+    public Send withSeen(Optional<Long> seq) {
+      return seq.equals(seen)
+          ? this
+          : new Send(header, to, text, replyTo, notice, files, broadcast, seq);
+    }
+
+    @Override
+    public Send withoutAssumptions() {
+      return withSeen(Optional.empty());
     }
 
     /// Creates a message that is not a broadcast.
@@ -454,12 +517,34 @@ public sealed interface ClientRequest {
     }
   }
 
-  record Edit(RequestHeader header, String conversation, long seq, String text)
-      implements MessageWrite {
+  /// Withdraws the SEND that has this header's `request_id` and `since`: it is never applied, or
+  /// its message is deleted.
+  record Withdraw(RequestHeader header) implements MessageWrite {}
+
+  /// Changes the text of one of the caller's messages.
+  ///
+  /// @param oldText the text that the author started from; the edit is rejected if it has changed
+  record Edit(
+      RequestHeader header,
+      String conversation,
+      long seq,
+      String text,
+      @Since(Command.VERSION_1_5) Optional<String> oldText)
+      implements MessageWrite, Assuming {
     public Edit {
       conversation = Rules.conversation("conversation", conversation);
       Rules.seq("seq", seq);
       Rules.message(text);
+    }
+
+    /// Creates an edit that replaces any text.
+    public Edit(RequestHeader header, String conversation, long seq, String text) {
+      this(header, conversation, seq, text, Optional.empty());
+    }
+
+    @Override
+    public Edit withoutAssumptions() {
+      return new Edit(header, conversation, seq, text);
     }
   }
 

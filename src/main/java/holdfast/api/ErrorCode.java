@@ -28,6 +28,10 @@ public enum ErrorCode {
   BLOCKED(false),
   FORBIDDEN(false),
   LIMIT(false),
+  /// The message no longer has the text that the edit started from.
+  CONFLICT(false),
+  /// The SEND was withdrawn before it was applied.
+  WITHDRAWN(false),
   INTERNAL(false),
   /// This attempt was not applied, and the cluster no longer knows whether an earlier attempt at
   /// the same request was.

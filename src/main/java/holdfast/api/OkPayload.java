@@ -200,7 +200,7 @@ public sealed interface OkPayload {
       implements OkPayload {}
 
   /// The response to LOGIN. `announcements` lists the announcements made since `lastSeen`, oldest
-  /// first, and is absent if there are none.
+  /// first, and is absent if there are none. `markEnd` promises a [ServerEvent.CaughtUp].
   record LoggedIn(
       String username,
       String token,
@@ -211,7 +211,8 @@ public sealed interface OkPayload {
       Optional<List<Announcement>> announcements,
       @JsonInclude(NON_DEFAULT) boolean guest,
       @JsonInclude(NON_DEFAULT) boolean administrator,
-      @JsonInclude(NON_DEFAULT) boolean sso)
+      @JsonInclude(NON_DEFAULT) boolean sso,
+      @JsonInclude(NON_DEFAULT) boolean markEnd)
       implements OkPayload {}
 
   record Announcement(String text, long time) {}

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// Computes the digest of a write's content, which distinguishes a retry from a different request
 /// with the same request_id. The digest is computed from the parsed record, so it does not depend
 /// on the order of JSON fields, on whether default values were spelled out, or on the case of
-/// names. It excludes `@Secret` components.
+/// names. It excludes `@Secret` components, and the assumptions of [ClientRequest.Assuming].
 ///
 /// Digests are stored, so every release must compute the same digest for the same request. A new
 /// component must therefore be annotated with `@Since`; it is then left out of the digest whenever
@@ -23,7 +23,8 @@ public final class PayloadDigest {
   private PayloadDigest() {}
 
   public static Digest of(ClientRequest request) {
-    return ofRecord(request);
+    return ofRecord(
+        request instanceof ClientRequest.Assuming write ? write.withoutAssumptions() : request);
   }
 
   static Digest ofRecord(Object request) {

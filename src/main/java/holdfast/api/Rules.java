@@ -2,6 +2,7 @@ package holdfast.api;
 
 import holdfast.chat.SearchQuery;
 import holdfast.chat.model.InviteCode;
+import holdfast.chat.model.Preferences;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.StoredFile;
@@ -59,7 +60,6 @@ final class Rules {
 
   private static final int QUERY_CHARACTERS_MAX = 256;
   private static final int PREFERENCE_NAME_CHARACTERS_MAX = 64;
-  private static final int PREFERENCE_VALUE_CHARACTERS_MAX = 256;
   private static final int ENDPOINT_CHARACTERS_MAX = 2_048;
   private static final int PUSH_KEY_CHARACTERS_MAX = 128;
   private static final int PAGE_MAX = 200;
@@ -322,7 +322,26 @@ final class Rules {
   }
 
   static void preferenceValue(Optional<String> value) {
-    value.ifPresent(text -> TextRules.checkText("value", text, 0, PREFERENCE_VALUE_CHARACTERS_MAX));
+    value.ifPresent(
+        text -> TextRules.checkText("value", text, 0, Preferences.VALUE_CHARACTERS_MAX));
+  }
+
+  /// Validates the word that is added to a preference's list, or removed from it.
+  static void listChange(Optional<String> value, Optional<String> add, Optional<String> remove) {
+    if (add.isPresent() && remove.isPresent()) {
+      throw invalid("give either `add` or `remove`, not both");
+    }
+    String field = add.isPresent() ? "add" : "remove";
+    add.or(() -> remove)
+        .ifPresent(word -> {
+          TextRules.checkLine(field, word, 1, Preferences.VALUE_CHARACTERS_MAX);
+          if (word.codePoints().anyMatch(Character::isWhitespace)) {
+            throw invalid("`" + field + "` must be one word, without white space");
+          }
+          if (value.isEmpty()) {
+            throw invalid("`" + field + "` needs `value`: the resulting list, which may be empty");
+          }
+        });
   }
 
   static void subscription(

@@ -178,6 +178,9 @@ public sealed interface ServerEvent {
   /// so a client that misses it does not receive it later.
   record Preference(String name, Optional<String> value) implements ServerEvent {}
 
+  /// The client has been sent the events of every write that was acknowledged before its LOGIN.
+  record CaughtUp() implements ServerEvent {}
+
   record Cluster(
       @JsonInclude(ALWAYS) Optional<String> primary,
       long term,

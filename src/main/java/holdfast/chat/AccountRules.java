@@ -5,7 +5,6 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Preferences;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RejectionCode;
@@ -468,38 +467,6 @@ final class AccountRules {
     }
     change.emit(
         part -> new ChatEvent.TokensRevoked(change.id(), part, account, generation, deleted));
-  }
-
-  Outcome setPreference(ChatChange change, long account, Command.SetPreference set) {
-    if (set.value().isEmpty()) {
-      state.removePreference(account, set.name());
-      return change.done();
-    }
-    boolean hasKinds = state.commandVersion() >= Command.VERSION_1_3;
-    Optional<String> kind = Preferences.kindOf(set.name()).filter(_ -> hasKinds);
-    if (kind.isPresent() && set.value().get().length() > Preferences.SETTING_CHARACTERS_MAX) {
-      return change.reject(
-          RejectionCode.BAD_REQUEST,
-          "the `value` of a conversation's setting can have at most "
-              + Preferences.SETTING_CHARACTERS_MAX
-              + " characters");
-    }
-    if (state.preference(account, set.name()).isEmpty()) {
-      int count = state.preferenceCount(account, kind.orElse(""));
-      if (hasKinds && kind.isEmpty()) {
-        count -=
-            Preferences.KINDS.stream().mapToInt(one -> state.preferenceCount(account, one)).sum();
-      }
-      int max = kind.isPresent() ? Preferences.PER_KIND_MAX : limits.preferencesMax();
-      if (count >= max) {
-        String what = kind.isPresent() ? " conversations with this setting" : " preferences";
-        return change.reject(
-            RejectionCode.LIMIT,
-            "you have " + max + what + ", which is the limit; remove one first");
-      }
-    }
-    state.setPreference(account, set.name(), set.value().get());
-    return change.done();
   }
 
   /// Sets the real name, the avatar, or both. Changes are limited per day, but removing a name or

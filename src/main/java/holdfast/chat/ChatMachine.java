@@ -190,10 +190,7 @@ public final class ChatMachine {
       return rejectRevoked(DedupEntry.ofAttempt(id, time, write.request()));
     }
     ChatChange change = new ChatChange(id, time);
-    Outcome outcome =
-        checkForgotten(write.request())
-            .<Outcome>map(why -> new Outcome.Rejected(id, RejectionCode.FORGOTTEN, why))
-            .orElseGet(() -> rules.write(change, write));
+    Outcome outcome = decide(change, write);
     // Record the request for deduplication. A request that stored a message needs no separate
     // record, because the message's row already holds the request id and the payload digest.
     if (!(outcome instanceof Outcome.Sent)) {
@@ -201,6 +198,30 @@ public final class ChatMachine {
     }
     requests.add(request);
     return new ApplyResult(outcome, false, change.events());
+  }
+
+  /// Applies a write that is not in the deduplication table.
+  private Outcome decide(ChatChange change, Command.Write write) {
+    RequestKey key = write.request();
+    if (write instanceof Command.Send && idOf(key.withdrawal()).isPresent()) {
+      return change.reject(RejectionCode.WITHDRAWN, "this message has been withdrawn");
+    }
+    if (write instanceof Command.Withdraw withdraw) {
+      Optional<Long> sent = withdraw.message().or(() -> idOf(key.withdrawn()));
+      if (sent.isPresent()) {
+        return rules.write(change, new Command.Withdraw(withdraw.time(), key, sent));
+      }
+    }
+    return checkForgotten(key)
+        .map(why -> change.reject(RejectionCode.FORGOTTEN, why))
+        .orElseGet(() -> rules.write(change, write));
+  }
+
+  /// Returns the id of the command that has used the request id of `key`, whatever its content.
+  private Optional<Long> idOf(RequestKey key) {
+    return requests
+        .find(DedupEntry.keyOf(key), key.payload(), state.time())
+        .map(RequestTable.Hit::id);
   }
 
   /// Rejects an attempt by a revoked login. Its request id stays unused, because the user may sign

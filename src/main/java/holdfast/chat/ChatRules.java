@@ -39,6 +39,7 @@ final class ChatRules {
   private final AdministratorRules administrators;
   private final CredentialRules credentials;
   private final SsoRules sso;
+  private final PreferenceRules preferences;
 
   /// Whether the cluster is read-only. This caches the preference `SetReadOnly.PREFERENCE`, because
   /// the flag is checked on every write.
@@ -56,6 +57,7 @@ final class ChatRules {
     this.accounts = new AccountRules(state, limits, rooms, invites, credentials);
     this.administrators = new AdministratorRules(state, credentials);
     this.sso = new SsoRules(state, credentials);
+    this.preferences = new PreferenceRules(state, limits);
     this.isReadOnly = state.preference(0, Command.SetReadOnly.PREFERENCE).isPresent();
   }
 
@@ -131,13 +133,14 @@ final class ChatRules {
       case Command.RemoveFiles remove -> messages.removeFiles(change, actor, remove.files());
       case Command.Announce announce -> announce(change, announce);
       case Command.DeleteAccount delete -> accounts.deleteAccount(change, actor, delete);
-      case Command.SetPreference set -> accounts.setPreference(change, actor, set);
+      case Command.SetPreference set -> preferences.set(change, actor, set);
       case Command.SetProfile set -> accounts.setProfile(change, actor, set);
       case Command.SetPush set -> accounts.setPush(change, actor, set);
       case Command.EndPush end -> accounts.endPush(change, actor, end.endpoint());
       case Command.Block block -> accounts.block(change, actor, block.blocked());
       case Command.Unblock unblock -> accounts.unblock(change, actor, unblock.blocked());
       case Command.Send send -> send(change, actor, send);
+      case Command.Withdraw withdraw -> withdraw(change, actor, withdraw);
       case Command.Edit edit -> edit(change, actor, edit);
       case Command.Delete delete -> delete(change, actor, delete);
       case Command.React react -> react(change, actor, react);
@@ -243,6 +246,7 @@ final class ChatRules {
     if (!content.files().isEmpty() && isAnySent(content.files())) {
       return change.reject(RejectionCode.BAD_REQUEST, Attachment.SENT_ALREADY);
     }
+    send.seen().ifPresent(seen -> preferences.keepUnread(change, sender, conversation, seen));
     long seq = state.lastSeq(conversation) + 1;
     Message message =
         new Message(
@@ -260,6 +264,24 @@ final class ChatRules {
             mentions.isToAll(change, send, sender),
             0);
     return mentions.add(change, message, send.audience());
+  }
+
+  /// Deletes the withdrawn message, if there is one, under the rules of any deletion.
+  private Outcome withdraw(ChatChange change, long actor, Command.Withdraw withdraw) {
+    return withdraw
+        .message()
+        .flatMap(state::messageHeader)
+        .filter(message -> !message.deleted())
+        .map(message ->
+            new Command.Delete(
+                withdraw.time(),
+                withdraw.request(),
+                message.conversation(),
+                List.of(message.id()),
+                /* forMe= */ false,
+                Optional.empty()))
+        .map(deletion -> delete(change, actor, deletion))
+        .orElseGet(change::done);
   }
 
   private Outcome edit(ChatChange change, long actor, Command.Edit edit) {

@@ -306,9 +306,20 @@ public sealed interface Command {
   }
 
   /// Sets a preference, or removes it if there is no value. The preferences of account 0 are the
-  /// cluster's settings.
-  record SetPreference(long time, RequestKey request, String name, Optional<String> value)
-      implements Write {}
+  /// cluster's settings. With `add` or `remove`, changes that word of a list, and ignores `value`.
+  record SetPreference(
+      long time,
+      RequestKey request,
+      String name,
+      Optional<String> value,
+      @Since(VERSION_1_5) Optional<String> add,
+      @Since(VERSION_1_5) Optional<String> remove)
+      implements Write {
+    /// Creates a command that replaces the whole value.
+    public SetPreference(long time, RequestKey request, String name, Optional<String> value) {
+      this(time, request, name, value, Optional.empty(), Optional.empty());
+    }
+  }
 
   /// Sets the account's real name, its avatar (`face`), or both. An absent value is left unchanged,
   /// and an empty string removes the value. `folded` is the name normalized for searching. It is
@@ -339,23 +350,56 @@ public sealed interface Command {
   ///   conversation
   /// @param audience the accounts to notify; if absent, the text is parsed for mentions as in
   ///   release 1.0.0
+  /// @param seen the seq up to which the sender has seen the conversation; if absent, all of it
   record Send(
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
       @JsonUnwrapped MessageContent content,
       Optional<Long> replyTo,
-      @Since(VERSION_1_1) Optional<Audience> audience)
-      implements Write {}
+      @Since(VERSION_1_1) Optional<Audience> audience,
+      @Since(VERSION_1_5) Optional<Long> seen)
+      implements Write {
+    /// Creates a command without `seen`.
+    public Send(
+        long time,
+        RequestKey request,
+        ConversationId conversation,
+        MessageContent content,
+        Optional<Long> replyTo,
+        Optional<Audience> audience) {
+      this(time, request, conversation, content, replyTo, audience, Optional.empty());
+    }
+  }
+
+  /// Withdraws a [Send]: deletes its message, or else makes sure that it is rejected when it
+  /// arrives. `request` is the [RequestKey#withdrawal] of its key.
+  ///
+  /// @param message the id of its message, if known. Otherwise the deduplication table must have it
+  @Since(VERSION_1_5)
+  record Withdraw(long time, RequestKey request, Optional<Long> message) implements Write {}
 
   /// Changes the text of one of the account's own messages.
+  ///
+  /// @param oldText the [#digestOf] the text that the edit may replace; if absent, any text
   record Edit(
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
       long message,
-      String text)
-      implements Write {}
+      String text,
+      @Since(VERSION_1_5) Optional<Digest> oldText)
+      implements Write {
+    /// Creates a command that replaces any text.
+    public Edit(
+        long time, RequestKey request, ConversationId conversation, long message, String text) {
+      this(time, request, conversation, message, text, Optional.empty());
+    }
+
+    public static Digest digestOf(String text) {
+      return Digest.of(Digest.bytesOf(text));
+    }
+  }
 
   /// Deletes the messages with the ids `messages` for everyone, leaving tombstones. If `forMe` is
   /// set, only hides them from the requesting account. `reason` is shown to the other participants.

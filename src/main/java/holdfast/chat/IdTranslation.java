@@ -63,7 +63,8 @@ public final class IdTranslation {
       case Command.DeleteAccount c ->
           Optional.of(new Command.DeleteAccount(c.time(), key, c.verified()));
       case Command.SetPreference c ->
-          Optional.of(new Command.SetPreference(c.time(), key, c.name(), c.value()));
+          Optional.of(
+              new Command.SetPreference(c.time(), key, c.name(), c.value(), c.add(), c.remove()));
       case Command.SetProfile c ->
           Optional.of(new Command.SetProfile(c.time(), key, c.name(), c.folded(), c.face()));
       case Command.SetPush c -> Optional.of(setPush(c, key));
@@ -75,7 +76,11 @@ public final class IdTranslation {
       case Command.Send c -> send(c, key);
       case Command.Edit c ->
           messageRef(c.conversation(), c.message())
-              .map(at -> new Command.Edit(c.time(), key, at.conversation, at.message, c.text()));
+              .map(at ->
+                  new Command.Edit(
+                      c.time(), key, at.conversation, at.message, c.text(), c.oldText()));
+      case Command.Withdraw c ->
+          Optional.of(new Command.Withdraw(c.time(), key, c.message().flatMap(ids::apply)));
       case Command.Delete c -> delete(c, key);
       case Command.React c -> react(c, key);
       case Command.Save c ->
@@ -278,7 +283,9 @@ public final class IdTranslation {
             conversation.get(),
             send.content(),
             replyTo,
-            send.audience().map(this::audience)));
+            send.audience().map(this::audience),
+            // The seq belongs to the lost timeline. In this one, only the read position is known.
+            send.seen().map(_ -> 0L)));
   }
 
   /// Translates the ids of the accounts to be notified of a message. An account without a

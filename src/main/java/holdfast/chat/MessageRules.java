@@ -47,6 +47,10 @@ final class MessageRules {
     if (message.sender() != actor) {
       return change.reject(RejectionCode.FORBIDDEN, "only its sender can edit a message");
     }
+    if (isStale(edit)) {
+      return change.reject(
+          RejectionCode.CONFLICT, "the message was changed after this edit was begun");
+    }
     state.editMessage(message.id(), edit.text(), change.time());
     state.addChange(changeOf(change.id(), 0, Kind.EDITED, message, actor, ""));
     change.emit(part ->
@@ -59,6 +63,16 @@ final class MessageRules {
             edit.text(),
             change.time()));
     return change.done();
+  }
+
+  /// Returns whether the edit would replace a text that its author has not seen. Comparing texts,
+  /// not times, lets a device queue one edit behind another.
+  private boolean isStale(Command.Edit edit) {
+    if (edit.oldText().isEmpty()) {
+      return false;
+    }
+    String text = state.message(edit.message()).orElseThrow().text();
+    return !text.equals(edit.text()) && !Command.Edit.digestOf(text).equals(edit.oldText().get());
   }
 
   Outcome delete(ChatChange change, long actor, Command.Delete delete) {

@@ -70,6 +70,7 @@ final class EventDeduplicator {
       case ServerEvent.Presence _,
           ServerEvent.Profile _,
           ServerEvent.Seen _,
+          ServerEvent.CaughtUp _,
           ServerEvent.Preference _,
           ServerEvent.Cluster _ ->
           true;

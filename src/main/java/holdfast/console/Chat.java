@@ -305,6 +305,7 @@ final class Chat {
             ServerEvent.Profile _,
             ServerEvent.Read _,
             ServerEvent.Seen _,
+            ServerEvent.CaughtUp _,
             ServerEvent.Preference _,
             ServerEvent.FilesRemoved _,
             ServerEvent.Cluster _ -> {}

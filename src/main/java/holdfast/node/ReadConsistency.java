@@ -88,6 +88,31 @@ public final class ReadConsistency {
     await(ReadIndexWaiters::confirm, timeout);
   }
 
+  /// Ends the replay of a connection's login once this server has applied a read index. A lagging
+  /// server would otherwise announce the end before the events that it lacks. Tries for as long as
+  /// the login lasts, and does not block.
+  ///
+  /// @param epoch the connection's epoch during that login
+  public void endReplay(ClientConnection connection, int epoch) {
+    if (connection.isClosed() || connection.epoch() != epoch) {
+      return;
+    }
+    CompletableFuture<Void> confirmed = new CompletableFuture<>();
+    CompletableFuture<Void> _ =
+        confirmed.whenComplete((_, failure) -> {
+          if (failure == null) {
+            var _ = replicaExecutor.post((_, sessions) -> sessions.endReplay(connection, epoch));
+          } else {
+            endReplay(connection, epoch);
+          }
+        });
+    var _ =
+        replicaExecutor.post((driver, _) ->
+            driver
+                .readIndexes()
+                .confirm(confirmed, System.nanoTime() + CATCH_UP_TIMEOUT.toNanos()));
+  }
+
   /// Catches up with the primary, so that the local database contains every acknowledged write.
   /// Call this before rejecting a request with a "not found" error, which could otherwise be caused
   /// by replication lag. Fails with BEHIND if this server cannot catch up in time.

@@ -8,6 +8,7 @@ import holdfast.chat.ChatState;
 import holdfast.chat.EventFilter;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Preferences;
 import holdfast.chat.model.Room;
 import holdfast.quota.TokenBucket;
 import holdfast.session.RoomSubscribers.OnlineAccount;
@@ -365,6 +366,16 @@ final class EventPublisher {
   /// Sends the new value of a preference to the account's clients on this server. Best effort.
   void pushPreference(long account, String name) {
     offerTo(account, () -> new ServerEvent.Preference(name, state.preference(account, name)));
+  }
+
+  /// Sends the account's unread mark in a conversation, if it has one, like `pushPreference`.
+  void pushUnreadMark(long account, ConversationId conversation) {
+    if (byAccount.containsKey(account)) {
+      String name = Preferences.UNREAD + encoder.conversationName(conversation, account);
+      if (state.preference(account, name).isPresent()) {
+        pushPreference(account, name);
+      }
+    }
   }
 
   private void offerTo(long account, Supplier<ServerEvent> event) {

@@ -2,6 +2,7 @@ package holdfast.session;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
+import holdfast.api.ServerEvent;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.api.service.SharedEvent;
 import holdfast.chat.Command;
@@ -33,6 +34,9 @@ public final class LocalClient {
 
   /// Whether events are pushed as they happen. False while missed events are being sent.
   private boolean isLive;
+
+  /// Whether CAUGHT_UP must follow the missed events that are being sent.
+  private boolean isEndDue;
 
   /// The position of the last missed event that the client has been sent.
   private EventCursor.Position position = new EventCursor.Position(0, 0);
@@ -79,6 +83,7 @@ public final class LocalClient {
 
   void onLoggedOut() {
     isLive = false;
+    isEndDue = false;
     connection.onLoggedOut();
   }
 
@@ -180,6 +185,17 @@ public final class LocalClient {
   /// Ends the catch-up: from now on, events are pushed as they happen.
   void goLive() {
     isLive = true;
+    if (isEndDue) {
+      endReplay();
+    }
+  }
+
+  /// Queues CAUGHT_UP now, or when the catch-up ends.
+  void endReplay() {
+    isEndDue = !isLive;
+    if (isLive) {
+      push(new SharedEvent(new ServerEvent.CaughtUp()));
+    }
   }
 
   /// Stops pushing events after `reached`, so that a catch-up can continue from there. Returns

@@ -250,6 +250,14 @@ public final class SessionRegistry implements LocalClients {
     }
   }
 
+  /// Queues CAUGHT_UP behind the events that this server has applied, unless the login of `epoch`
+  /// has ended.
+  public void endReplay(ClientConnection connection, int epoch) {
+    if (connection.epoch() == epoch) {
+      find(connection).ifPresent(LocalClient::endReplay);
+    }
+  }
+
   private void startCatchUp(LocalClient client) {
     ClientConnection connection = client.connection();
     catchUp.start(connection, client.login().orElseThrow(), connection.epoch(), client.position());
@@ -304,6 +312,12 @@ public final class SessionRegistry implements LocalClients {
   }
 
   private void announce(AppliedEntry entry, long payer) {
+    // The mark comes first, so that clients never take the skipped messages for read.
+    if (entry.command() instanceof Command.Send send
+        && entry.applied().outcome() instanceof Outcome.Sent sent
+        && send.seen().filter(seen -> seen < sent.seq() - 1).isPresent()) {
+      publisher.pushUnreadMark(send.request().account(), send.conversation());
+    }
     publisher.deliver(entry.applied().events());
     for (ChatEvent event : entry.applied().events()) {
       if (event instanceof ChatEvent.TokensRevoked revoked

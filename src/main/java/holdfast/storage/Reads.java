@@ -10,6 +10,7 @@ import holdfast.chat.model.Identity;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
@@ -42,6 +43,7 @@ import holdfast.storage.chat.Page;
 import holdfast.storage.chat.PushReads;
 import holdfast.storage.chat.SearchReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
+import holdfast.storage.chat.SentMessageSearch;
 import holdfast.storage.chat.ThreadReads;
 import holdfast.storage.chat.VerifiedMessages;
 import holdfast.storage.index.ConversationIndex;
@@ -351,6 +353,12 @@ public final class Reads {
 
   public Optional<Message> message(long id) {
     return indexed((main, rows) -> new VerifiedMessages(main, rows).withId(id));
+  }
+
+  /// Runs one step of the search for the message that `request` has stored after the command
+  /// `afterId`.
+  public SentMessageSearch.Step sentMessage(RequestKey request, long afterId) {
+    return read(main -> SentMessageSearch.step(main, request, afterId, appliedId));
   }
 
   /// Returns the message that the file `id` is attached to, or its tombstone if it was deleted.

@@ -29,6 +29,7 @@ final class MessageCodecs {
     private String to;
     private String text;
     private Long replyTo;
+    private Long seen;
     private boolean notice;
     private boolean broadcast;
     private List<ClientRequest.SentFile> files = List.of();
@@ -39,6 +40,7 @@ final class MessageCodecs {
           case "to" -> to = JsonValues.string(parser);
           case "text" -> text = JsonValues.string(parser);
           case "reply_to" -> replyTo = JsonValues.count(parser);
+          case "seen" -> seen = JsonValues.count(parser);
           case "notice" -> notice = JsonValues.bool(parser);
           case "broadcast" -> broadcast = JsonValues.bool(parser);
           case "files" -> files = records(ClientRequest.SentFile.class, parser);
@@ -56,7 +58,8 @@ final class MessageCodecs {
           Optional.ofNullable(replyTo),
           notice,
           files,
-          broadcast);
+          broadcast,
+          Optional.ofNullable(seen));
     }
   }
 
@@ -68,6 +71,7 @@ final class MessageCodecs {
     writeIfTrue("notice", send.notice(), json);
     writeUnlessEmpty("files", send.files(), json);
     writeIfTrue("broadcast", send.broadcast(), json);
+    writeIfPresent("seen", send.seen(), json);
     json.writeEndObject();
   }
 
@@ -76,6 +80,7 @@ final class MessageCodecs {
     Long time = null;
     String text = null;
     Long replyTo = null;
+    Long seen = null;
     boolean notice = false;
     boolean broadcast = false;
     List<Attachment> files = List.of();
@@ -88,6 +93,7 @@ final class MessageCodecs {
         case "notice" -> notice = JsonValues.bool(parser);
         case "broadcast" -> broadcast = JsonValues.bool(parser);
         case "files" -> files = records(Attachment.class, parser);
+        case "seen" -> seen = JsonValues.count(parser);
         case "audience" -> audience = readAudience(parser);
         default -> common.read(parser);
       }
@@ -98,7 +104,8 @@ final class MessageCodecs {
         common.conversation(),
         new MessageContent(required("text", text), notice, files, broadcast),
         Optional.ofNullable(replyTo),
-        Optional.ofNullable(audience));
+        Optional.ofNullable(audience),
+        Optional.ofNullable(seen));
   }
 
   /// Reads an audience. This avoids data binding for speed, because replies and messages with
@@ -131,6 +138,7 @@ final class MessageCodecs {
     writeUnlessEmpty("files", send.content().files(), json);
     send.audience().ifPresent(audience -> json.writePOJOProperty("audience", audience));
     writeIfTrue("broadcast", send.content().broadcast(), json);
+    writeIfPresent("seen", send.seen(), json);
     json.writeEndObject();
   }
 

@@ -39,6 +39,7 @@ public final class SampleRequests {
 
   public static List<ClientRequest> all() {
     List<ClientRequest> requests = new ArrayList<>();
+    requests.add(new ClientRequest.Withdraw(FULL));
     for (RequestHeader header : List.of(RequestHeader.PLAIN, FULL)) {
       String cursor = EventCursor.text(CLUSTER, 17, 3);
       requests.addAll(
@@ -63,6 +64,14 @@ public final class SampleRequests {
               new ClientRequest.Send(header, "@bob", "hi\n\tthere \"\\/ äöü € 🐙", none(0)),
               new ClientRequest.Send(header, "#room.x_1-2", "?", Optional.of(41L)),
               new ClientRequest.Edit(header, "@bob", 12, "better"),
+              new ClientRequest.Edit(header, "@bob", 12, "better", Optional.of("good")),
+              new ClientRequest.Send(header, "@bob", "hi", none(0)).withSeen(Optional.of(0L)),
+              new ClientRequest.SetPreference(
+                  header, "ignore", Optional.of("bob"), Optional.of("bob"), none()),
+              new ClientRequest.SetPreference(
+                  header, "ignore", Optional.of(""), none(), Optional.of("bob")),
+              new ClientRequest.Login(
+                  header, none(), none(), Optional.of("h1.token"), none(), none(), false, true),
               new ClientRequest.Delete(header, "@bob", List.of(12L), false),
               new ClientRequest.Delete(header, "#r", List.of(3L, 1L, 2L), true),
               new ClientRequest.React(header, "#r", 3, "👩‍👩‍👧‍👦", false),

@@ -90,7 +90,17 @@ public final class TestPayloads {
   public static OkPayload.LoggedIn loggedIn(
       String username, String token, String cursor, Unread unread, long lastSeen, boolean reset) {
     return new OkPayload.LoggedIn(
-        username, token, cursor, unread, lastSeen, reset, Optional.empty(), false, false, false);
+        username,
+        token,
+        cursor,
+        unread,
+        lastSeen,
+        reset,
+        Optional.empty(),
+        false,
+        false,
+        false,
+        false);
   }
 
   public static OkPayload.User user(

@@ -49,6 +49,8 @@ final class IdTranslationTest {
         TestCommands.delete(9, by, room, List.of(message, 5L + more), true),
         new Command.React(9, by, room, message, "+1", true),
         new Command.MarkRead(9, by, talk, message),
+        new Command.Edit(9, by, talk, message, "new", Optional.of(DIGEST)),
+        new Command.SetPreference(9, by, "p", Optional.of("a"), Optional.of("a"), Optional.empty()),
         new Command.MuteThread(9, by, room, message, false),
         new Command.CreateRoom(9, by, "#room", "topic", true),
         new Command.JoinRoom(9, by, 3L + more),
@@ -80,6 +82,26 @@ final class IdTranslationTest {
           Optional.of(new Command.LogoutAll(9, again)),
           IdTranslation.of(write, Optional::of, Optional.of(5L)));
     }
+  }
+
+  @Test
+  void aWithdrawalIsReplayedEvenIfItsMessageHasNoTranslation() {
+    Command.Write withdraw = new Command.Withdraw(9, by(1).withdrawal(), Optional.of(7L));
+    assertEquals(
+        Optional.of(new Command.Withdraw(9, by(101).withdrawal(), Optional.of(107L))),
+        translated(withdraw, id -> Optional.of(id + 100)));
+    assertEquals(
+        Optional.of(new Command.Withdraw(9, by(1).withdrawal(), Optional.empty())),
+        translated(withdraw, id -> Optional.of(id).filter(_ -> id != 7)));
+  }
+
+  @Test
+  void aReplayedMessageMarksNothingOfTheOtherTimelineAsRead() {
+    MessageContent text = MessageContent.plain("text");
+    Command.Write send =
+        new Command.Send(9, by(1), ROOM, text, Optional.empty(), Optional.empty(), Optional.of(8L));
+    Command.Send again = (Command.Send) translated(send, Optional::of).orElseThrow();
+    assertEquals(Optional.of(0L), again.seen());
   }
 
   @Test
@@ -168,6 +190,8 @@ final class IdTranslationTest {
             List.of(1L, 3L, 4L, 5L),
             List.of(1L, 3L, 4L),
             List.of(1L, 2L, 4L),
+            List.of(1L, 2L, 4L),
+            self,
             List.of(1L, 3L, 4L),
             self,
             inRoom,

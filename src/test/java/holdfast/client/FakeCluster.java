@@ -122,6 +122,7 @@ public final class FakeCluster implements AutoCloseable {
             Optional.empty(),
             login.guest(),
             false,
+            false,
             false));
     if (login.cursor().isPresent() && !reset) {
       for (ServerEvent.Message missed : messages.subList(place(login), messages.size())) {

@@ -191,6 +191,7 @@ final class CostScenarios {
                 "{'to':'#r0','text':'%s','reply_to':1}".formatted(LONGEST_NORMALIZED)),
             ok("SEND", "mentions", "{'to':'#r0','text':'%s'}".formatted(MENTIONS)),
             ok("EDIT", "", at.formatted(300, ",'text':'%s'".formatted(LONGEST))),
+            ok("WITHDRAW", "longest search", "{}"),
             rejected("SAVE", "LIMIT", at.formatted(201, "")),
             ok("SAVE", "remove", at.formatted(200, ",'remove':true")),
             ok("SAVE", "", at.formatted(200, "")),

@@ -24,7 +24,8 @@ import java.util.Optional;
 /// - An operator has disabled `idle`, and has reset the password of `lost`.
 /// - An operator has issued the invite code `of-an-operator-of-all`, and `alice` has issued
 ///   `to-the-secret-room`.
-/// - `alice` has used the `request_id` "used". `nobody` is an unauthenticated connection.
+/// - `alice` has used the `request_id` "used", and withdrawn "withdrawn". `nobody` is an
+///   unauthenticated connection.
 /// - `operator`, `patient` and `hurried` are authenticated as operators. `patient` waits until the
 ///   server `<spare>`, which receives no requests, is known to be down. `hurried` sends its request
 ///   concurrently with `operator`. Another operator has a backup in progress on both servers.
@@ -103,6 +104,9 @@ public final class ErrorTable {
 
       SET_PREFERENCE | alice | {'name':'No','value':'x'} | BAD_REQUEST
       SET_PREFERENCE | alice | {'name':'page','value':'9'} | BAD_REQUEST | 'request_id':'used'
+      SET_PREFERENCE | alice | {'name':'ignore','add':'bob'} | BAD_REQUEST
+      SET_PREFERENCE | alice | {'name':'ignore','value':'a b','add':'a b'} | BAD_REQUEST
+      SET_PREFERENCE | alice | {'name':'ignore','value':'a','add':'a','remove':'b'} | BAD_REQUEST
       SET_PREFERENCE | full | {'name':'one-more','value':'x'} | LIMIT
 
       SET_PROFILE | alice | {} | BAD_REQUEST
@@ -159,6 +163,10 @@ public final class ErrorTable {
       EDIT | alice | {'conversation':'@grim','seq':2,'text':'x'} | BLOCKED
       EDIT | alice | {'conversation':'@bob','seq':2,'text':'x'} | FORBIDDEN
       EDIT | alice | {'conversation':'#open','seq':2,'text':'x'} | FORBIDDEN
+      EDIT | alice | {'conversation':'@bob','seq':1,'text':'x','old_text':'never so'} | CONFLICT
+
+      SEND | alice | {'to':'@bob','text':'x'} | WITHDRAWN | 'request_id':'withdrawn'
+      WITHDRAW | alice | {} | BAD_REQUEST
 
       DELETE | alice | {'conversation':'@bob','seqs':[]} | BAD_REQUEST
       DELETE | alice | {'conversation':'@bob','seq':1,'for':'him'} | BAD_REQUEST

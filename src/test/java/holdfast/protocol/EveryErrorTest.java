@@ -150,6 +150,7 @@ final class EveryErrorTest {
 
   private static void makeMessages() throws IOException {
     as("alice").ok("SEND", "{'to':'#open','text':'one'}", "'request_id':'used'");
+    as("alice").ok("WITHDRAW", "{}", "'request_id':'withdrawn'");
     as("bob").ok("SEND", "{'to':'#open','text':'two'}");
     as("bob").ok("SEND", "{'to':'#open','text':'three'}");
     as("bob").ok("DELETE", "{'conversation':'#open','seq':3}");

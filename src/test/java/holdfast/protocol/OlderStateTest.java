@@ -77,6 +77,12 @@ final class OlderStateTest {
           JsonNode error = RawClient.errorPayload("UNKNOWN_TYPE", client.reply(mute));
           Facts.assertMentions(error.path("message").asString(), "server 3");
           RawClient.okPayload(client.reply(send));
+          client.error("UNKNOWN_TYPE", "WITHDRAW", "{}", "'request_id':'s" + number + "'");
+          client.ok("SEND", "{'to':'#room','text':'x','seen':0}");
+          client.ok("EDIT", "{'conversation':'#room','seq':1,'text':'hi','old_text':'other'}");
+          client.ok("SET_PREFERENCE", "{'name':'ignore','value':'bob cat','add':'cat'}");
+          assertEquals(
+              "bob cat", client.ok("PREFERENCES", "{}").at("/preferences/ignore").asString());
         }
       }
       servers.restart(3);

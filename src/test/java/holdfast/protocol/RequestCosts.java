@@ -154,11 +154,16 @@ public final class RequestCosts {
   private void run(Step step, int round, RawClient client) throws IOException {
     String payload = state.resolve(step.payload(), round);
     String label = String.join(" ", step.type(), step.expected(), step.note()).strip();
+    // A `since` of another cluster makes a withdrawal search from the first message on.
+    String[] header =
+        step.type().equals("WITHDRAW")
+            ? new String[] {"'request_id':'w" + round + "'", "'since':'i2.00000000.0'"}
+            : new String[0];
     String outcome =
         measure(
             label,
             () -> {
-              JsonNode reply = client.ask(step.type(), payload);
+              JsonNode reply = client.ask(step.type(), payload, header);
               if (DELAYED.contains(step.type())) {
                 LockSupport.parkNanos(TIMER_DELAY.toNanos());
               }

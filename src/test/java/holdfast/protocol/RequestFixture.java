@@ -140,6 +140,7 @@ record RequestFixture(
             RequestSpec.of(
                 member, "USE_INVITE_CODE", "{'invite_code':'%s'}".formatted(code("used"))),
             RequestSpec.of(owner, "SEND", "{'to':'%s','text':'one more'}".formatted(chatRoom)),
+            RequestSpec.of(owner, "WITHDRAW", "{}"),
             RequestSpec.of(owner, "EDIT", messageAt(1, ",'text':'better'")),
             RequestSpec.of(member, "REACT", messageAt(2, ",'emoji':'+'")),
             RequestSpec.of(owner, "DELETE", messageAt(3, "")),

@@ -130,6 +130,9 @@ final class Client {
   /// The id of the latest command that this client has seen.
   private Optional<Long> known = Optional.empty();
 
+  /// The client's latest message, unless it has withdrawn it.
+  private Optional<Request> lastSend = Optional.empty();
+
   private int made;
   private boolean registers;
   private boolean stopped;
@@ -170,6 +173,8 @@ final class Client {
     boolean mayWrite = account.isPresent() ? inFlight.size() < world.plan().window() : mayRegister;
     if (random.nextInt(100) < world.plan().readPercent()) {
       read();
+    } else if (lastSend.isPresent() && isUpToDate() && random.nextInt(4) == 0) {
+      withdraw(lastSend.get());
     } else if (mayWrite) {
       int window = account.isPresent() ? world.plan().window() : 1;
       do {
@@ -180,6 +185,28 @@ final class Client {
       } while (inFlight.size() < window && random.nextInt(window) > 0);
     }
     world.scheduler().after(1 + random.nextLong(2 * world.plan().thinkUs()), this::think);
+  }
+
+  private boolean isUpToDate() {
+    return world.plan().withdraws() && hasVersion(Command.VERSION_1_5);
+  }
+
+  /// Withdraws a message. If it is the newest write in flight, the client abandons it with its
+  /// connection, so that the message and its withdrawal race through different servers.
+  private void withdraw(Request send) {
+    lastSend = Optional.empty();
+    if (send.number() == made && inFlight.removeIf(write -> write.request.equals(send))) {
+      reconnect();
+    }
+    RequestKey key = send.key().withdrawal();
+    made++;
+    write(
+        new Request(
+            number,
+            made,
+            key,
+            AckLevel.MAJORITY,
+            time -> new Command.Withdraw(time, key, Optional.empty())));
   }
 
   private void write(Request request) {
@@ -263,7 +290,11 @@ final class Client {
     write.rejected = true;
     write.surelyNotDone &= code != ErrorCode.TIMEOUT;
     // The connection's later writes are rejected too, so reconnecting preserves the order.
-    boolean givesUp = write.surelyNotDone && account.isPresent() && random.nextInt(4) == 0;
+    boolean givesUp =
+        write.surelyNotDone
+            && account.isPresent()
+            && !(request.at().apply(0) instanceof Command.Withdraw)
+            && random.nextInt(4) == 0;
     if (givesUp) {
       inFlight.remove(write);
       if (write.surelyNotDone) {
@@ -497,13 +528,17 @@ final class Client {
         hasVersion(Command.VERSION_1_1) && conversation.isRoom() && made % 2 == 0
             ? Optional.of(new Audience(world.knownIds().accounts(), made % 8 == 0))
             : Optional.empty();
-    return request(
-        self,
-        "send",
-        key ->
-            time ->
-                new Command.Send(
-                    time, key, conversation, MessageContent.plain(text), replyTo, audience));
+    Optional<Long> seen = Optional.of((long) (made % 7)).filter(_ -> isUpToDate());
+    MessageContent content = MessageContent.plain(text);
+    Request send =
+        request(
+            self,
+            "send",
+            key ->
+                time ->
+                    new Command.Send(time, key, conversation, content, replyTo, audience, seen));
+    lastSend = Optional.of(send);
+    return send;
   }
 
   /// Marks a message as read or seen, or mutes its thread.

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Checks the safety invariants after every event, with a global view of all servers and their
 /// history. This class has the invariants that hold with and without survivor mode.
@@ -66,6 +67,9 @@ abstract class Invariants {
 
   /// The names of the writes that have taken effect, and `MIGRATION`.
   private final Set<String> effective = new HashSet<>();
+
+  /// The ids of the messages that each write has stored, in any timeline.
+  private final Map<String, Set<Long>> stored = new HashMap<>();
 
   private int commandVersion;
   private long acknowledged;
@@ -409,6 +413,9 @@ abstract class Invariants {
           "%s was definitely rejected, but is applied at %s",
           request.name(),
           entry);
+      if (applied.outcome() instanceof Outcome.Sent sent) {
+        stored.computeIfAbsent(request.name(), _ -> new HashSet<>()).add(sent.id());
+      }
       firstApplied(request, entry, applied);
     }
     if (world.trace().on()) {
@@ -488,6 +495,21 @@ abstract class Invariants {
   protected abstract void served(ServerProcess process, long floor, long index);
 
   // ---- the end
+
+  /// Checks that no message remains whose withdrawal has succeeded in the history of `disk`.
+  protected final void checkWithdrawals(Disk disk, Predicate<String> hasSucceeded) {
+    for (Request request : requests()) {
+      if (request.at().apply(0) instanceof Command.Withdraw && hasSucceeded.test(request.name())) {
+        String send = request.key().withdrawn().requestId();
+        ViolationException.unless(
+            stored.getOrDefault(send, Set.of()).stream()
+                .flatMap(id -> disk.chat().message(id).stream())
+                .noneMatch(left -> !left.deleted() && left.request().requestId().equals(send)),
+            "%s was withdrawn, but its message remains",
+            send);
+      }
+    }
+  }
 
   /// Checks that all servers have applied everything and have the same state.
   abstract void converged();

@@ -99,6 +99,11 @@ record Plan(
     return readPercent % 3 == 0;
   }
 
+  /// Returns whether clients withdraw messages, and say what they have seen.
+  boolean withdraws() {
+    return thinkUs / Scheduler.MS % 3 == 2;
+  }
+
   /// Returns whether servers that crash may lose their database.
   boolean losesDatabases() {
     return chaosUs / Scheduler.MS % 3 == 0 && !files && !survivor() && !membersChange();

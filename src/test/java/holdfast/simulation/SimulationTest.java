@@ -33,6 +33,7 @@ final class SimulationTest {
   private static final Set<String> MUST_TAKE_EFFECT =
       Set.of(
           Invariants.MIGRATION,
+          "Withdraw",
           "SetAdministrator",
           "CreateAccount",
           "ResetPassword",

@@ -263,7 +263,7 @@ final class SingleLogInvariants extends Invariants {
     ViolationException.unless(
         applied.duplicate()
             ? !before.isEmpty() && applied.outcome().equals(before.getLast())
-            : before.isEmpty() || forgotten,
+            : before.isEmpty() || forgotten || isWithdrawn(applied.outcome()),
         "%s is applied as %s, before as %s",
         request.name(),
         applied,
@@ -271,12 +271,18 @@ final class SingleLogInvariants extends Invariants {
     if (!applied.duplicate()) {
       before.add(applied.outcome());
     }
-    if (!applied.duplicate() && !forgotten) {
+    if (!applied.duplicate() && !forgotten && !isWithdrawn(applied.outcome())) {
       int last = lastNumbers.getOrDefault(request.client(), 0);
       ViolationException.unless(
           request.number() > last, "%s is applied after number %d", request.name(), last);
       lastNumbers.put(request.client(), Math.max(last, request.number()));
     }
+  }
+
+  /// Returns whether the write was rejected as withdrawn, which may happen at any later time.
+  private static boolean isWithdrawn(Outcome outcome) {
+    return outcome instanceof Outcome.Rejected rejected
+        && rejected.code() == RejectionCode.WITHDRAWN;
   }
 
   // ---- the clients
@@ -318,6 +324,11 @@ final class SingleLogInvariants extends Invariants {
   @Override
   void converged() {
     ServerProcess first = world.servers().getFirst().process().orElseThrow();
+    checkWithdrawals(
+        first.disk(),
+        name ->
+            outcomes.getOrDefault(name, List.of()).stream()
+                .anyMatch(Outcome.Done.class::isInstance));
     for (Server server : world.servers()) {
       ServerProcess process = server.process().orElseThrow();
       ViolationException.unless(

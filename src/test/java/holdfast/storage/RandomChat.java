@@ -120,7 +120,9 @@ public final class RandomChat {
             List.of(),
             model.state().commandVersion() >= Command.VERSION_1_2 && requests % 3 == 0),
         Optional.of(messageIn(conversation)),
-        Optional.of(audience).filter(_ -> random.nextInt(4) > 0));
+        Optional.of(audience).filter(_ -> random.nextInt(4) > 0),
+        Optional.of(requests % 3)
+            .filter(_ -> model.state().commandVersion() >= Command.VERSION_1_5));
   }
 
   private Command flag(RequestKey request, ConversationId conversation) {

@@ -55,7 +55,12 @@ final class RandomWrites {
       SEND {'to':'$conversation','text':'hello @$user'}
       SEND {'to':'$room','text':'@all','notice':$flag}
       SEND {'to':'$conversation','text':'a reply','reply_to':$n,'broadcast':$flag}
+      SEND {'to':'$conversation','text':'unaware','seen':$n}
+      WITHDRAW {}
       EDIT {'conversation':'$conversation','seq':$n,'text':'edited'}
+      EDIT {'conversation':'$conversation','seq':$n,'text':'again','old_text':'edited'}
+      SET_PREFERENCE {'name':'ignore','value':'$user','add':'$user'}
+      SET_PREFERENCE {'name':'ignore','value':'','remove':'$user'}
       DELETE {'conversation':'$conversation','seq':$n,'for':'$whom'}
       REACT {'conversation':'$conversation','seq':$n,'emoji':'+','remove':$flag}
       SAVE {'conversation':'$conversation','seq':$n,'remove':$flag}
@@ -112,7 +117,7 @@ final class RandomWrites {
       """;
 
   /// The writes that the last release lacks, and that a mixed cluster therefore rejects.
-  private static final Set<String> NEW_TYPES = Set.of("CREATE_ADMINISTRATOR");
+  private static final Set<String> NEW_TYPES = Set.of("CREATE_ADMINISTRATOR", "WITHDRAW");
 
   /// The import requests that do not write to the log.
   private static final Set<String> IMPORT_READS =

@@ -534,6 +534,7 @@ class ClientCodecTest {
             Optional.empty(),
             true,
             false,
+            false,
             false),
         new OkPayload.Users(
             List.of(new OkPayload.User("anna", true, 5, false, true, none())), false),
@@ -660,6 +661,7 @@ class ClientCodecTest {
         new ServerEvent.Announcement("soon", 5, CURSOR),
         new ServerEvent.Presence("bob", true),
         new ServerEvent.Seen("#r"),
+        new ServerEvent.CaughtUp(),
         new ServerEvent.Preference("ignore", Optional.of("bob")),
         new ServerEvent.Preference("ignore", none()),
         new ServerEvent.Profile("anna", Optional.of("Anna"), Optional.of("7")),

@@ -93,7 +93,28 @@ public class CommandCodecTest {
     all.add(TestCommands.postWebhook(TIME, BY_ALICE, DIGEST, "disk full"));
     all.addAll(writesOfVersion2());
     all.addAll(writesForGoingLive());
+    all.addAll(writesWithAssumptions());
     return all;
+  }
+
+  private static List<Command.Write> writesWithAssumptions() {
+    ConversationId room = ConversationId.room(9);
+    MessageContent hi = MessageContent.plain("hi");
+    Optional<String> bob = Optional.of("bob");
+    return List.of(
+        new Command.Send(
+            TIME, PLAIN, room, hi, Optional.empty(), Optional.empty(), Optional.of(0L)),
+        new Command.Edit(TIME, PLAIN, room, 7, "new", Optional.of(Command.Edit.digestOf("old"))),
+        new Command.SetPreference(TIME, PLAIN, "ignore", bob, bob, Optional.empty()),
+        new Command.SetPreference(TIME, PLAIN, "ignore", bob, Optional.empty(), bob),
+        new Command.Withdraw(TIME, PLAIN.withdrawal(), Optional.of(LARGE_ID)));
+  }
+
+  /// A server of release 1.4 would apply them without their assumptions.
+  @Test
+  void writesWithAssumptionsNeedVersion5() {
+    writesWithAssumptions()
+        .forEach(write -> assertEquals(Command.VERSION_1_5, CommandCodec.versionNeeded(write)));
   }
 
   @Test

@@ -78,6 +78,8 @@ public final class RequestRejectedException extends Exception {
           BLOCKED,
           FORBIDDEN,
           LIMIT,
+          CONFLICT,
+          WITHDRAWN,
           INTERNAL,
           FORGOTTEN,
           TLS_REQUIRED,

@@ -35,6 +35,9 @@ public final class Preferences {
   /// of rooms that an account can be in.
   public static final int PER_KIND_MAX = 2_000;
 
+  /// The maximum length of a value, in code points.
+  public static final int VALUE_CHARACTERS_MAX = 256;
+
   /// The maximum length of a conversation setting's value, in UTF-16 code units.
   public static final int SETTING_CHARACTERS_MAX = 32;
 
@@ -46,8 +49,8 @@ public final class Preferences {
     return KINDS.stream().filter(name::startsWith).findFirst();
   }
 
-  /// Parses the value of [#IGNORE].
-  public static List<String> ignored(Optional<String> value) {
+  /// Parses the value of a list, such as [#IGNORE].
+  public static List<String> words(Optional<String> value) {
     String names = value.orElse("").strip();
     return names.isEmpty() ? List.of() : List.of(names.split(" +", -1));
   }

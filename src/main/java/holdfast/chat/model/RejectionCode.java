@@ -16,5 +16,7 @@ public enum RejectionCode {
   NOT_A_MEMBER,
   BLOCKED,
   FORBIDDEN,
+  CONFLICT,
+  WITHDRAWN,
   LIMIT
 }

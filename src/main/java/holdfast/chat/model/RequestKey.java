@@ -26,6 +26,9 @@ public record RequestKey(
     Digest payload,
     Optional<Long> since,
     Optional<LoginId> login) {
+  /// The prefix of a withdrawal's request id. A client's request id cannot contain a tab.
+  private static final String WITHDRAWAL_PREFIX = "withdraw\t";
+
   /// Creates a key without `login`.
   public RequestKey(
       long account,
@@ -44,6 +47,23 @@ public record RequestKey(
   /// Returns this key for an attempt that is sent by `sender`.
   public RequestKey sentBy(LoginId sender) {
     return new RequestKey(account, username, requestId, payload, since, Optional.of(sender));
+  }
+
+  /// Returns this key with another `since`.
+  public RequestKey withSince(long id) {
+    return new RequestKey(account, username, requestId, payload, Optional.of(id), login);
+  }
+
+  /// Returns the key of this request's withdrawal. It has a request id of its own, so that each id
+  /// keeps one content and one outcome.
+  public RequestKey withdrawal() {
+    return new RequestKey(account, username, WITHDRAWAL_PREFIX + requestId, payload, since, login);
+  }
+
+  /// Returns the key of the request that this key withdraws. Its `payload` is not that request's.
+  public RequestKey withdrawn() {
+    String id = requestId.substring(WITHDRAWAL_PREFIX.length());
+    return new RequestKey(account, username, id, payload, since, login);
   }
 
   /// Returns whether the command with the key `logged` may have come from this key's login. That is

@@ -101,7 +101,11 @@ final class EventStream {
         primaryWatch.checkSoon();
         yield NOTHING;
       }
-      case ServerEvent.FilesRemoved _, ServerEvent.Seen _, ServerEvent.Preference _ -> NOTHING;
+      case ServerEvent.CaughtUp _,
+          ServerEvent.FilesRemoved _,
+          ServerEvent.Seen _,
+          ServerEvent.Preference _ ->
+          NOTHING;
     };
   }
 

@@ -187,8 +187,7 @@ public final class LoginHandler {
       throws RequestRejectedException {
     Optional<String> password = request.password();
     return password.isPresent() && tokens.verify(tokenKey(), password.get()).isPresent()
-        ? new ClientRequest.Login(
-            request.header(), Optional.empty(), Optional.empty(), password, request.cursor())
+        ? request.withToken(password.get())
         : request;
   }
 
@@ -242,12 +241,20 @@ public final class LoginHandler {
             /* announcements= */ Optional.of(announcements).filter(found -> !found.isEmpty()),
             /* guest= */ account.isGuest(),
             /* administrator= */ reads.isAdministrator(account.id()),
-            /* sso= */ account.isSso());
+            /* sso= */ account.isSso(),
+            /* markEnd= */ request.markEnd());
+    Runnable onLoggedIn =
+        () -> {
+          responder.ok(ok);
+          if (request.markEnd()) {
+            consistency.endReplay(responder.connection(), responder.connection().epoch());
+          }
+        };
     return replicaExecutor
         .call((_, sessions) ->
             sessions
                 .find(responder.connection())
-                .map(client -> sessions.logIn(client, login, from, () -> responder.ok(ok))))
+                .map(client -> sessions.logIn(client, login, from, onLoggedIn)))
         .orElseThrow(RequestRejectedException::closed);
   }
 

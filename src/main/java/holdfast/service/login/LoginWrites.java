@@ -72,14 +72,7 @@ public final class LoginWrites {
       loginHandler.results().error(e.code());
       throw e;
     }
-    loginHandler.login(
-        responder,
-        new ClientRequest.Login(
-            request.header(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(token),
-            request.cursor()));
+    loginHandler.login(responder, request.withToken(token));
   }
 
   /// Creates a guest account and returns its id.

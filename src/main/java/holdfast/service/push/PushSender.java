@@ -222,7 +222,7 @@ public final class PushSender implements Workers.Work {
       return Optional.empty();
     }
     boolean hasText = !reads.preference(account, "notify.text").equals(Optional.of("off"));
-    List<String> ignored = Preferences.ignored(reads.preference(account, Preferences.IGNORE));
+    List<String> ignored = Preferences.words(reads.preference(account, Preferences.IGNORE));
     return reads
         .messageAt(conversation, receiver.seq())
         .filter(message -> !message.deleted() && !reads.blocked(account).contains(message.sender()))

@@ -154,7 +154,7 @@ public final class Queries {
 
   private MainViewReads.Filter filterOf(Login login) {
     return new MainViewReads.Filter(
-        Preferences.ignored(reads.preference(login.account(), Preferences.IGNORE)).stream()
+        Preferences.words(reads.preference(login.account(), Preferences.IGNORE)).stream()
             .distinct()
             .flatMap(name -> nameCache.accountId(name).stream())
             .collect(Collectors.toSet()));

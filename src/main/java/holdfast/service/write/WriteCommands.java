@@ -3,6 +3,7 @@ package holdfast.service.write;
 import static holdfast.service.write.WriteHandler.UNSTAMPED;
 
 import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
 import holdfast.api.NameSyntax;
 import holdfast.api.RoomRoles;
 import holdfast.api.service.RequestRejectedException;
@@ -15,12 +16,15 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
+import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
+import holdfast.node.status.ClusterViews;
 import holdfast.service.files.FileService;
 import holdfast.service.request.Audiences;
 import holdfast.service.request.NameResolver;
 import holdfast.session.Login;
 import holdfast.storage.Reads;
+import holdfast.storage.chat.SentMessageSearch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,27 +50,39 @@ public final class WriteCommands {
   /// clients can send back any emoji they receive.
   private static final int EMOJI_CHARACTERS_MAX = 16;
 
+  /// Maximum number of database reads in which a withdrawal looks for its message.
+  private static final int SEARCH_STEPS_MAX = 16;
+
   private final NameResolver names;
   private final Reads reads;
   private final FileService files;
   private final Audiences audiences;
+  private final ClusterViews views;
 
-  public WriteCommands(NameResolver names, Reads reads, FileService files, Audiences audiences) {
+  public WriteCommands(
+      NameResolver names, Reads reads, FileService files, Audiences audiences, ClusterViews views) {
+    this.views = views;
     this.names = names;
     this.reads = reads;
     this.files = files;
     this.audiences = audiences;
   }
 
-  public Command.Write command(ClientRequest.PlainWrite write, Login login, RequestKey key)
+  public Command.Write command(ClientRequest.PlainWrite given, Login login, RequestKey key)
       throws RequestRejectedException, InterruptedException {
+    // An upgrade must not make these writes fail, so they lose their assumptions until it is over.
+    ClientRequest.PlainWrite write =
+        given instanceof ClientRequest.Assuming assuming && !views.mayLog(Command.VERSION_1_5)
+            ? assuming.withoutAssumptions()
+            : given;
     return switch (write) {
       case ClientRequest.MessageWrite message -> messageCommand(message, login, key);
       case ClientRequest.RoomWrite room -> roomCommand(room, login, key);
       case ClientRequest.EndSession end ->
           new Command.EndSession(UNSTAMPED, key, end.session(), login.session());
       case ClientRequest.SetPreference set ->
-          new Command.SetPreference(UNSTAMPED, key, set.name(), set.value());
+          new Command.SetPreference(
+              UNSTAMPED, key, set.name(), set.value(), set.add(), set.remove());
       case ClientRequest.SetProfile set ->
           new Command.SetProfile(
               UNSTAMPED,
@@ -93,7 +109,16 @@ public final class WriteCommands {
             key,
             conversation,
             names.messageAt(conversation, edit.seq()).id(),
-            edit.text());
+            edit.text(),
+            edit.oldText().map(Command.Edit::digestOf));
+      }
+      case ClientRequest.Withdraw withdraw -> {
+        if (withdraw.header().requestId().isEmpty()) {
+          throw new RequestRejectedException(
+              ErrorCode.BAD_REQUEST,
+              "`request_id` is missing; give that of the message to withdraw");
+        }
+        yield withdraw(key);
       }
       case ClientRequest.Delete delete -> delete(delete, login, key);
       case ClientRequest.React react -> {
@@ -123,6 +148,23 @@ public final class WriteCommands {
         yield new Command.MuteThread(UNSTAMPED, key, conversation, root, mute.remove());
       }
     };
+  }
+
+  /// Looks for the withdrawn message among those after `since`, because the deduplication table may
+  /// have forgotten it. If it is not found, `since` advances past the messages that were examined,
+  /// and the table decides about the rest.
+  private Command.Write withdraw(RequestKey key) {
+    Timelines timelines = reads.timelines();
+    Optional<Long> since =
+        key.since().filter(id -> !timelines.isLost(id) && !timelines.isAhead(id));
+    if (since.isEmpty()) {
+      return new Command.Withdraw(UNSTAMPED, key, Optional.empty());
+    }
+    SentMessageSearch.Step step = reads.sentMessage(key.withdrawn(), since.get());
+    for (int steps = 1; step.more() && steps < SEARCH_STEPS_MAX; steps++) {
+      step = reads.sentMessage(key.withdrawn(), step.lastId());
+    }
+    return new Command.Withdraw(UNSTAMPED, key.withSince(step.lastId()), step.message());
   }
 
   private Command.Write delete(ClientRequest.Delete delete, Login login, RequestKey key)
@@ -167,7 +209,7 @@ public final class WriteCommands {
         send.files().isEmpty() ? List.of() : files.attach(login.account(), send.files());
     boolean broadcast = send.broadcast() && conversation.isRoom();
     MessageContent content = new MessageContent(send.text(), send.notice(), attachments, broadcast);
-    return new Command.Send(UNSTAMPED, key, conversation, content, replyTo, audience);
+    return new Command.Send(UNSTAMPED, key, conversation, content, replyTo, audience, send.seen());
   }
 
   private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)

@@ -135,9 +135,16 @@ public final class WriteHandler {
   public void unblockIfRetry(ClientConnection connection, ClientRequest.Write write) {
     Optional<String> requestId = write.header().requestId();
     if (requestId.isPresent() && connection.hasFailedRequest()) {
+      // The ids differ for a withdrawal, which also takes the place of a retry of its SEND.
+      String keyId = key(write, connection.accountOrZero(), Optional.empty()).requestId();
       var _ =
           replicaExecutor.post((_, sessions) ->
-              sessions.find(connection).ifPresent(client -> client.writes().onRetry(requestId)));
+              sessions
+                  .find(connection)
+                  .ifPresent(client -> {
+                    client.writes().onRetry(requestId);
+                    client.writes().onRetry(Optional.of(keyId));
+                  }));
     }
   }
 
@@ -204,12 +211,14 @@ public final class WriteHandler {
   ///
   /// @param username identifies the sender of a REGISTER, who has no account yet
   public RequestKey key(ClientRequest write, long account, Optional<String> username) {
-    return new RequestKey(
-        account,
-        username,
-        write.header().requestId().orElseGet(this::newRequestId),
-        PayloadDigest.of(write),
-        consistency.since(write.header()));
+    RequestKey key =
+        new RequestKey(
+            account,
+            username,
+            write.header().requestId().orElseGet(this::newRequestId),
+            PayloadDigest.of(write),
+            consistency.since(write.header()));
+    return write instanceof ClientRequest.Withdraw ? key.withdrawal() : key;
   }
 
   /// Creates a request_id for a write that the client sent without an id. The id lets this server
