@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { editOf } from '../../main/resources/holdfast/web/core/state.js';
+import { editOf, onEvent } from '../../main/resources/holdfast/web/core/state.js';
 import { ROOM, textsInChat, twoPeople } from './fakes/scenario.js';
 
 const FORBIDDEN = { code: 'FORBIDDEN', message: '', retry: false };
@@ -62,4 +62,11 @@ test('any request that exceeds a frame is rejected without being sent', async ()
   }
   await within(alice.edit(ROOM, 1, 'x'.repeat(261_000)));
   assert.deepEqual(alice.state.edits, {});
+});
+
+test('a message that was deleted for this user does not return when its sender edits it', async () => {
+  const { alice } = await withMessage();
+  const hidden = onEvent(alice.state, 'MESSAGE_DELETED', { conversation: ROOM, seqs: [1] }, true);
+  const { open, conversations } = onEvent(hidden, 'MESSAGE_EDITED', { conversation: ROOM, seq: 1, text: 'back', edited: 9 }, true);
+  assert.deepEqual([open.messages[0].text, conversations[0].last.text], [null, null]);
 });

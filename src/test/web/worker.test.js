@@ -38,8 +38,11 @@ function begin() {
   };
   const shown = [];
   const registration = {
-    showNotification: async (title, options) => void shown.push({ title, ...options }),
-    getNotifications: async () => shown.filter(({ isClosed }) => !isClosed).slice(-1),
+    showNotification: async (title, options) => {
+      shown.filter(({ tag }) => tag === options.tag).forEach(replaced => replaced.close());
+      shown.push({ title, ...options, close() { this.isClosed = true; } });
+    },
+    getNotifications: async filter => shown.filter(({ tag, isClosed }) => !isClosed && tag === (filter?.tag ?? tag)),
   };
   const clients = { claim() {} };
   const self = { registration, clients, addEventListener: (type, listener) => (listeners[type] = listener), skipWaiting() {} };
@@ -136,4 +139,21 @@ test('a push message sounds once, even if a duplicate arrives after it was dismi
     ['@bob (Bob Lee) in Town hall', 'New message', false, '/#/town/1'],
     ['Holdfast', 'New message', false, '/'],
   ]);
+});
+
+test('a push removes deleted and replaced text from the notifications that are shown', async () => {
+  const { shown, push } = begin();
+  const message = { conversation: '@bob', seq: 2, sender: 'bob', time: 7, text: 'my PIN' };
+  const revise = (seq, edited) => push({ ...message, conversation: '#town', revised: [{ conversation: '@bob', seq, edited }] });
+  const bodies = () => shown.filter(({ tag, isClosed }) => tag === '@bob' && !isClosed).map(({ body }) => body);
+  await push({ ...message, edited: 8 });
+  await revise(12);
+  await revise(2, 8);
+  assert.deepEqual(bodies(), ['my PIN']);
+  await revise(2, 9);
+  await revise(2, 9);
+  assert.deepEqual(bodies(), ['Edited message']);
+  assert.equal(shown.filter(({ tag }) => tag === '@bob').length, 2);
+  await revise(2);
+  assert.deepEqual(bodies(), []);
 });

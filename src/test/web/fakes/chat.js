@@ -136,6 +136,7 @@ export class Chat {
   EDIT(account, { conversation, seq, text }) {
     const found = this.find(account, conversation);
     const message = found.messages[seq - 1];
+    if (message.deleted) return rejection('NO_SUCH_MESSAGE');
     Object.assign(message, { text, edited: this.index });
     this.#event('MESSAGE_EDITED', found.members, reader =>
       ({ conversation: found.nameFor(reader), seq, text: message.text, edited: message.edited }));

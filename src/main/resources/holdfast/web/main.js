@@ -3,6 +3,7 @@
 import { html, render } from '/lib/preact.js';
 import { App, Chat } from './ui/app.js';
 import { loadDeferredViews } from './ui/deferred.js';
+import { watchTyping } from './ui/interruptions.js';
 import { registerWorker } from './ui/service-worker.js';
 import { finishSso } from './ui/sso.js';
 import { applyTheme } from './ui/theme.js';
@@ -23,6 +24,7 @@ pageLoader.start(() => {
   followKeyboard();
   ignoreImeKeys();
   trackInput();
+  watchTyping();
   addEventListener('hashchange', askTicket);
   askTicket();
   finishSso();

@@ -124,7 +124,8 @@ self.addEventListener('push', event => {
 
 // Shows a push notification. A duplicate push, for example after a failover, is shown too, but silently. It cannot be
 // dropped, because browsers cancel the subscription if a push does not result in a notification.
-async function notify({ conversation, seq, sender, name, time, text, title: roomTitle }) {
+async function notify({ conversation, seq, sender, name, time, text, edited, title: roomTitle, revised = [] }) {
+  await revise(revised).catch(() => {});
   const isNew = await recordIfNew(conversation, seq, time).catch(() => true);
   const [shown] = isNew ? [] : await self.registration.getNotifications({ tag: conversation });
   const who = name ? `@${sender} (${name})` : sender.replace(/~.*/, '');
@@ -132,11 +133,28 @@ async function notify({ conversation, seq, sender, name, time, text, title: room
   const { title, body, data } = shown ?? {
     title: conversation.startsWith('#') ? `${who} in ${roomTitle ?? conversation}` : who,
     body: text ?? 'New message',
-    data: { address },
+    data: { address, edited },
   };
   const options = { body, data, tag: conversation, renotify: isNew, silent: !isNew, icon: '/icon.png' };
   await self.registration.showNotification(title, options);
   navigator.setAppBadge?.((await self.registration.getNotifications()).length).catch(() => {});
+}
+
+const EDITED = 'Edited message';
+
+// Closes the notifications of deleted messages, and removes the replaced text from those of edited messages. The last
+// part of a notification's address is its seq.
+async function revise(revised) {
+  if (revised.length === 0) return;
+  for (const shown of await self.registration.getNotifications()) {
+    const { tag, title, data } = shown;
+    const found = revised.find(({ conversation, seq }) => conversation === tag && data.address.endsWith(`/${seq}`));
+    if (found && !found.edited) shown.close();
+    else if (found?.edited > (data.edited ?? 0) && shown.body !== EDITED) {
+      const options = { body: EDITED, data, tag, silent: true, icon: '/icon.png' };
+      await self.registration.showNotification(title, options);
+    }
+  }
 }
 
 // Records that a notification was shown for this message. Returns false if this message or a later message in the

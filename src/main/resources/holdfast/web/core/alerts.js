@@ -1,7 +1,9 @@
 /** @import { Environment } from './environment.js' */
 /** @import { Message } from './messages.js' */
+/** @import { Revision } from './revisions.js' */
 /** @import { Store } from './store.js' */
 import { fromServer, isFor } from './messages.js';
+import { revisionOf } from './revisions.js';
 import { conversationOf } from './state.js';
 import { isIgnored, isMuted, unreadOf, wantsAll } from './unread.js';
 
@@ -33,7 +35,7 @@ export class Alerts {
     return () => this.#listeners.delete(listener);
   }
 
-  // Registers listener(name, seqs, text). Returns a function that unsubscribes it.
+  // Registers listener(revision). Returns a function that unsubscribes it.
   subscribeToRevisions(listener) {
     this.#revisionListeners.add(listener);
     return () => this.#revisionListeners.delete(listener);
@@ -44,8 +46,8 @@ export class Alerts {
   }
 
   onEvent(type, event) {
-    if (type === 'MESSAGE_DELETED') this.#revise(event.conversation, event.seqs, null);
-    if (type === 'MESSAGE_EDITED') this.#revise(event.conversation, [event.seq], event.text);
+    const revision = revisionOf(type, event, this.#store.state.me);
+    if (revision) this.#revise(revision);
     if (type !== 'MESSAGE') return;
     const { me, preferences } = this.#store.state;
     const { conversation: name, sender } = event;
@@ -58,12 +60,14 @@ export class Alerts {
     this.#pending = [...this.#pending, { name, message, until }].slice(-PENDING_MAX);
   }
 
-  #revise(name, seqs, text) {
+  /** @param {Revision} revision */
+  #revise(revision) {
+    const { conversation, seqs, text, edited, removedFiles } = revision;
     this.#pending = this.#pending.flatMap(one => {
-      if (one.name !== name || !seqs.includes(one.message.seq)) return [one];
-      return text === null ? [] : [{ ...one, message: { ...one.message, text } }];
+      if (one.name !== conversation || seqs?.includes(one.message.seq) === false || removedFiles) return [one];
+      return text === undefined ? [] : [{ ...one, message: { ...one.message, text, edited } }];
     });
-    this.#revisionListeners.forEach(listener => listener(name, seqs, text));
+    this.#revisionListeners.forEach(listener => listener(revision));
   }
 
   // Reports only the newest message of each conversation, because each notification replaces the previous one.

@@ -92,7 +92,7 @@ class Client {
     this.#timers = new Timers(env);
     this.#session = new Session(storage);
     this.#servers = new Servers(env, storage);
-    this.#drafts = new Drafts(storage, this.#store);
+    this.#drafts = new Drafts(env, storage, this.#store);
     this.#requests = new Requests(env, {
       onWritten: index => this.#session.wrote(index),
       onLeave: () => this.#connector.leave(),
@@ -166,8 +166,7 @@ class Client {
     return this.#alerts.subscribe(listener);
   }
 
-  // Calls listener(name, seqs, text) when messages are edited, or deleted (`text` is null). Returns a function that
-  // unsubscribes it.
+  // Calls listener(revision) when messages are edited or deleted. Returns a function that unsubscribes it.
   onRevision(listener) {
     return this.#alerts.subscribeToRevisions(listener);
   }
@@ -713,6 +712,14 @@ class Client {
   // Stores a draft, unless its `author` has signed out. A tab that was asleep may not know that yet.
   setDraft(name, text, author = this.state.me) {
     if (author === this.state.me && author === this.#session.storedUsername) this.#drafts.set(name, text);
+  }
+
+  draftFiles(name) {
+    return this.#drafts.files(name);
+  }
+
+  setDraftFiles(name, files, author) {
+    if (author === this.state.me && author === this.#session.storedUsername) this.#drafts.setFiles(name, files);
   }
 
   loadTitle(room) {

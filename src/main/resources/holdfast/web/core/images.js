@@ -1,6 +1,8 @@
 // Prepares images for sending: rotates them upright, scales them, and strips location metadata. Servers never decode
 // images.
 
+import { hasVideoLocation, imageTypeOf, strippedGif, strippedPng, strippedWebp } from './metadata.js';
+
 // Size limits in pixels. `side` limits an image's longer side. For a very narrow image (a "strip", such as a scrolling
 // screenshot), `strip` limits the shorter side instead.
 const PHOTO = { side: 2048, strip: 1440 };
@@ -35,40 +37,49 @@ export function scaledSize({ width, height }, { side, strip } = PHOTO) {
 /**
  * Resolves with the attachment to send for a file: { blob, name, preview, width, height }. If the file was converted,
  * the extra field `original` is an attachment for the unmodified file. The field `isUnchanged` is true for an image
- * whose metadata could not be removed.
+ * whose metadata could not be removed, and for a video that names its location.
  *
  * @param {File} file
  */
 export async function prepare(file) {
   const plain = { blob: file, name: safeName(file.name) };
-  const isPhoto = file.type.startsWith('image/') && file.type !== 'image/svg+xml';
-  const bitmap = isPhoto ? await createImageBitmap(file).catch(() => null) : null;
-  if (!bitmap) return { ...plain, isUnchanged: isPhoto };
+  // The content decides, as on the servers. The browser derives file.type only from the name.
+  const head = String.fromCharCode(...new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer()));
+  const type = imageTypeOf(head);
+  if (!type && (await hasVideoLocation(file))) return { ...plain, isUnchanged: true };
+  if (!type && (!file.type.startsWith('image/') || file.type === 'image/svg+xml')) return plain;
+  const bitmap = await createImageBitmap(file.slice(0, file.size, type ?? file.type)).catch(() => null);
+  if (!bitmap) return stripped(plain, type);
   try {
     const whole = { ...plain, width: bitmap.width, height: bitmap.height };
-    // Read the first bytes to learn the real format, which is what servers check. The browser derives file.type only
-    // from the file name.
-    const head = String.fromCharCode(...new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer()));
-    const isAnimated = file.type === 'image/gif' || /^\x89PNG.*acTL|^RIFF.*ANIM/s.test(head);
-    if (isAnimated) return whole;
-    if (!isCanvasFaithful()) {
-      const clean = withoutMetadata(new Uint8Array(await file.arrayBuffer()));
-      return clean
-        ? { ...whole, blob: new Blob(clean, { type: 'image/jpeg' }), original: whole }
-        : { ...whole, isUnchanged: true };
-    }
-    const screenshot = file.type === 'image/png' && (await encode(bitmap, SCREENSHOT, 'image/png'));
+    const isAnimated = /^GIF8|^\x89PNG.*acTL|^RIFF.*ANIM/s.test(head);
+    if (isAnimated || !isCanvasFaithful()) return await stripped(whole, type);
+    const screenshot = type === 'image/png' && (await encode(bitmap, SCREENSHOT, 'image/png'));
     const scaled =
       screenshot && screenshot.blob.size <= SCREENSHOT_BYTES_MAX ? screenshot : await compress(bitmap, PHOTO);
     const isLarge = scaled.blob.size > PREVIEW_FROM_BYTES || whole.width * whole.height > PREVIEW_FROM_PIXELS;
     const preview = isLarge ? (await compress(bitmap, PREVIEW)).blob : undefined;
     const name = safeName(`${file.name.replace(/\.\w+$/, '')}.${EXTENSIONS[scaled.blob.type]}`);
-    const isShown =
-      isImage(file.type) && /^(\x89PNG|\xff\xd8\xff|RIFF)/.test(head) && whole.width * whole.height <= PIXELS_MAX;
+    const isShown = isImage(type) && whole.width * whole.height <= PIXELS_MAX;
     return { ...scaled, name, preview, original: isShown ? { ...whole, preview } : plain };
   } finally {
     bitmap.close();
   }
+}
+
+const STRIPPERS = {
+  'image/jpeg': withoutMetadata,
+  'image/png': strippedPng,
+  'image/webp': strippedWebp,
+  'image/gif': strippedGif,
+};
+
+// Removes the metadata from an image that is not encoded again.
+async function stripped(original, type) {
+  const parts = isImage(type) && STRIPPERS[type](new Uint8Array(await original.blob.arrayBuffer()));
+  if (!parts) return { ...original, isUnchanged: true };
+  const blob = new Blob(parts, { type });
+  return { ...original, blob, original: blob.size === original.blob.size ? undefined : original };
 }
 
 const safeName = name =>

@@ -69,8 +69,12 @@ export class Mentions {
       this.refresh();
     }
     if (type === 'MESSAGE_EDITED' || type === 'MESSAGE_DELETED') {
+      const changed = this.#among(event.conversation, event.seqs ?? [event.seq]);
+      const withText = item => ({ ...item, message: { ...item.message, text: event.text ?? null } });
+      if (changed.length > 0)
+        this.#show({ items: this.#items.map(item => (changed.includes(item) ? withText(item) : item)) });
       // Also reload if a load is in flight, because its response may contain the old state of the message.
-      if (this.#loads > 0 || this.#among(event.conversation, event.seqs ?? [event.seq]).length > 0) this.refresh();
+      if (this.#loads > 0 || changed.length > 0) this.refresh();
     }
   }
 

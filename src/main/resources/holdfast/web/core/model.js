@@ -80,6 +80,8 @@ export const INITIAL = {
   preferences: {},
   // Whether `preferences` has been loaded since events were last missed.
   hasPreferences: false,
+  // How often events were missed. Messages that were loaded before a gap may have been edited or deleted.
+  gaps: 0,
   notice: null,
 };
 Object.freeze(INITIAL);
@@ -147,8 +149,6 @@ export function openedThread(root, visit) {
     // True while the replies are being reloaded, because events were missed.
     isStale: false,
     isMuted: false,
-    // Whether all servers support "Also send to the room".
-    canBroadcast: false,
   };
 }
 

@@ -71,8 +71,9 @@ export class Room {
   async loadPins() {
     const name = this.#store.state.open?.name;
     if (!name?.startsWith('#')) return;
-    const { messages } = await this.#request('PINS', { room: name });
-    this.#show(name, { pins: messages.map(fromServer) });
+    await this.#read('PINS', { room: name }, (state, { messages }) =>
+      state.open?.name === name ? { ...state, open: { ...state.open, pins: messages.map(fromServer) } } : state,
+    );
   }
 
   #request(type, payload) {

@@ -88,6 +88,7 @@ export const outdated = state => ({
   conversations: state.conversations.map(each => ({ ...each, isStale: true })),
   isListComplete: false,
   hasPreferences: false,
+  gaps: state.gaps + 1,
   open: state.open && { ...state.open, isStale: true },
   kept: [],
 });
@@ -290,9 +291,13 @@ export function inAllMessages(state, name, edit) {
 
 /** @param {State} state */
 function onEdited(state, { conversation, seq, text, edited }) {
-  const next = inAllMessages(state, conversation, messages => change(messages, seq, () => ({ text, edited })));
+  // A message that was deleted only for this user can still be edited.
+  const edit = ({ deleted }) => (deleted ? {} : { text, edited });
+  const next = inAllMessages(state, conversation, messages => change(messages, seq, edit));
   return changeConversation(next, conversation, each =>
-    each.last?.seq === seq ? { ...each, last: { ...each.last, text: text.slice(0, LAST_TEXT_MAX) } } : each,
+    each.last?.seq === seq && !each.last.deleted
+      ? { ...each, last: { ...each.last, text: text.slice(0, LAST_TEXT_MAX) } }
+      : each,
   );
 }
 

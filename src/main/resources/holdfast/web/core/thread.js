@@ -156,7 +156,7 @@ export class Thread {
       const now = state.open?.thread;
       if (now?.visit !== visit) return state;
       const changes = apply(now, [page.first, ...page.messages].filter(Boolean).map(fromServer), page.more);
-      const next = { ...now, ...changes, isMuted: page.muted === true, canBroadcast: page.can_broadcast === true };
+      const next = { ...now, ...changes, isMuted: page.muted === true };
       return { ...state, open: { ...state.open, thread: next } };
     });
   }

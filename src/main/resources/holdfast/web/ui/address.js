@@ -3,10 +3,15 @@
 //   #/-/mentions  #/-/admin/people/bob  #/join/CODE  #/claim/NAME/CODE  #/ticket/TICKET  #/search/WORDS
 
 import { randomId } from '../core/environment.js';
+import { deviceStorage, Storage } from '../core/storage.js';
 import { useEffect, useState } from '/lib/preact.js';
 
 const PANELS = ['about', 'pins']; // Panels that can be shown beside a conversation.
 const PLACES_MAX = 100;
+
+export const LAST_OPEN = 'last-open'; // Storage key: the conversation to open at startup.
+const SESSIONS = 'sessions'; // Storage key: the number of sessions that have ended in this tab.
+const tabStorage = new Storage(() => sessionStorage);
 
 /** @type {Map<string, { seq: number, offset: number }>} The reader's place in each recent history entry. */
 const places = new Map();
@@ -97,8 +102,21 @@ export function go(address, { replace = false } = {}) {
  * `previous` is null if that address is unknown. Returns the entry's id.
  */
 function recordOrigin(previous) {
-  if (history.state === null) history.replaceState({ previous, entry: randomId() }, '');
+  const session = tabStorage.get(SESSIONS) ?? 0;
+  if (history.state?.session < session) history.replaceState(null, '', isOfAccount() ? '#/' : location.href);
+  if (history.state === null) history.replaceState({ previous, entry: randomId(), session }, '');
   return history.state.entry;
+}
+
+/** Returns whether the address can reveal what a user has read or searched for. */
+const isOfAccount = () => ['conversation', 'search', 'mentions', 'admin'].includes(parseAddress(location.hash).page);
+
+/** Leaves the address of a session that has ended. Back and Forward no longer lead to its other addresses either. */
+export function forgetAddresses() {
+  tabStorage.set(SESSIONS, (tabStorage.get(SESSIONS) ?? 0) + 1);
+  deviceStorage.remove(LAST_OPEN);
+  choices++;
+  if (isOfAccount()) go('#/', { replace: true });
 }
 
 /** Records the reader's place in the history entry of `address`. A null `place` stands for the conversation's end. */

@@ -1,11 +1,11 @@
 // The root component, which shows either the sign-in form or the chat.
 
 import { html, useEffect } from '/lib/preact.js';
-import { client, useChat } from './client.js';
-import { useAddress } from './address.js';
+import { client, onSessionEnd, useChat } from './client.js';
+import { forgetAddresses, go, useAddress } from './address.js';
 import { Claim } from './claim.js';
 import { deferred } from './deferred.js';
-import { Layers, toast } from './layers.js';
+import { closeLayers, Layers, toast } from './layers.js';
 import { Logo } from './logo.js';
 import { useParser } from './markdown.js';
 import { SignIn } from './sign-in.js';
@@ -18,6 +18,21 @@ client.subscribe(() => {
   const { connection } = client.state;
   if (known.server && connection.since !== known.since) checkVersionSoon();
   known = connection;
+});
+
+/** @type {{ username: string, hash: string }} Where a user was whose session the servers have ended. */
+let interrupted = null;
+onSessionEnd(username => {
+  interrupted = client.state.notice && { username, hash: location.hash };
+  closeLayers();
+  forgetAddresses();
+  document.title = 'Holdfast';
+});
+client.subscribe(() => {
+  const { me, isGuest } = client.state;
+  if (!me || !interrupted) return;
+  if (me === interrupted.username && !isGuest && location.hash === '#/') go(interrupted.hash, { replace: true });
+  interrupted = null;
 });
 
 const splash = () => html`<p class="splash"><${Logo} size=${44} /></p>`;

@@ -4,14 +4,13 @@ import { deviceStorage } from '../core/storage.js';
 import { alertCount } from '../core/unread.js';
 import { html, useEffect, useLayoutEffect } from '/lib/preact.js';
 import { client, title, useChat } from './client.js';
-import { beginNavigation, conversationAddress, go, threadAddress, WIDE } from './address.js';
+import { beginNavigation, conversationAddress, go, LAST_OPEN, threadAddress, WIDE } from './address.js';
 import { linkOrigin } from './links.js';
 import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
 import { Admin, Search } from './deferred.js';
 import { followInvitation } from './invitation.js';
 import { handleKey } from './keys.js';
-import { closePopup } from './layers.js';
 import { Mentions } from './mentions.js';
 import { followMessages, Offer, usePush } from './notifications.js';
 import { openPeople, openRooms } from './open.js';
@@ -19,8 +18,6 @@ import { badge } from './parts.js';
 import { Sidebar } from './sidebar.js';
 import { followTyping } from './typing.js';
 import { UpdateOffer } from './update.js';
-
-const LAST_OPEN = 'last-open'; // Storage key: the conversation to open at startup.
 
 /**
  * Opens a clicked link with `go` if it points to any server of this cluster. Following the link normally could lead
@@ -93,7 +90,6 @@ export function Chat({ address }) {
       document.removeEventListener('keydown', handleKey);
       document.removeEventListener('click', followLink);
       stop();
-      closePopup(); // Its actions are not meant for the next account.
     };
   }, []);
 

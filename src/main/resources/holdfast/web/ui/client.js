@@ -2,12 +2,25 @@
 
 /** @import { State } from '../core/model.js' */
 import { own } from '../core/messages.js';
+import { revised } from '../core/revisions.js';
 import { conversationOf } from '../core/state.js';
-import { useLayoutEffect, useReducer, useRef } from '/lib/preact.js';
+import { useLayoutEffect, useReducer, useRef, useState } from '/lib/preact.js';
 import { createClient } from '../core/client.js';
 import { roomLabel } from './titles.js';
 
 export const client = createClient();
+
+const accountListeners = [];
+let account = client.state.me;
+// This is the first subscription, so its listeners run before any component renders without an account.
+client.subscribe(() => {
+  const ended = account;
+  account = client.state.me;
+  if (ended && ended !== account) accountListeners.forEach(listener => listener(ended));
+});
+
+/** Calls listener(username) whenever a session has ended, in any way. */
+export const onSessionEnd = listener => void accountListeners.push(listener);
 
 /**
  * Returns a part of the client's state, and re-renders the component when that part changes.
@@ -29,6 +42,29 @@ export function useChat(select) {
     return client.subscribe(check);
   }, []);
   return value;
+}
+
+/**
+ * Like `useState`, for copies of messages that have a `conversation`. They follow edits and deletions.
+ *
+ * @param {any[] | null} initial
+ * @returns {[any[] | null, (copies: any[] | null) => void]}
+ */
+export function useCopies(initial) {
+  const [copies, setCopies] = useState(initial);
+  useLayoutEffect(() => client.onRevision(revision => setCopies(now => now && revised(now, revision))), []);
+  return [copies, setCopies];
+}
+
+/** Runs `load(update)`. `update(copies)` applies the edits and deletions since then, which a response may lack. */
+export async function withRevisions(load) {
+  const revisions = [];
+  const stop = client.onRevision(revision => revisions.push(revision));
+  try {
+    await load(copies => copies && revisions.reduce(revised, copies));
+  } finally {
+    stop();
+  }
 }
 
 /** Returns an account's real name and avatar. Either may be missing. */

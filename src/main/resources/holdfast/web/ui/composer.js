@@ -4,12 +4,12 @@
 import { isInMainView } from '../core/messages.js';
 import { belongsTo, conversationOf, editOf } from '../core/state.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
-import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
+import { canModerate, client, isRoom, onSessionEnd, senderName, title, useChat, useCopies } from './client.js';
 import { Completion, complete } from './completion.js';
 import { askToConfirm } from './confirm.js';
 import { EmojiPicker } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
-import { AttachButton, Tray, useAttached } from './files.js';
+import { askToReveal, AttachButton, Tray, useAttached } from './files.js';
 import { closePopup, openPopup, toast } from './layers.js';
 import { autoResize, isSendKey } from './message.js';
 import { Icon, IconButton } from './parts.js';
@@ -23,6 +23,8 @@ const LENGTH_SHOWN = 7500; // From this length on, the number of remaining chara
 
 /** @type {Map<string, { seq: number, text: string }>} Unfinished edits, by account and conversation or thread. */
 const edits = new Map();
+// Like drafts, they outlast a session that the servers have ended.
+onSessionEnd(() => client.state.notice || edits.clear());
 
 /**
  * Tracks which message in a list is being replied to or edited. `box` is the id of the list's message box, `name`
@@ -34,6 +36,7 @@ const edits = new Map();
 export function useWriting(messages, box, name, place = name) {
   const key = `${client.state.me} ${place}`;
   const [replyTo, setReplyTo] = useState(null);
+  const [quoted, setQuoted] = useCopies([]);
   const [chosen, setEditing] = useState(edits.get(key)?.seq ?? null);
   const failed = useChat(state => messages.find(one => editOf(state, name, one.seq)?.error)?.seq ?? null);
   const editing = chosen ?? failed;
@@ -41,7 +44,8 @@ export function useWriting(messages, box, name, place = name) {
   const actions = useMemo(
     () => ({
       reply: message => {
-        setReplyTo(message);
+        setReplyTo({ ...message, text: null });
+        setQuoted([{ ...message, conversation: name }]);
         focusMessageBox(box);
       },
       edit: message => setEditing(message.seq),
@@ -77,7 +81,7 @@ export function useWriting(messages, box, name, place = name) {
     }
   };
   // The message may have been edited or deleted since the user chose to reply to it.
-  const current = replyTo && (messages.find(one => one.seq === replyTo.seq) ?? replyTo);
+  const current = replyTo && (messages.find(one => one.seq === replyTo.seq) ?? quoted[0] ?? replyTo);
   return { replyTo: current, endReply: () => setReplyTo(null), editing, editLast, actions };
 }
 
@@ -96,13 +100,14 @@ export function Composer(props) {
 /**
  * The message box. With `root`, it sends replies to that thread and has its own draft and attachments.
  *
- * @param {{ id: string, name: string, root?: number, canBroadcast?: boolean, typing: string[], replyTo: Message, endReply: () => void, editLast: () => void }} props
+ * @param {{ id: string, name: string, root?: number, typing: string[], replyTo: Message, endReply: () => void, editLast: () => void }} props
  */
-function MessageBox({ id, name, root = null, canBroadcast = false, typing, replyTo, endReply, editLast }) {
+function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast }) {
   const box = useRef();
   const place = root ? `${name}/${root}` : name;
   const [text, setText] = useState(() => client.draft(place));
-  const keep = useDraft(place);
+  const [author] = useState(client.state.me);
+  const keep = useDraft(place, author);
   const [choices, setChoices] = useState(null);
   const [isBroadcast, setBroadcast] = useState(false);
   const attached = useAttached(place, box);
@@ -155,25 +160,33 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
     const final = hasChanged ? complete(before) : choices;
     if (final) insert(final.items[final.at].text, final.replaced);
   };
-  const send = event => {
+  const send = async event => {
     event?.preventDefault();
     box.current.focus();
     if (isEmpty || length > LENGTH_MAX) return;
-    if (COMMAND.test(text)) askToSend(name, text, sendText);
-    else sendText();
-  };
-  const sendText = () => {
+    const revealing = attached.items.filter(item => item.prepared?.isUnchanged).map(item => item.file);
+    if (COMMAND.test(text) && !(await askToSend(name, text))) return;
+    if (revealing.length > 0 && !(await askToReveal(revealing))) return;
     const words = withEmoji(text.trimEnd());
     const options = { replyTo: replyTo?.seq ?? root, isBroadcast, to: name, inThread: root !== null };
     if (attached.items.length === 0) client.send(words, options);
-    else
-      attached
-        .take()
-        .then(attachments => (words || attachments.length > 0) && client.send(words, { ...options, attachments }));
+    else sendWithFiles(words, options, revealing);
     write('');
     setChoices(null);
     setBroadcast(false);
     endReply();
+  };
+  /** Sends once the files are prepared. Only then is it known whether those that are not `confirmed` need a question. */
+  const sendWithFiles = async (words, options, confirmed) => {
+    const attachments = await attached.take();
+    const revealing = attachments.filter(one => one.isUnchanged && !confirmed.includes(one.source));
+    const isWanted = revealing.length === 0 || (await askToReveal(revealing.map(one => one.source)));
+    if (client.state.me !== author) return;
+    if (isWanted) return (words || attachments.length > 0) && client.send(words, { ...options, attachments });
+    attached.append(attachments.map(one => one.source));
+    const draft = [words, box.current?.value ?? client.draft(place)].filter(Boolean).join('\n');
+    if (box.current) write(draft);
+    else client.setDraft(place, draft, author);
   };
   const onKeyDown = event => {
     if (choices && choices.onKey(event, setChoices, accept)) return;
@@ -220,7 +233,7 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
             name="send" size=${18} /></button>
         </div>
       </div>
-      ${root && isRoom(name) && html`<label class="switch broadcast"><input type="checkbox" checked=${isBroadcast} disabled=${!canBroadcast}
+      ${root && isRoom(name) && html`<label class="switch broadcast"><input type="checkbox" checked=${isBroadcast}
         onChange=${event => setBroadcast(event.target.checked)} />Also send to the room</label>`}
       ${length > 0 && html`<p class="length ${length > LENGTH_MAX ? 'bad' : ''}" aria-live="polite">
         ${length > LENGTH_MAX ? `${length - LENGTH_MAX} characters too many` : `${LENGTH_MAX - length} characters left`}
@@ -233,16 +246,15 @@ function MessageBox({ id, name, root = null, canBroadcast = false, typing, reply
  * Asks for confirmation before sending text that looks like a slash command. The web client has no commands, so it
  * would post the text, which the user may not have meant others to read.
  */
-async function askToSend(name, text, sendText) {
+function askToSend(name, text) {
   const content = html`
     <p>The web client has no slash commands. ${isRoom(name) ? `Everyone in ${title(name)}` : title(name)} would read:</p>
     <p class="removed card" dir="auto">${text}</p>`;
-  if (await askToConfirm('Send this as a message?', content, 'Send')) sendText();
+  return askToConfirm('Send this as a message?', content, 'Send');
 }
 
 /** Returns a function that saves the draft after a pause in typing, or when the user leaves. */
-function useDraft(name) {
-  const [author] = useState(client.state.me);
+function useDraft(name, author) {
   const waiting = useRef(null);
   const timer = useRef();
   const keepNow = () => {

@@ -1,7 +1,6 @@
 // The question that precedes an action which cannot be undone.
 
 import { html, useLayoutEffect, useRef } from '/lib/preact.js';
-import { client, useChat } from './client.js';
 import { closeDialog, openDialog } from './layers.js';
 
 const TAP_RADIUS = 24; // How far a repeated tap may land from the first, in px.
@@ -44,15 +43,12 @@ export function ignoreRepeatedClicks() {
  */
 export function askToConfirm(heading, content, label, { isDefault = false } = {}) {
   return new Promise(resolve =>
-    openDialog(heading, html`<${Question} ...${{ content, label, isDefault, resolve }} account=${client.state.me} />`),
+    openDialog(heading, html`<${Question} ...${{ content, label, isDefault, resolve }} />`),
   );
 }
 
-function Question({ content, label, isDefault, resolve, account }) {
+function Question({ content, label, isDefault, resolve }) {
   useLayoutEffect(() => () => resolve(false), [resolve]);
-  // Another tab may sign out, and sign in to another account.
-  const isObsolete = useChat(state => state.me !== account);
-  useLayoutEffect(() => void (isObsolete && closeDialog()), [isObsolete]);
   const foot = useRef();
   // The buttons have no position until the dialog is shown.
   useLayoutEffect(() => queueMicrotask(() => avoidLastTap(foot.current)), []);

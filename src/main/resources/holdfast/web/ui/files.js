@@ -4,10 +4,10 @@
 /** @import { Message } from '../core/messages.js' */
 import { isImage, isStrip, prepare } from '../core/images.js';
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
-import { client, useChat } from './client.js';
-import { singleClick } from './confirm.js';
+import { client, onSessionEnd, useChat, useCopies } from './client.js';
+import { askToConfirm, singleClick } from './confirm.js';
 import { hidesConversation } from './address.js';
-import { openDialog, openMenu, toast } from './layers.js';
+import { closeDialog, openDialog, openMenu, toast } from './layers.js';
 import { Icon, IconButton } from './parts.js';
 import { hasMouse } from './viewport.js';
 
@@ -34,13 +34,13 @@ const isPlayed = file => /^(video|audio)\//.test(file.type);
 
 // ---- in a message
 
-/** @param {{ message: Partial<Message> }} props */
-export function Attachments({ message: { key, files, status } }) {
+/** @param {{ conversation: string, message: Partial<Message> }} props */
+export function Attachments({ conversation, message: { key, seq, files, status } }) {
   const images = files.filter(isShown);
   const isSent = status === 'sent';
   return html`
     ${images.length > 0 && html`<div class="images ${images.length > 1 ? 'several' : ''}">
-      ${images.map(file => html`<${ImagePreview} key=${file.file} file=${file} isSent=${isSent} siblings=${images} />`)}</div>`}
+      ${images.map(file => html`<${ImagePreview} key=${file.file} file=${file} isSent=${isSent} source=${{ conversation, seq, files }} />`)}</div>`}
     ${files.filter(file => !isShown(file)).map(file => file.removed
       ? html`<p key=${file.file} class="missing"><bdi>${file.name}</bdi> was removed by an administrator.</p>`
       : html`${isSent && isPlayed(file) && html`<${Player} key=${`player ${file.file}`} file=${file} />`}
@@ -96,9 +96,9 @@ function Image({ file, id, isSent }) {
 /**
  * A clickable image preview. It reserves its space before loading, so that the layout does not shift.
  *
- * @param {{ file: FileInfo, isSent: boolean, siblings: FileInfo[] }} props
+ * @param {{ file: FileInfo, isSent: boolean, source: { conversation: string, seq: number, files: FileInfo[] } }} props
  */
-function ImagePreview({ file, isSent, siblings }) {
+function ImagePreview({ file, isSent, source }) {
   const [width, height] = file.width && file.height ? [file.width, file.height] : [BOX.width, BOX.height];
   const scale = Math.min(1, BOX.width / width, BOX.height / height);
   const widthMin = isTall(file) ? Math.min(width, BOX.stripMin) : 0;
@@ -107,27 +107,44 @@ function ImagePreview({ file, isSent, siblings }) {
   const enlarge = () => {
     const { open } = client.state;
     const lists = [open?.messages, open?.thread?.messages].map(messages =>
-      (messages ?? []).flatMap(message => (message.status === 'sent' ? message.files.filter(isShown) : [])),
+      (messages ?? [])
+        .filter(({ status }) => status === 'sent')
+        .map(({ seq, files }) => ({ conversation: open.name, seq, files })),
     );
-    const images = lists.find(list => list.some(one => one.file === file.file)) ?? siblings;
-    const first = images.findIndex(one => one.file === file.file);
-    openDialog('Image', html`<${Viewer} images=${images} first=${first} isSent=${isSent} />`, { wide: true });
+    const hasFile = ({ files }) => files.some(one => one.file === file.file);
+    const messages = lists.find(list => list.some(hasFile)) ?? [source];
+    openDialog('Image', html`<${Gallery} messages=${messages} first=${file.file} isSent=${isSent} />`, { wide: true });
   };
   return html`
     <button type="button" class="image ${isTall(file) ? 'tall' : ''}" title=${file.name} onClick=${enlarge}
-      style=${siblings.length === 1 ? { width: `${shownWidth}px`, aspectRatio: `${shownWidth} / ${shownHeight}` } : null}>
+      style=${source.files.filter(isShown).length === 1 ? { width: `${shownWidth}px`, aspectRatio: `${shownWidth} / ${shownHeight}` } : null}>
       <${Image} file=${file} id=${file.preview ?? file.file} isSent=${isSent} /></button>`;
 }
 
 const isTall = file => isStrip(file) && file.height > file.width;
 
 /**
+ * Shows the images of `messages`, beginning with the file `first`. Closes if the image on screen is deleted.
+ *
+ * @param {{ messages: { files: FileInfo[] }[], first: string, isSent: boolean }} props
+ */
+function Gallery({ messages, first, isSent }) {
+  const [current] = useCopies(messages);
+  const [id, setId] = useState(first);
+  const images = current.flatMap(message => message.files.filter(isShown));
+  const at = images.findIndex(one => one.file === id);
+  useLayoutEffect(() => void (at < 0 && closeDialog()), [at]);
+  return (
+    at >= 0 && html`<${Viewer} images=${images} at=${at} setAt=${to => setId(images[to].file)} isSent=${isSent} />`
+  );
+}
+
+/**
  * Shows one of `images`. A click zooms to full size; arrow keys and swipes move between images.
  *
- * @param {{ images: FileInfo[], first: number, isSent: boolean }} props
+ * @param {{ images: FileInfo[], at: number, setAt: (at: number) => void, isSent: boolean }} props
  */
-function Viewer({ images, first, isSent }) {
-  const [at, setAt] = useState(first);
+function Viewer({ images, at, setAt, isSent }) {
   const [zoom, setZoom] = useState(null); // While zoomed: the point to center, with x and y from 0 to 1.
   const frame = useRef();
   const touched = useRef(null);
@@ -236,22 +253,32 @@ const hasFiles = event => event.dataTransfer?.types.includes('Files');
 // Stops the browser from navigating to a dropped file.
 for (const type of ['dragover', 'drop']) addEventListener(type, event => hasFiles(event) && event.preventDefault());
 
-// Attachments that are not sent yet, by account and conversation. They survive switching to another conversation.
+// Attachments that are not sent yet, by account and conversation. Their files are stored with the draft.
 const attachedTo = new Map();
+onSessionEnd(() => attachedTo.clear());
 
 /**
- * Tracks the files that the user has pasted, dropped or chosen. `take()` resolves with the attachments and clears the
- * list.
+ * Tracks the files that the user has pasted, dropped or chosen. `take()` clears the list, and resolves with the
+ * attachments, each with its `source` file.
  */
 export function useAttached(name, box) {
-  const place = `${client.state.me} ${name}`;
+  const [author] = useState(client.state.me);
+  const place = `${author} ${name}`;
   const [items, setItems] = useState(attachedTo.get(place) ?? []); // { file, ready: a promise, prepared: its value }
   const [wantsOriginals, setWantsOriginals] = useState(false);
   const latest = () => attachedTo.get(place) ?? [];
   const last = useRef(Promise.resolve(null));
-  const change = next => setItems(attachedTo.set(place, next).get(place));
+  const change = next => {
+    if (author !== client.state.me) return;
+    setItems(attachedTo.set(place, next).get(place));
+    client.setDraftFiles(
+      name,
+      next.map(item => item.file),
+      author,
+    );
+  };
   const remove = file => change(latest().filter(item => item.file !== file));
-  const addOne = (file, rejections) => {
+  const itemOf = (file, rejections) => {
     // Prepare files sequentially, because a decoded photo takes 50 MB.
     const ready = last.current
       .then(() => prepare(file))
@@ -259,7 +286,7 @@ export function useAttached(name, box) {
         if (prepared.blob.size === 0) throw new RangeError(`${file.name} is empty or is a folder.`);
         if (prepared.blob.size > BYTES_MAX) throw new RangeError(`${file.name} is larger than 100 MB.`);
         change(latest().map(item => (item.file === file ? { ...item, prepared } : item)));
-        return prepared;
+        return { ...prepared, source: file };
       })
       .catch(error => {
         rejections.push(error instanceof RangeError ? error.message : `${file.name} cannot be read.`);
@@ -268,15 +295,30 @@ export function useAttached(name, box) {
         return null;
       });
     last.current = ready;
-    change([...latest(), { file, ready }]);
+    return { file, ready };
   };
+  const append = files => {
+    const rejections = [];
+    change([...latest(), ...files.slice(0, FILES_MAX - latest().length).map(file => itemOf(file, rejections))]);
+  };
+  useEffect(() => {
+    if (attachedTo.has(place)) return;
+    client.draftFiles(name).then(stored => {
+      if (stored.length === 0 || attachedTo.has(place) || !box.current) return;
+      const lost = stored.filter(({ file }) => !file).map(one => one.name);
+      if (lost.length > 0)
+        toast(
+          `This browser has not kept ${lost.join(', ')} with your draft. Attach ${lost.length > 1 ? 'them' : 'it'} again.`,
+        );
+      append(stored.map(({ file }) => file).filter(Boolean));
+    });
+  }, []);
   /** Returns true if all `files` were added. */
   const add = files => {
     const room = FILES_MAX - latest().length;
     if (client.state.isGuest) return toast('Guests cannot send files. Choose a password in the settings first.');
     if (files.length > room) toast(`A message can have at most ${FILES_MAX} files.`);
-    const rejections = [];
-    [...files].slice(0, room).forEach(file => addOne(file, rejections));
+    append([...files]);
     box.current.focus();
     return files.length <= room;
   };
@@ -307,15 +349,29 @@ export function useAttached(name, box) {
     change([]);
     setWantsOriginals(false);
     const all = (await Promise.all(taken.map(item => item.ready))).filter(Boolean);
-    return all.map(one => (wantsOriginals && hasOriginal(one) ? one.original : one));
+    return all.map(one => (wantsOriginals && hasOriginal(one) ? { ...one.original, source: one.source } : one));
   };
-  return { items, add, remove, take, wantsOriginals, setWantsOriginals };
+  return { items, add, append, remove, take, wantsOriginals, setWantsOriginals };
+}
+
+/**
+ * Asks before files are sent whose location data could not be removed.
+ *
+ * @param {File[]} files
+ */
+export function askToReveal(files) {
+  const content = html`
+    <p>This browser cannot remove location data from:</p>
+    <p class="removed card">${files.map(file => html`<${FileName} name=${file.name} />`)}</p>
+    <p>Everyone who can read the message may see where it was taken.</p>`;
+  return askToConfirm('Send with location data?', content, 'Send anyway');
 }
 
 /** Returns whether a paste attaches files. Office programs add an image of the copied text, which does not count. */
 export const pastesFiles = ({ clipboardData: { files, types } }) =>
   files.length > 0 && !(types.includes('text/plain') && types.includes('text/html'));
 
+const isVideo = ({ file, prepared }) => file.type.startsWith('video/') && !prepared?.width;
 const hasOriginal = prepared => prepared?.original?.blob.size <= BYTES_MAX;
 
 /** @param {{ attached: ReturnType<typeof useAttached> }} props */
@@ -331,9 +387,9 @@ export function Tray({ attached: { items, remove, wantsOriginals, setWantsOrigin
               : 'Preparing…'}</small></span>
             <${IconButton} icon="close" label="Remove ${file.name}" size=${14} onClick=${() => remove(file)} /></li>`)}
       </ul>
-      ${items.filter(item => item.prepared?.isUnchanged).map(({ file }) => html`
+      ${items.filter(item => item.prepared?.isUnchanged && !isVideo(item)).map(({ file }) => html`
         <p key=${file}>This browser cannot convert ${file.name}. It is sent as it is, and may reveal where it was taken.</p>`)}
-      ${items.some(({ file }) => file.type.startsWith('video/')) && html`
+      ${items.some(isVideo) && html`
         <p>A video is sent as it is. It keeps its location data, and may reveal where it was taken.</p>`}
       ${items.some(item => hasOriginal(item.prepared)) && html`
         <label><input type="checkbox" checked=${wantsOriginals} onChange=${event => setWantsOriginals(event.target.checked)} />

@@ -3,7 +3,7 @@
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, errorMessage } from './client.js';
 import { beginNavigation, conversationAddress, go, parseAddress } from './address.js';
-import { closeDialog, openDialog, toast } from './layers.js';
+import { closeDialog, openPrompt, toast } from './layers.js';
 
 const NOT_VALID = 'This invitation is not valid or has expired.';
 
@@ -72,7 +72,7 @@ export async function followInvitation() {
     if (!room) return;
     const { rooms } = await client.request('ROOMS', { pattern: room, limit: 1 });
     if (rooms[0]?.member) return isWanted() && go(conversationAddress(room));
-    openDialog('Invitation to a room', html`<${Invitation} code=${code} room=${room} text=${invitationText(found)} />`);
+    openPrompt('Invitation to a room', html`<${Invitation} code=${code} room=${room} text=${invitationText(found)} />`);
   } catch (failure) {
     showFailure(failure);
   }

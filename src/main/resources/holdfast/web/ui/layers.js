@@ -1,6 +1,8 @@
-// Overlays: dialogs, popups such as menus, and toasts. At most one of each kind is open; <Layers> renders them.
+// Overlays: modal dialogs, prompts (dialogs that leave the focus alone), popups such as menus, and toasts. At most one
+// of each kind is open; <Layers> renders them.
 
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
+import { wouldInterrupt } from './interruptions.js';
 import { IconButton, Icon } from './parts.js';
 import { hasMouse, isInField } from './viewport.js';
 
@@ -9,11 +11,11 @@ const EDGE = 8; // A popup's margin from the window's edges and from its anchor,
 
 /** @type {(layers: object) => void} */
 let change = () => {};
-const open = { dialog: null, popup: null, toast: null };
+const open = { dialog: null, prompt: null, popup: null, toast: null };
 
 function set(layer, value) {
   open[layer] = value;
-  if (value && layer !== 'toast') pushHistoryEntry();
+  if (value && (layer === 'dialog' || layer === 'popup')) pushHistoryEntry();
   change({ ...open });
 }
 
@@ -28,7 +30,7 @@ let isLeaving = false;
 function pushHistoryEntry() {
   if (hasMouse() || isAbove) return;
   history.replaceState({ ...history.state, layer: 'below' }, '');
-  history.pushState({ entry: history.state.entry, layer: 'above' }, '');
+  history.pushState({ entry: history.state.entry, session: history.state.session, layer: 'above' }, '');
   isAbove = true;
 }
 
@@ -58,13 +60,24 @@ addEventListener('popstate', ({ state }) => {
   if (!isBack) return;
   if (!open.dialog && !open.popup) history.back();
   closePopup();
-  closeDialog();
+  if (open.dialog) closeDialog();
 });
 
-/** Shows a dialog. Escape closes it. So does a click beside it, unless it `holdsInput`. */
-export const openDialog = (title, content, { wide = false } = {}) => set('dialog', { title, content, wide });
-/** Closes the dialog and restores the previous focus and caret. */
+/**
+ * Shows a modal dialog. Escape closes it. So does a click beside it, unless it `holdsInput`. If it comes late, for
+ * example after a response, and the user has begun to type, it is shown as a prompt instead.
+ */
+export const openDialog = (title, content, { wide = false } = {}) =>
+  wouldInterrupt() ? openPrompt(title, content) : set('dialog', { title, content, wide });
+
+/** Shows a dialog that the user has not just asked for. It covers nothing, and takes the focus from no field. */
+export const openPrompt = (title, content) => set('prompt', { title, content });
+
+export const closeLayers = () => Object.keys(open).forEach(layer => set(layer, null));
+
+/** Closes the modal dialog and restores the previous focus and caret. If none is open, closes the prompt. */
 export function closeDialog() {
+  if (!open.dialog) return set('prompt', null);
   const dialog = document.querySelector('dialog');
   dialog?.close();
   // Chromium restores the focus but not the caret, so the field would ignore all keys once the dialog is removed.
@@ -115,12 +128,13 @@ function Menu({ anchor, label, items }) {
 const isByKeyboard = click => click.detail === 0;
 
 export function Layers() {
-  const [{ dialog, popup, toast: shown }, setOpen] = useState({ ...open });
+  const [{ dialog, prompt, popup, toast: shown }, setOpen] = useState({ ...open });
   change = setOpen;
   const message = shown && html`<${Toast} ...${shown} />`;
   // A modal dialog covers and disables everything outside it, so the toast is rendered inside the dialog.
   return html`
     ${dialog && html`<${Dialog} key=${dialog.title} ...${dialog} message=${message} />`}
+    ${prompt && html`<${Prompt} key=${prompt} ...${prompt} />`}
     ${popup && html`<${Popup} key=${popup.anchor} ...${popup} />`}
     ${!dialog && message}`;
 }
@@ -156,7 +170,7 @@ function Dialog({ title, content, wide, message }) {
     field?.focus();
   };
   // The close event is asynchronous, so another dialog may be open by the time it fires.
-  const onClose = event => event.currentTarget.isConnected && closeDialog();
+  const onClose = event => event.currentTarget.isConnected && open.dialog && closeDialog();
   return html`
     <dialog ref=${element} class="dialog ${wide ? 'wide' : ''}" aria-labelledby="dialog-title" onClose=${onClose}
       onPointerDown=${onPointerDown} onMouseDown=${onMouseDown} onfocusin=${onFocusIn}>
@@ -167,6 +181,20 @@ function Dialog({ title, content, wide, message }) {
       </div>
       ${message}
     </dialog>`;
+}
+
+function Prompt({ title, content }) {
+  const element = useRef();
+  useLayoutEffect(() => void (isInField() || open.dialog || element.current.focus()), []);
+  const onKeyDown = event => event.key === 'Escape' && closeDialog();
+  return html`
+    <section ref=${element} class="prompt" role="dialog" aria-labelledby="prompt-title" tabindex="-1" onKeyDown=${onKeyDown}>
+      <div class="dialog-inside">
+        <header class="dialog-head"><h2 id="prompt-title"><span role="alert">${title}</span></h2><${IconButton} icon="close" label="Close"
+          onClick=${closeDialog} /></header>
+        ${content}
+      </div>
+    </section>`;
 }
 
 function Popup({ anchor, content, label, onToggle }) {

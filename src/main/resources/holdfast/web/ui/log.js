@@ -40,6 +40,8 @@ export class Log extends Component {
   hasSkipped = false;
   // Whether `follow` has stopped to keep the edit box on screen. It resumes when the edit ends.
   isHeldByEdit = false;
+  // The messages whose text is in the live region for screen readers.
+  announced = [];
 
   renderRest = () => {
     if (!this.isPartial || !this.box) return;
@@ -112,7 +114,7 @@ export class Log extends Component {
     else if (wrote) this.scrollToEnd();
     else if (this.atEnd && !previous.open.hasNewer) this.follow();
     else if (anchor) this.restore(anchor);
-    if (!previous.open.hasNewer) this.announce(before);
+    this.announce(previous.open.hasNewer ? open.messages : before);
     this.remember();
     this.scheduleCheck();
   }
@@ -292,7 +294,7 @@ export class Log extends Component {
     }
   }
 
-  /** Announces the sender and text of other users' new messages to screen readers. */
+  /** Announces the sender and text of other users' new messages to screen readers, until one is edited or deleted. */
   announce(before) {
     const last = before.findLast(message => message.seq)?.seq ?? 0;
     const { open, root, ignored } = this.props;
@@ -302,8 +304,10 @@ export class Log extends Component {
     const fresh = open.messages.filter(
       message => message.seq > last && message.text && !isSilent(message) && !isElsewhere(message),
     );
-    if (fresh.length > 0)
-      this.speaker.textContent = fresh.map(message => `${senderName(message.sender)}: ${message.text}`).join('\n');
+    const isCurrent = ({ seq, text }) => open.messages.some(one => one.seq === seq && one.text === text);
+    if (fresh.length === 0 && this.announced.every(isCurrent)) return;
+    this.announced = fresh;
+    this.speaker.textContent = fresh.map(message => `${senderName(message.sender)}: ${message.text}`).join('\n');
   }
 
   /**

@@ -1,13 +1,14 @@
 // A room's members: presence, roles, invitations and bans.
 
 /** @import { Open } from '../core/model.js' */
+import { nameBefore } from '../core/room.js';
 import { html, useEffect, useState } from '/lib/preact.js';
 import { client, realName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go } from './address.js';
 import { isLocalOnly, joinLink } from './links.js';
 import { openMenu, toast } from './layers.js';
 import { attempt } from './message.js';
-import { usePages, useRequest } from './panel.js';
+import { useOneAtATime, usePages, useRequest } from './panel.js';
 import { Avatar, IconButton } from './parts.js';
 import { PersonForm } from './people.js';
 import { NameButton } from './person.js';
@@ -77,11 +78,18 @@ function memberMenu(anchor, room, myRole, { username, role }) {
   ]);
 }
 
+/** Invites a user, and resolves to a sentence about the outcome. Servers accept the invitation of a member, and ignore it. */
+export async function inviteTo(room, username) {
+  await client.request('INVITE', { room, username }, { write: true });
+  const { members } = await client.request('MEMBERS', { room, after: nameBefore(username), limit: 1 });
+  return members[0]?.username === username ? `${username} is already a member.` : `${username} is invited.`;
+}
+
 export function Invite({ name, isOwner, memberCount, invited }) {
   const invite = username =>
     attempt(
-      client.request('INVITE', { room: name, username }, { write: true }).then(() => {
-        toast(`${username} is invited.`);
+      inviteTo(name, username).then(outcome => {
+        toast(outcome);
         return client.loadMembers();
       }),
     );
@@ -114,9 +122,9 @@ function InviteLinks({ name, memberCount }) {
   const { items: codes, end: rest, reload } = usePages('INVITE_CODES', { room: name }, 'codes', next, memberCount);
   const [link, setLink] = useState(null);
   const [uses, setUses] = useState(10);
-  const [hello] = useRequest('HELLO', {});
+  const [hello] = useRequest('HELLO', {}, link);
   const admits = !hello?.sso_required && !['team', 'closed'].includes(hello?.registration);
-  const create = async () => {
+  const create = useOneAtATime(async () => {
     const code = newCode();
     try {
       await client.request('SET_INVITE_CODE', { invite_code: code, room: name, uses, days: 7 }, { write: true });
@@ -125,10 +133,15 @@ function InviteLinks({ name, memberCount }) {
     } catch (error) {
       toast(errorMessage(error));
     }
-  };
+  });
   const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('Link copied.')));
   const end = id =>
-    attempt(client.request('SET_INVITE_CODE', { invite_code: id, room: name, uses: 0 }, { write: true }).then(reload));
+    attempt(
+      client.request('SET_INVITE_CODE', { invite_code: id, room: name, uses: 0 }, { write: true }).then(() => {
+        setLink(null); // It may be the one that has ended.
+        reload();
+      }),
+    );
   return html`
     <div class="invite-link">
       ${link ? html`

@@ -6,14 +6,24 @@ import { isFor, own } from '../core/messages.js';
 import { editOf } from '../core/state.js';
 import { isIgnored, unreadReplies } from '../core/unread.js';
 import { Component, h, html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
-import { canModerate, client, isRoom, ownRoomTitle, senderName, errorMessage, title, useChat } from './client.js';
+import {
+  canModerate,
+  client,
+  isRoom,
+  ownRoomTitle,
+  senderName,
+  errorMessage,
+  title,
+  useChat,
+  useCopies,
+} from './client.js';
 import { conversationAddress, go, messageAddress, threadAddress } from './address.js';
 import { askToConfirm, singleClick } from './confirm.js';
 import { linkTo } from './links.js';
 import { EmojiPicker, QUICK } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { Attachments } from './files.js';
-import { closePopup, isPopupOpen, openMenu, openPopup, toast } from './layers.js';
+import { closeDialog, closePopup, isPopupOpen, openMenu, openPopup, toast } from './layers.js';
 import { hasBlocks, useParser } from './markdown.js';
 import { Avatar, count, Icon, IconButton } from './parts.js';
 import { NameButton, showPerson } from './person.js';
@@ -72,6 +82,8 @@ function MessageRow({
   const shown = isSaving ? { ...message, text: edit.payload.text, status: 'saving' } : message;
   const { seq, sender, text, time, edited, status } = shown;
   const own = sender === me;
+  // The actions of an open menu have the text that the message had when it opened.
+  useLayoutEffect(() => void (hasPopup && closePopup()), [message.text]);
   const isFolded = !isUnfolded && !isTarget && !isEditing && text !== null && isLong(text, innerWidth);
   // Mentions are not highlighted in a thread, because nearly every reply there notifies the user.
   const mentionsMe = !root && isFor(message, me);
@@ -113,7 +125,7 @@ function MessageRow({
           : text === null ? html`<p class="text deleted">${isFromIgnored ? 'This message is hidden because you ignore its sender' : 'This message was deleted'}</p>`
           : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${text}`} message=${shown} me=${me} />`}
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
-        ${message.files.length > 0 && html`<${Attachments} message=${message} />`}
+        ${message.files.length > 0 && html`<${Attachments} conversation=${conversation} message=${message} />`}
         <${Reactions} conversation=${conversation} message=${message} me=${me} />
         ${own && seq && text !== null && html`<${Unreached} conversation=${conversation} seq=${seq} />`}
         <${Failure} message=${message} conversation=${conversation} />
@@ -187,12 +199,22 @@ const leaveOnTouch = () => hasMouse() || document.activeElement.blur();
  * @param {MessageData} message
  * @param {'me' | 'everyone'} whom
  */
-async function askToRemove(conversation, { seq, sender, text }, whom) {
+async function askToRemove(conversation, { seq, sender, text }, whom, { isDefault = true } = {}) {
   const content = html`
     <p>This message in ${isRoom(conversation) ? '' : 'your conversation with '}<bdi>${title(conversation)}</bdi> cannot be restored:</p>
-    <p class="removed card"><bdi class="sender">${senderName(sender)}</bdi> <span dir="auto">${plain(text)}</span></p>`;
-  if (await askToConfirm(`Delete for ${whom}?`, content, 'Delete', { isDefault: true }))
+    <${Excerpt} message=${{ conversation, seq, sender, text }} />`;
+  if (await askToConfirm(`Delete for ${whom}?`, content, 'Delete', { isDefault }))
     attempt(client.remove(conversation, seq, whom));
+}
+
+/** Shows the message that a dialog is about. If it is deleted elsewhere, the dialog closes. */
+function Excerpt({ message }) {
+  const [[shown]] = useCopies([message]);
+  useLayoutEffect(() => void (shown || closeDialog()), [shown]);
+  return (
+    shown &&
+    html`<p class="removed card"><bdi class="sender">${senderName(shown.sender)}</bdi> <span dir="auto">${plain(shown.text)}</span></p>`
+  );
 }
 
 /** @param {{ message: MessageData, [other: string]: any }} props */
@@ -363,8 +385,9 @@ function EditBox({ conversation, message, failed, actions: { editBox, endEdit, k
   const box = useRef();
   const initial = useRef();
   const end = () => endEdit(message.seq);
+  const uncaptioned = namesOf(message.files);
   useLayoutEffect(() => {
-    box.current.value = kept ?? message.text; // This also puts the caret at the end.
+    box.current.value = kept ?? (message.text === uncaptioned ? '' : message.text); // This also puts the caret at the end.
     initial.current = box.current.value.trimEnd();
     autoResize(box.current);
     if (kept === null) box.current.focus(); // Otherwise the user may be writing a new message by now.
@@ -374,8 +397,11 @@ function EditBox({ conversation, message, failed, actions: { editBox, endEdit, k
     const text = box.current.value.trimEnd();
     // Another device may have edited the message since the box opened.
     const isUntouched = kept === null && !failed && text === initial.current;
-    if (text && text !== message.text && !isUntouched) client.edit(conversation, message.seq, withEmoji(text));
+    const wanted = withEmoji(text) || uncaptioned;
+    if (wanted && wanted !== message.text && !isUntouched) client.edit(conversation, message.seq, wanted);
     end();
+    // A message cannot be empty.
+    if (!wanted && message.text !== null) askToRemove(conversation, message, 'everyone', { isDefault: false });
   };
   const onInput = ({ target }) => {
     autoResize(target);

@@ -1,6 +1,7 @@
 // System notifications for direct messages, mentions and replies in conversations that the user is not viewing. The
 // page shows them while it is open. Otherwise the servers push them to the service worker.
 
+/** @import { Revision } from '../core/revisions.js' */
 import { deviceStorage } from '../core/storage.js';
 import { isInMainView } from '../core/messages.js';
 import { unreadOf } from '../core/unread.js';
@@ -15,6 +16,7 @@ const WANTED = 'notifications'; // Storage key: 'on' when the user asked for the
 const TEXT_MAX = 160; // Characters.
 const NOTIFIED_LOCK_MS = 5000; // Long enough for all other tabs to receive the same message.
 const NOTIFIED = 'notified'; // Name of a cache that is shared with worker.js.
+const UNREADABLE = ['NOT_A_MEMBER', 'NO_SUCH_ROOM', 'NO_SUCH_USER'];
 
 export const canNotify = () => 'Notification' in globalThis;
 // Returns whether notifications are turned on. The permission is checked last, because reading it requires a call to
@@ -257,34 +259,60 @@ async function recordIfNew(name, { seq, time }) {
 async function notify(name, message) {
   if (!notifies() || (await isShown(name, message)) || !(await isFirst(name, message))) return;
   if (!(await recordIfNew(name, message).catch(() => true))) return;
-  const { sender, text } = message;
+  const { sender } = message;
   const address = messageAddress(name, message);
   // Put the username before the real name, because a lock screen cuts off the end of a long heading.
   const who = realName(sender) ? `@${sender} (${realName(sender)})` : senderName(sender);
   const heading = isRoom(name) ? `${who} in ${title(name)}` : who;
-  await show(name, heading, text, address, { renotify: true });
+  await show(name, heading, message, address, { renotify: true });
 }
 
-/** Closes the notification of a deleted message, and silently updates that of an edited one. */
-async function revise(name, seqs, text) {
+/** Returns the seq of a notification's message. */
+function seqOf({ data }) {
+  const { seq, reply } = parseAddress(data.address.slice(1));
+  return reply ?? seq;
+}
+
+/**
+ * Closes the notification of a deleted message, and silently updates that of an edited one.
+ *
+ * @param {Revision} revision
+ */
+async function revise({ conversation, seqs, text, edited, removedFiles }) {
+  if (!notifies() || removedFiles) return;
+  const shown = (await allNotifications()).find(({ tag }) => tag === conversation);
+  if (!shown || seqs?.includes(seqOf(shown)) === false) return;
+  if (text === undefined) await closeNotifications(conversation);
+  else if (edited >= (shown.data.edited ?? 0))
+    await show(conversation, shown.title, { text, edited }, shown.data.address.slice(1), { silent: true });
+}
+
+/** Revises the notifications whose messages were edited or deleted while no page received events. */
+async function reviseAll() {
   if (!notifies()) return;
-  const shown = (await allNotifications()).find(({ tag }) => tag === name);
-  if (!shown) return;
-  const address = shown.data.address.slice(1);
-  const { seq, reply } = parseAddress(address);
-  if (!seqs.includes(reply ?? seq)) return;
-  await (text === null ? closeNotifications(name) : show(name, shown.title, text, address, { silent: true }));
+  for (const shown of (await allNotifications()).filter(({ tag }) => tag)) {
+    const [conversation, seq] = [shown.tag, seqOf(shown)];
+    const meant = { conversation, seqs: [seq] };
+    client.request('HISTORY', { conversation, before: seq + 1, limit: 1 }, { read: 'linearizable' }).then(
+      ({ messages: [message] }) => {
+        if (message?.seq !== seq || message.deleted) enqueue(() => revise(meant));
+        else if (message.edited > (shown.data.edited ?? 0))
+          enqueue(() => revise({ ...meant, text: message.text, edited: message.edited }));
+      },
+      error => UNREADABLE.includes(error.code) && enqueue(() => revise(meant)),
+    );
+  }
 }
 
 /** Shows a conversation's notification, which replaces its previous one. */
-async function show(name, heading, text, address, sound) {
+async function show(name, heading, { text, edited }, address, sound) {
   const body = showsText(client.state.preferences) ? plain(text).slice(0, TEXT_MAX) : 'New message';
   const options = {
     body,
     tag: name,
     ...sound,
     icon: '/icon.png',
-    data: { address: '/' + address },
+    data: { address: '/' + address, edited },
   };
   const worker = await navigator.serviceWorker?.getRegistration();
   if (worker?.active) {
@@ -309,20 +337,25 @@ async function show(name, heading, text, address, sound) {
 
 /**
  * Shows notifications for incoming messages, and closes them once the messages are read on any device. Returns a
- * function that stops this.
+ * function that stops this, and closes them all.
  */
 export function followMessages() {
   let alerting = [];
+  let wasCurrent = false;
   const onChange = () => {
     const { state } = client;
     const hasAlerts = name => unreadOf(state, name).alerts.length > 0;
+    const isCurrent = state.hasPreferences && state.connection.status === 'connected';
+    if (isCurrent && !wasCurrent) enqueue(reviseAll);
+    wasCurrent = isCurrent;
     publishViewed();
     alerting.filter(name => !hasAlerts(name)).forEach(name => enqueue(() => closeNotifications(name)));
     alerting = state.conversations.map(one => one.name).filter(hasAlerts);
   };
+  onChange();
   const stop = client.subscribe(onChange);
   const stopAlerts = client.onAlert((name, message) => enqueue(() => notify(name, message)));
-  const stopRevisions = client.onRevision((name, seqs, text) => enqueue(() => revise(name, seqs, text)));
+  const stopRevisions = client.onRevision(revision => enqueue(() => revise(revision)));
   const onWorker = ({ data }) => data.address && location.assign(data.address);
   navigator.serviceWorker?.addEventListener('message', onWorker);
   const stopAttention = client.attention.subscribe(publishViewed);
@@ -332,5 +365,8 @@ export function followMessages() {
     stopRevisions();
     navigator.serviceWorker?.removeEventListener('message', onWorker);
     stopAttention();
+    enqueue(async () => {
+      for (const { tag } of await allNotifications()) await closeNotifications(tag);
+    });
   };
 }

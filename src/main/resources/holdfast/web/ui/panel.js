@@ -1,6 +1,6 @@
 // Shared parts of the panels beside a conversation.
 
-import { html, useEffect, useState } from '/lib/preact.js';
+import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, errorMessage } from './client.js';
 import { togglePanel } from './address.js';
 import { PanelAlerts } from './back.js';
@@ -65,5 +65,15 @@ export function usePages(type, payload, field, after, changes = null) {
       : next &&
         html`<button type="button" class="button" onClick=${() => loadMore().catch(failure => toast(errorMessage(failure)))}>Show more</button>`,
     reload: () => setRound(count => count + 1),
+  };
+}
+
+/** Returns a function that calls `run`, unless an earlier call has not ended yet. */
+export function useOneAtATime(run) {
+  const isRunning = useRef(false);
+  return async (...parameters) => {
+    if (isRunning.current) return;
+    isRunning.current = true;
+    await run(...parameters).finally(() => (isRunning.current = false));
   };
 }

@@ -3,7 +3,7 @@
 /** @import { Open } from '../core/model.js' */
 import { fromServer } from '../core/messages.js';
 import { html, useEffect, useState } from '/lib/preact.js';
-import { canModerate, client, ownRoomTitle, title, useChat } from './client.js';
+import { canModerate, client, errorMessage, ownRoomTitle, title, useChat, useCopies, withRevisions } from './client.js';
 import { conversationAddress } from './address.js';
 import { Attachments } from './files.js';
 import { closeDialog } from './layers.js';
@@ -32,7 +32,7 @@ export function Pins({ open }) {
               <li key=${seq} class="card">
                 <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${relativeTime(time)}</time></p>
                 <div class="text" dir="auto">${formatted(text ?? 'Deleted message', me, pins[at], ownRoomTitle)}</div>
-                <${Attachments} message=${pins[at]} />
+                <${Attachments} conversation=${name} message=${pins[at]} />
                 <p class="card-foot"><a href=${conversationAddress(name, seq)}>Show in the room</a>
                   ${canModerate(room) && html`<button type="button" class="link-button"
                     onClick=${() => unpin(seq)}>Unpin</button>`}</p>
@@ -43,21 +43,27 @@ export function Pins({ open }) {
 
 export function Saved() {
   const me = useChat(state => state.me);
-  const [saved, setSaved] = useState(null);
-  const load = async () => {
-    const found = [];
-    let page = null;
-    do {
-      page = await client.request('SAVED', page ? { before: page.next } : {});
-      found.push(...page.messages);
-    } while (page.more);
-    setSaved(found);
-  };
+  const gaps = useChat(state => state.gaps);
+  const [saved, setSaved] = useCopies(null);
+  const [error, setError] = useState(null);
+  const load = () =>
+    withRevisions(async update => {
+      const found = [];
+      let page = null;
+      do {
+        page = await client.request('SAVED', page ? { before: page.next } : {});
+        found.push(...page.messages);
+      } while (page.more);
+      setSaved(update(found));
+    });
   useEffect(() => {
-    attempt(load());
-  }, []);
+    setSaved(null);
+    setError(null);
+    load().catch(setError);
+  }, [gaps]);
   const remove = (conversation, seq) =>
     attempt(client.request('SAVE', { conversation, seq, remove: true }, { write: true }).then(load));
+  if (!saved && error) return html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`;
   if (!saved) return html`<p class="hint">Loading…</p>`;
   if (saved.length === 0)
     return html`<p class="hint">Nothing is saved. Choose “More” on a message to save it here. Only you can see it.</p>`;
@@ -66,7 +72,7 @@ export function Saved() {
       <li key=${`${conversation}/${seq}`} class="card">
         <p class="message-head"><span class="sender"><${Name} of=${sender} /></span> <time>${title(conversation)}, ${relativeTime(time)}</time></p>
         <div class="text" dir="auto">${formatted(text, me, fromServer(saved[at]), ownRoomTitle)}</div>
-        <${Attachments} message=${fromServer(saved[at])} />
+        <${Attachments} conversation=${conversation} message=${fromServer(saved[at])} />
         <p class="card-foot"><a href=${conversationAddress(conversation, seq)} onClick=${closeDialog}>Show</a>
           <button type="button" class="link-button" onClick=${() => remove(conversation, seq)}>Remove</button></p>
       </li>`)}

@@ -1,8 +1,19 @@
 // Message search: #/search/WORDS. The servers interpret filters such as "from:anna" and "in:#town".
 
 import { namesOf } from '../core/files.js';
+import { revised } from '../core/revisions.js';
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
-import { client, isRoom, realName, errorMessage, title } from './client.js';
+import {
+  client,
+  isRoom,
+  onSessionEnd,
+  realName,
+  errorMessage,
+  title,
+  useChat,
+  useCopies,
+  withRevisions,
+} from './client.js';
 import { go, messageAddress, searchAddress } from './address.js';
 import { Back } from './back.js';
 import { Attachments } from './files.js';
@@ -19,19 +30,27 @@ const BEGUN_FILTER = /(?<!\S)(from|in):[@#]?([\p{L}\p{M}\p{N}_.-]{0,32})$/iu;
 const SUGGESTIONS_MAX = 6;
 const RESULTS_MIN = 10; // If a server ends a search early, continue until this many new results are found.
 
-/** @typedef {{ messages: any[], next?: string, error?: Error & { code?: string }, busy?: boolean }} SearchResults */
+/** @typedef {{ next?: string, error?: Error & { code?: string }, busy?: boolean }} SearchStatus */
 
-/** @type {{ id: number, me: string, query: string, results: SearchResults, scrollTop: number }} The search that the user left last. */
+/** @type {{ id: number, gaps: number, query: string, messages: any[], next: string, scrollTop: number }} The search that the user left last. */
 let left = null;
+onSessionEnd(() => (left = null));
+client.onRevision(revision => left && (left.messages = revised(left.messages, revision)));
 
 export function Search({ query }) {
+  const gaps = useChat(state => state.gaps);
   // The history entry has the id only if the user has come back to it.
   const [resumed] = useState(() =>
-    left && left.id === history.state?.search && left.me === client.state.me && left.query === query ? left : null,
+    left && left.id === history.state?.search && left.gaps === gaps && left.query === query ? left : null,
   );
   const [text, setText] = useState(query);
-  const [results, setResults] = useState(resumed?.results ?? /** @type {SearchResults} */ ({ messages: null }));
-  const { messages, next, error, busy } = results;
+  const [messages, setMessages] = useCopies(resumed?.messages ?? null);
+  const [{ next, error, busy }, setStatus] = useState(/** @type {SearchStatus} */ ({ next: resumed?.next }));
+  /** @param {any[]} found @param {SearchStatus} status */
+  const show = (found, status) => {
+    setMessages(found);
+    setStatus(status);
+  };
   const filters = (query.match(FILTER) ?? []).filter(filter => !/:[@#]?$/.test(filter));
   const words = query.replace(FILTER, ' ').trim();
   const isAsked = words !== '' || filters.some(filter => /^(from|has)/i.test(filter));
@@ -43,13 +62,7 @@ export function Search({ query }) {
   const round = useRef(0);
 
   const remember = () => {
-    left = {
-      id: Date.now(),
-      me: client.state.me,
-      query,
-      results: { messages, next },
-      scrollTop: list.current.scrollTop,
-    };
+    left = { id: Date.now(), gaps, query, messages, next, scrollTop: list.current.scrollTop };
     history.replaceState({ ...history.state, search: left.id }, '');
   };
   useLayoutEffect(() => {
@@ -70,31 +83,32 @@ export function Search({ query }) {
   }, [text]);
 
   /** Loads results until there are enough to show, because a server may return a partial page. */
-  const load = async (found, before = null) => {
-    const mine = ++round.current;
-    const wanted = (found?.length ?? 0) + RESULTS_MIN;
-    try {
-      let page;
-      do {
-        setResults({ messages: found, busy: true });
-        page = await client.request('SEARCH', {
-          query: [asked, ...filters].join(' ').trim(),
-          ...(before && { before }),
-        });
-        if (mine !== round.current) return;
-        found = [...(found ?? []), ...page.messages];
-        before = page.next;
-      } while (page.unfinished && found.length < wanted);
-      setResults({ messages: found, next: page.more ? before : null });
-    } catch (failure) {
-      if (mine === round.current) setResults({ messages: found, error: failure });
-    }
-  };
+  const load = (found, before = null) =>
+    withRevisions(async update => {
+      const mine = ++round.current;
+      const wanted = (found?.length ?? 0) + RESULTS_MIN;
+      try {
+        let page;
+        do {
+          show(update(found), { busy: true });
+          page = await client.request('SEARCH', {
+            query: [asked, ...filters].join(' ').trim(),
+            ...(before && { before }),
+          });
+          if (mine !== round.current) return;
+          found = [...(found ?? []), ...page.messages];
+          before = page.next;
+        } while (page.unfinished && found.length < wanted);
+        show(update(found), { next: page.more ? before : null });
+      } catch (failure) {
+        if (mine === round.current) show(update(found), { error: failure, next: before });
+      }
+    });
   useEffect(() => {
     if (round.current++ === 0 && resumed) return;
     if (isAsked) load(null);
-    else setResults({ messages: null });
-  }, [words, filters.join()]);
+    else show(null, {});
+  }, [words, filters.join(), gaps]);
 
   const completeFilter = name => {
     setText(`${text.slice(0, begun.index)}${begun[1]}:${name} `);
@@ -102,6 +116,7 @@ export function Search({ query }) {
   };
   const submit = event => {
     event.preventDefault();
+    if (text.trim() === query.trim() && isAsked) load(null);
     go(searchAddress(text), { replace: true });
   };
   return html`
@@ -122,7 +137,7 @@ export function Search({ query }) {
           <p>A message must contain all the words. <code>plan</code> finds “planning”, too; <code>"plan b"</code> finds exactly this phrase.</p>
           <p><code>from:anna</code> finds one person’s messages; <code>in:#room</code> or <code>in:@anna</code> searches one conversation.</p>
           <p><code>has:file</code> finds images and files.</p></div>`}
-        ${messages?.length === 0 && !busy && html`<div class="empty"><h2>Nothing found</h2>
+        ${messages?.length === 0 && !busy && !error && html`<div class="empty"><h2>Nothing found</h2>
           <p>Try fewer words.</p></div>`}
         <ul class="cards">
           ${messages?.map(({ conversation, seq, root, sender, text: found, time, files = [] }) => html`
@@ -133,7 +148,7 @@ export function Search({ query }) {
                   ${title(conversation)}, ${relativeTime(time)}</time></span>
                 ${found !== namesOf(files) && html`<span class="text" dir="auto">${excerpt(found, words)}</span>`}</span>
               </a>
-              ${files.length > 0 && html`<div class="result-files"><${Attachments} message=${{ files, status: 'sent' }} /></div>`}
+              ${files.length > 0 && html`<div class="result-files"><${Attachments} conversation=${conversation} message=${{ seq, files, status: 'sent' }} /></div>`}
             </li>`)}
         </ul>
         ${busy && html`<p class="hint">Searching…</p>`}

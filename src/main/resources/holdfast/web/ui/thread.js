@@ -75,7 +75,7 @@ export function ThreadPanel({ open, isReplaying, address, ignored }) {
         <${Log} key=${isReady} open=${shown} root=${root} address=${target} peerReadSeq=${0} ignored=${ignored} editing=${editing}
           isReplaying=${isReplaying} actions=${actions} />`}
       <div class="phone-only"><${ConnectionStatus} /></div>
-      <${Composer} id=${REPLY_BOX} name=${name} root=${root} canBroadcast=${thread?.canBroadcast}
+      <${Composer} id=${REPLY_BOX} name=${name} root=${root}
         typing=${[]} replyTo=${replyTo} endReply=${endReply} editLast=${editLast} />
     </aside>`;
 }

@@ -3,13 +3,13 @@
 import { html } from '/lib/preact.js';
 import { client, errorMessage } from './client.js';
 import { go, parseAddress } from './address.js';
-import { closeDialog, openDialog, toast } from './layers.js';
+import { closeDialog, openDialog, openPrompt, toast } from './layers.js';
 
 /**
  * Removes a ticket from the URL and the history, and asks the user whether to sign in with it. Without that question,
  * any website could open a ticket link and sign the user in to an attacker's account.
  */
-export function askTicket() {
+export function askTicket(event = null) {
   const { page, ticket } = parseAddress(location.hash);
   if (page !== 'ticket') return;
   go('#/', { replace: true });
@@ -21,11 +21,12 @@ export function askTicket() {
     closeDialog();
     enterByTicket(ticket);
   };
-  openDialog(
+  // In a page that is already open, the user may be typing.
+  (event ? openPrompt : openDialog)(
     'Sign in on this device?',
     html`
     <p>This link signs you in to the account of the person who created it. Continue only if you just created it yourself on another device.</p>
-    <div class="buttons"><button type="button" class="button primary" autofocus onClick=${use}>Sign in</button><button
+    <div class="buttons"><button type="button" class="button primary" autofocus=${!event} onClick=${use}>Sign in</button><button
       type="button" class="button quiet" onClick=${closeDialog}>Cancel</button></div>`,
   );
 }

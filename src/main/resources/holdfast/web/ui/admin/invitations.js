@@ -1,12 +1,12 @@
 // Administration: who may sign up, and invitation links.
 
-import { html, useState } from '/lib/preact.js';
+import { html, useEffect, useState } from '/lib/preact.js';
 import { client } from '../client.js';
-import { askToConfirm } from '../confirm.js';
+import { askToConfirm, ignoreRepeatedClicks } from '../confirm.js';
 import { isLocalOnly, joinLink } from '../links.js';
 import { newCode } from '../members.js';
 import { attempt } from '../message.js';
-import { usePages, useRequest } from '../panel.js';
+import { useOneAtATime, usePages, useRequest } from '../panel.js';
 import { count } from '../parts.js';
 import { shortTime } from '../time.js';
 import { change } from './change.js';
@@ -24,7 +24,18 @@ const REGISTRATIONS = {
   closed: ['Nobody', 'Administrators create accounts under People. Invitation links do not allow signing up.'],
 };
 
-export const Invitations = () => html`<${Links} /><${Registration} />`;
+export function Invitations() {
+  const [hello, , reload] = useRequest('HELLO', {});
+  return html`<${Links} hello=${hello} reloadHello=${reload} /><${Registration} hello=${hello} reloadHello=${reload} />`;
+}
+
+/** Returns why invitation links cannot be used to sign up, or null if they can. */
+function whyUseless(hello) {
+  if (hello?.sso_required) return 'Links do not work while the operator requires single sign-on.';
+  return hello?.registration === 'closed'
+    ? 'Links do not work while nobody may sign up. Change that below first.'
+    : null;
+}
 
 /** Resolves to true if changing the setting is harmless, or once the user has confirmed its consequences. */
 async function mayChange(from, to) {
@@ -39,8 +50,7 @@ async function mayChange(from, to) {
   return askToConfirm(`Change who may sign up to “${REGISTRATIONS[to][0]}”?`, content, 'Change');
 }
 
-function Registration() {
-  const [hello] = useRequest('HELLO', {});
+function Registration({ hello, reloadHello }) {
   const [chosen, setChosen] = useState(null);
   const shown = chosen ?? hello?.registration;
   const choose = async registration => {
@@ -52,7 +62,9 @@ function Registration() {
       (await mayChange(current, registration)) &&
       (await change('SET_REGISTRATION', { registration }));
     setChosen(isChanged ? registration : current);
+    reloadHello();
   };
+  useEffect(() => setChosen(null), [hello?.registration]);
   return html`
     <fieldset>
       <legend>Who may sign up</legend>
@@ -63,7 +75,8 @@ function Registration() {
     </fieldset>`;
 }
 
-function Links() {
+function Links({ hello, reloadHello }) {
+  const useless = whyUseless(hello);
   const [link, setLink] = useState(null);
   const { items, end, reload } = usePages(
     'ALL_INVITE_CODES',
@@ -71,25 +84,35 @@ function Links() {
     'codes',
     page => page.more && { after: page.codes.at(-1).id },
   );
-  const create = async event => {
-    event.preventDefault();
+  const create = useOneAtATime(async uses => {
     const code = newCode();
-    const uses = Number(event.target.elements.uses.value);
+    let isUseless = true;
+    // Read the setting again, because another administrator may have changed it since this view was loaded.
+    await attempt(client.request('HELLO').then(now => (isUseless = whyUseless(now) !== null)));
+    if (isUseless) return reloadHello();
     if (!(await change('ISSUE_INVITE_CODE', { invite_code: code, uses, days: LINK_DAYS }))) return;
     setLink(joinLink(code));
     reload();
+  });
+  const submit = event => {
+    event.preventDefault();
+    create(Number(event.target.elements.uses.value));
   };
-  const withdraw = id => change('ISSUE_INVITE_CODE', { invite_code: id, uses: 0 }).then(reload);
+  const withdraw = async id => {
+    if (await change('ISSUE_INVITE_CODE', { invite_code: id, uses: 0 })) setLink(null); // It may be the one on screen.
+    reload();
+  };
   return html`
     <section>
       <h3>Invitation links</h3>
-      <form class="with-button" onSubmit=${create}>
+      <form class="with-button" onSubmit=${submit}>
         <select class="input" name="uses" aria-label="Number of people">
           ${[1, 10, 100, 1000].map(uses => html`<option key=${uses} value=${uses}>For ${count(uses, 'person', 'people')}</option>`)}
         </select>
-        <button class="button">Create a link</button>
+        <button class="button" disabled=${useless !== null} onClick=${ignoreRepeatedClicks}>Create a link</button>
       </form>
-      ${link && html`<${Secret} label="Invitation link" value=${link}>It is valid for ${LINK_DAYS} days, and shown only once.
+      ${useless && html`<p class="notice warn" role="status">${useless}</p>`}
+      ${link && !useless && html`<${Secret} label="Invitation link" value=${link}>It is valid for ${LINK_DAYS} days, and shown only once.
         ${isLocalOnly() && ' It works on this computer only, until an operator runs “holdfast open”.'}<//>`}
       <ul class="people">
         ${items?.map(({ id, uses, until, by }) => html`
