@@ -2,6 +2,7 @@ package holdfast.command;
 
 import holdfast.config.ServerConfig;
 import holdfast.operate.BackgroundProcess;
+import holdfast.operate.LocalServers;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
 import holdfast.operate.Systemd;
@@ -19,11 +20,11 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// The `down` command: stops the servers that `up` started. It finds them in the data directory,
-/// because their lines in the config file may have changed since.
+/// The `down` command: stops the servers that `up` or `supervise` started. It finds them in the
+/// data directory, because their lines in the config file may have changed since.
 @Command(
     name = "down",
-    description = "Stop the servers that `up` started.",
+    description = "Stop the servers that `up` or `supervise` started.",
     footer = {
       "",
       "Each server receives SIGTERM, hands over the primary role and completes pending requests. A "
@@ -50,9 +51,21 @@ final class DownCommand extends ConfiguredCommand {
         options.load().server(id); // rejects a mistyped number
       }
     }
+    boolean isLost = !Files.exists(config.dataDir());
     try (OperatorLock _ = OperatorLock.take(config.dataDir())) {
-      stop(config, running(config));
-      return exitStatus;
+      if (isLost) {
+        // A supervisor listens again once the directory is back.
+        Thread.sleep(Supervisor.POLL_INTERVAL.multipliedBy(2));
+      }
+      List<String> stopped = new ArrayList<>();
+      boolean isGraceful = LocalServers.stopSupervised(config, ids, stopped::add);
+      stopped.forEach(this::printLine);
+      Map<ServerId, ProcessHandle> running = running(config);
+      if (running.isEmpty() && stopped.isEmpty()) {
+        printLine("no server started by up is running");
+      }
+      isGraceful &= BackgroundProcess.stop(config, running, this::printLine);
+      return isGraceful ? exitStatus : ExitStatus.FAILED;
     }
   }
 
@@ -86,15 +99,5 @@ final class DownCommand extends ConfiguredCommand {
       file.delete();
     }
     return process;
-  }
-
-  private void stop(ServerConfig config, Map<ServerId, ProcessHandle> running)
-      throws IOException, InterruptedException {
-    if (running.isEmpty()) {
-      printLine("no server started by up is running");
-    }
-    if (!BackgroundProcess.stop(config, running, this::printLine)) {
-      exitStatus = ExitStatus.FAILED;
-    }
   }
 }

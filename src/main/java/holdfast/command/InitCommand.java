@@ -11,9 +11,9 @@ import holdfast.config.LocalSecret;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
-import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
+import holdfast.operate.LocalServers;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
@@ -95,6 +95,7 @@ final class InitCommand extends SetupCommand {
     String wanted = validSettings(before, own, text);
     ClusterSecret secret = LocalSecret.forServer(before);
 
+    LocalServers.holdSupervisors(before);
     Path directory = before.directory(own.id());
     if (!DataDirectory.isLocked(directory)) {
       if (before.servers().size() == 1
@@ -114,7 +115,7 @@ final class InitCommand extends SetupCommand {
     Optional<String> signIn = admit(create);
     if (signIn.isEmpty()) {
       if (!text.equals(original)) {
-        BackgroundProcess.stop(before, List.of(own), this::printLine);
+        LocalServers.stop(before, List.of(own), this::printLine);
         ServersFile.write(file, original);
         String command = Systemd.startCommand(before, List.of(own.id()));
         printLine("%s is as it was before; %s starts the server".formatted(file, command));
@@ -122,7 +123,7 @@ final class InitCommand extends SetupCommand {
       return ExitStatus.REJECTED;
     }
     if (!wanted.equals(text) || before.secret().isEmpty()) {
-      BackgroundProcess.stop(before, List.of(own), this::printLine);
+      LocalServers.stop(before, List.of(own), this::printLine);
       DirectorySeeder.checkStopped(directory);
       if (before.secret().isEmpty()) {
         // The generated secret becomes the cluster's, so that users stay signed in.

@@ -6,7 +6,7 @@ import holdfast.config.Enrollment;
 import holdfast.config.LocalSecret;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
-import holdfast.operate.BackgroundProcess;
+import holdfast.operate.LocalServers;
 import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
@@ -121,8 +121,9 @@ class JoinCommand extends SetupCommand {
       }
     }
 
+    LocalServers.holdSupervisors(before);
     if (!isConfigured) {
-      BackgroundProcess.stop(
+      LocalServers.stop(
           before, isMember ? List.of(after.server(id)) : before.servers(), this::printLine);
     }
     for (Path directory : foreign) {

@@ -11,9 +11,9 @@ import holdfast.config.LocalSecret;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
-import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
+import holdfast.operate.LocalServers;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
@@ -161,7 +161,8 @@ final class OpenCommand extends ConfiguredCommand {
     }
     int status = 0;
     if (runs && !isRolling) {
-      BackgroundProcess.checkRestart(config, here);
+      LocalServers.checkRestart(config, here);
+      LocalServers.holdSupervisors(config);
       status = run("down");
     }
     return status != 0 ? status : run(runs && isRolling ? "restart" : "up");

@@ -2,9 +2,9 @@ package holdfast.command;
 
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
-import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
+import holdfast.operate.LocalServers;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Users are not interrupted: backups restart first, the primary hands over, and each server catches "
           + "up before the next one stops. Servers start with the currently installed version. This applies only "
-          + "to servers started by up; for the systemd service, use systemctl restart holdfast.",
+          + "to servers started by up or supervise; for the systemd service, use systemctl restart holdfast.",
       "Exit status: 0 all restarted; 1 no server runs, this user may not start them, the cluster cannot tolerate "
           + "stopping the next one, or a server did not come back; 2 a setting is invalid; 3 a port or directory "
           + "is in use; 4 the cluster rejected a server, or another cluster answers. The remaining servers are "
@@ -54,7 +54,7 @@ final class RestartCommand extends ConfiguredCommand {
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
-      description = "Only these servers (default: all that were started by up).")
+      description = "Only these servers (default: all that were started by up or supervise).")
   private List<ServerId> ids = new ArrayList<>();
 
   @Override
@@ -66,7 +66,15 @@ final class RestartCommand extends ConfiguredCommand {
         printLine("no server started by up is running: `up` starts them");
         return ExitStatus.FAILED;
       }
-      BackgroundProcess.checkRestart(config, remaining);
+      LocalServers.checkRestart(config, remaining);
+      List<ServerId> supervised = LocalServers.active(config);
+      for (Member member : LocalAddresses.selected(config, ids)) {
+        if (supervised.contains(member.id()) && !remaining.contains(member)) {
+          // It would return from its crash with the previous build.
+          var _ = LocalServers.start(config, member, options.sets(), this::printLine);
+          printLine("server %s was down, and has been started".formatted(member.id()));
+        }
+      }
       while (!remaining.isEmpty()) {
         ClusterStatus before = ClusterStatus.queryCluster(config).requireOwn();
         Set<ServerId> lockedOut = RestartOrder.lockedOut(before);
@@ -83,8 +91,13 @@ final class RestartCommand extends ConfiguredCommand {
               "not restarted: the cluster cannot tolerate stopping another server now; see `status`");
           return ExitStatus.FAILED;
         }
+        ServerId id = next.get().id();
+        if (supervised.contains(id) && !LocalServers.active(config).contains(id)) {
+          printLine("not restarted: the supervisor no longer runs server " + id);
+          return ExitStatus.FAILED;
+        }
         remaining.remove(next.get());
-        int status = restart(config, next.get());
+        int status = restart(config, next.get(), supervised.contains(id));
         if (status != 0) {
           return status;
         }
@@ -132,17 +145,18 @@ final class RestartCommand extends ConfiguredCommand {
         });
   }
 
-  private int restart(ServerConfig config, Member member) throws Exception {
+  private int restart(ServerConfig config, Member member, boolean isSupervised) throws Exception {
     StartupMonitor watch =
         new StartupMonitor(
             config, this::printLine, status -> StatusCommand.text(spec, config, status), 0);
     String interrupted =
-        "interrupted while server %s was stopped. Start it: %s"
-            .formatted(member.id(), PrintedCommand.of(spec, "up " + member.id()));
+        isSupervised
+            ? "interrupted; the supervisor completes the restart of server " + member.id()
+            : "interrupted while server %s was stopped. Start it: %s"
+                .formatted(member.id(), PrintedCommand.of(spec, "up " + member.id()));
     try (var _ = ProcessEnd.onShutdown("interruption", () -> printLine(interrupted))) {
-      BackgroundProcess.Started started =
-          BackgroundProcess.restart(config, member.id(), options.sets(), this::printLine);
-      watch.add(member, Optional.of(started));
+      watch.add(
+          member, Optional.of(LocalServers.start(config, member, options.sets(), this::printLine)));
     }
     return watch.await(SYNC_TIMEOUT, /* mayLackMachines= */ false);
   }

@@ -5,9 +5,9 @@ import holdfast.config.ConfigException;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
-import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.LocalAddresses;
+import holdfast.operate.LocalServers;
 import holdfast.operate.NewCluster;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.Recovery;
@@ -177,7 +177,7 @@ final class RestoreCommand extends ConfiguredCommand {
         && !isConfirmed(purpose)) {
       return ExitStatus.FAILED;
     }
-    BackgroundProcess.stop(config, here, this::printLine);
+    LocalServers.stop(config, here, this::printLine);
     ServerConfig restored = configure(config, servers);
     report(restored, NewCluster.onThisMachine(restored).create(_ -> backup, Instant.now()));
     return 0;

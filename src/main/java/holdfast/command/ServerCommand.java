@@ -3,6 +3,7 @@ package holdfast.command;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.LocalAddresses;
+import holdfast.operate.LocalServers;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -64,10 +65,10 @@ final class ServerCommand extends ConfiguredCommand {
     if (address.isEmpty()) {
       LoopbackData.check(config, own)
           .ifPresent(notice -> log.warn(PrintedCommand.in(spec, notice)));
-      return run(() -> Server.start(config, own));
+      return run(config, () -> Server.start(config, own));
     }
     JoinClient client = JoinClient.of(config, own, address.get(), seed);
-    return run(() -> Server.join(config, client));
+    return run(config, () -> Server.join(config, client));
   }
 
   /// Returns the only configured server that runs on this machine.
@@ -97,12 +98,12 @@ final class ServerCommand extends ConfiguredCommand {
 
   /// Runs the server until SIGTERM, SIGINT or a fatal error, and restarts it whenever it requests a
   /// restart. Returns the exit status.
-  private int run(Start start) throws StartException, InterruptedException {
+  private int run(ServerConfig config, Start start) throws StartException, InterruptedException {
     // Send uncaught exceptions to the log queue. The JVM's default handler writes directly to the
     // terminal, and a virtual thread that blocks in that write also blocks its carrier thread.
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) ->
         log.error("uncaught exception in thread {}", thread.getName(), failure));
-    try (ShutdownOnSignal _ = new ShutdownOnSignal(() -> running.get().ifPresent(Server::stop))) {
+    try (ShutdownOnSignal _ = new ShutdownOnSignal(status -> shutDown(config, status))) {
       int status = Server.RESTART;
       while (status == Server.RESTART) {
         status = runOnce(start);
@@ -115,6 +116,13 @@ final class ServerCommand extends ConfiguredCommand {
       // Flush queued log lines before an exception is printed.
       LogQueue.flush();
     }
+  }
+
+  private void shutDown(ServerConfig config, int status) {
+    if (status == 0) {
+      LocalServers.announceExit(config);
+    }
+    running.get().ifPresent(Server::stop);
   }
 
   private int runOnce(Start start) throws StartException, InterruptedException {

@@ -2,6 +2,7 @@ package holdfast.command;
 
 import holdfast.util.ProcessEnd;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import org.jline.utils.Signals;
 
 /// Shuts a command down when the process receives a signal.
@@ -16,14 +17,14 @@ final class ShutdownOnSignal implements AutoCloseable {
   private final AtomicInteger status = new AtomicInteger();
   private final ProcessEnd.Hook hook;
 
-  /// @param shutdown performs the shutdown, and returns when it is complete
-  public ShutdownOnSignal(Runnable shutdown) {
+  /// @param shutdown performs the shutdown, given the exit status, and returns when it is complete
+  public ShutdownOnSignal(IntConsumer shutdown) {
     hook =
         ProcessEnd.onShutdown(
             "stop",
             () -> {
               try {
-                shutdown.run();
+                shutdown.accept(status.get());
               } finally {
                 // Set the exit status explicitly. After SIGTERM, the JVM would otherwise exit with
                 // 143.

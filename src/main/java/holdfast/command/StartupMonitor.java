@@ -7,7 +7,7 @@ import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.operate.BackgroundProcess;
 import holdfast.operate.ClusterStatus;
-import holdfast.operate.PidFile;
+import holdfast.operate.LocalServers;
 import holdfast.operate.Poll;
 import holdfast.operate.UnreachableServers;
 import holdfast.replication.log.Member;
@@ -139,7 +139,7 @@ final class StartupMonitor {
     for (Member member : List.copyOf(waiting.keySet())) {
       Optional<BackgroundProcess.Started> started = waiting.get(member);
       Optional<ClusterStatus.Response> response = status.of(member);
-      if (started.isPresent() && !started.get().process().isAlive()) {
+      if (started.isPresent() && started.get().exit().status().isPresent()) {
         waiting.remove(member);
         onExited(started.get());
       } else if (response.isPresent() && isReady(response.get())) {
@@ -213,11 +213,10 @@ final class StartupMonitor {
   /// Reports a server that is in the config file but not in the cluster, and stops it if this
   /// command started it.
   private void onNonMember(Member member, Optional<BackgroundProcess.Started> started)
-      throws IOException {
+      throws IOException, InterruptedException {
     exitStatus = Math.max(exitStatus, ExitStatus.REJECTED);
     if (started.isPresent()) {
-      started.get().process().destroy();
-      PidFile.of(config, member.id()).delete();
+      LocalServers.stop(config, List.of(member), _ -> {});
     }
     printer.accept(
         "server %s is in the config file but not a member of the cluster; it %s. To add it: `add %s %s`"
@@ -229,7 +228,7 @@ final class StartupMonitor {
   }
 
   private void onExited(BackgroundProcess.Started server) throws IOException {
-    int status = server.process().exitValue();
+    int status = server.exit().status().orElseThrow();
     exitStatus = Math.max(exitStatus, Math.max(ExitStatus.FAILED, status));
     printer.accept("server " + server.id() + " failed to start, exit status " + status + ":");
     for (String line : server.lastLines(LINES_SHOWN)) {

@@ -2,7 +2,11 @@ package holdfast.command;
 
 import holdfast.config.ServerConfig;
 import holdfast.operate.LocalAddresses;
+import holdfast.operate.LocalServers;
+import holdfast.operate.SupervisorSocket;
+import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
+import holdfast.util.FileOwner;
 import holdfast.util.LogQueue;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,11 +25,12 @@ import picocli.CommandLine.Parameters;
       "A server that crashes is restarted after 1 s, then 2 s, and so on up to one minute.",
       "A server that was shut down (down, SIGTERM) is not restarted, nor is one that was rejected (exit "
           + "status 2 or 4): it needs an operator. SIGTERM and Ctrl-C shut down all servers.",
-      "Servers that an earlier up or a later restart starts are adopted. Stop them with down: SIGTERM counts as a crash. One that loses its directory is not replaced.",
+      "Servers that an earlier up has started are adopted; those of systemd or of a terminal are left alone. "
+          + "While it runs, up, down and restart ask it, and a server keeps the build and options that they chose.",
       "With --replace-after, a voter that has lost its data directory or log is replaced by a new server "
           + "with an unused number. The config file is updated, so it must be writable, and N then selects the "
           + "successor. This cannot be combined with local.server or survivor.takeover.",
-      "Exit status: 0 all were shut down, 1 a server could not be restarted.",
+      "Exit status: 0 all were shut down, 1 a server could not be restarted, 3 a server has another supervisor.",
       "Examples: supervise        supervise 2 3        supervise --replace-after 10m"
     },
     mixinStandardHelpOptions = true)
@@ -53,9 +58,25 @@ final class SuperviseCommand extends ConfiguredCommand {
     for (ServerId id : ids) {
       current.addAll(ServerReplacement.current(config, id, replaceAfter.isPresent()));
     }
-    Supervisor supervisor = new Supervisor(config, options, replaceAfter);
-    try (ShutdownOnSignal _ = new ShutdownOnSignal(() -> stop(supervisor))) {
-      return supervisor.run(LocalAddresses.selected(config, current)) ? 0 : ExitStatus.FAILED;
+    List<Member> members = LocalAddresses.selected(config, current);
+    Optional<String> owner = FileOwner.ownerForRoot(config.dataDir());
+    if (owner.isPresent()) {
+      printError(
+          "%s belongs to user %s: run supervise as %2$s (sudo -u %2$s)"
+              .formatted(config.dataDir(), owner.get()));
+      return ExitStatus.FAILED;
+    }
+    for (SupervisorSocket.Row row : LocalServers.supervised(config)) {
+      if (members.stream().anyMatch(member -> member.id().equals(row.id()))) {
+        printError(
+            "server %s already has a supervisor; `up %1$s` asks it to start the server"
+                .formatted(row.id()));
+        return ExitStatus.IN_USE;
+      }
+    }
+    Supervisor supervisor = new Supervisor(config, options, members, ids.isEmpty(), replaceAfter);
+    try (ShutdownOnSignal _ = new ShutdownOnSignal(_ -> stop(supervisor))) {
+      return supervisor.run() ? 0 : ExitStatus.FAILED;
     } finally {
       LogQueue.flush();
     }

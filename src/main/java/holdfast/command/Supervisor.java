@@ -5,34 +5,46 @@ import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.BackgroundProcess;
+import holdfast.operate.BackgroundProcess.Started;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.Launch;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.PidFile;
 import holdfast.operate.ProcessState;
+import holdfast.operate.SupervisorSocket;
+import holdfast.operate.SupervisorSocket.Request;
+import holdfast.operate.SupervisorSocket.Response;
+import holdfast.operate.SupervisorSocket.Row;
+import holdfast.operate.SupervisorSocket.Run;
+import holdfast.operate.SupervisorSocket.Start;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.LeftoverDirectories;
+import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.Backoff;
+import holdfast.util.FileOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Supervises the servers on this machine: restarts those that crash, and optionally replaces those
-/// that lose their log. Servers that are already running, started by `up` or an earlier supervisor,
-/// are adopted. So are the processes with which `restart` replaces them.
+/// that lose their log. Servers that `up` or an earlier supervisor has started are adopted. Other
+/// commands send their requests to its [SupervisorSocket], so one thread starts and stops all these
+/// processes, and knows why each has ended.
 final class Supervisor {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /// The back-off before a restart.
   static final Backoff RESTART = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
@@ -51,33 +63,60 @@ final class Supervisor {
   /// The delay before an interrupted replacement is resumed.
   private static final Duration RESUME_AFTER = Duration.ofSeconds(3);
 
-  /// The time allowed for another command's new process to become recognizable as the server.
-  private static final Duration ADOPT_WITHIN = Duration.ofSeconds(5);
-
   private static final Logger log = LoggerFactory.getLogger(Supervisor.class);
 
   private final CommonOptions options;
+  private final Launch ownLaunch;
+  private final boolean ownsAll;
   private final Optional<Duration> replaceAfter;
-  private final CountDownLatch stopping = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
   private final List<Supervised> servers = new ArrayList<>();
+
+  /// The servers that may turn out to belong to this machine.
+  private final List<Member> pending;
+
+  /// The commands that may still send a request. The supervisor does not exit before them.
+  private final Set<ProcessHandle> holders = new HashSet<>();
+
+  private volatile boolean isStopping;
   private ServerConfig config;
 
   /// The last logged reason why no server is running yet.
   private String reason = "";
 
-  /// A server that is kept running.
+  /// The last logged reason why there is no socket.
+  private String socketProblem = "";
+
+  private enum State {
+    /// To be started or adopted.
+    WAITING,
+    RUNNING,
+    /// Exited with one of the `PERMANENT_FAILURES`.
+    REJECTED,
+    /// Shut down on purpose, or run by systemd or in a terminal.
+    STOPPED
+  }
+
+  /// A server that belongs to this supervisor.
   private static final class Supervised {
-    private final Member member;
+    private Member member;
 
-    /// Not watched after a permanent failure, so that the disk can be unmounted.
-    private final PidFile pidFile;
+    /// As chosen by the last `up` or `restart`, or else this supervisor's own.
+    private Launch launch;
 
+    private State state = State.WAITING;
+
+    /// The latest process.
     private Optional<ProcessHandle> process = Optional.empty();
 
-    /// The process as started by this supervisor, or empty if the server was already running when
-    /// the supervisor found it.
-    private Optional<BackgroundProcess.Started> started = Optional.empty();
+    /// Empty if that process was adopted.
+    private Optional<Started> started = Optional.empty();
+
+    /// The latest process that a command has asked for. The command may want its exit status.
+    private Optional<Started> requested = Optional.empty();
+
+    /// Whether the latest process has announced that it shuts down on purpose.
+    private boolean isExiting;
 
     /// If the server is running, the time at which its process was started. If it is down, the
     /// earliest time at which it may be restarted.
@@ -86,42 +125,53 @@ final class Supervisor {
     /// Number of consecutive failures.
     private int failures;
 
-    private boolean isRejected;
-
     /// Since when the server is down, or empty if it has been up since its last start.
     private Optional<Long> deadNanos = Optional.of(System.nanoTime());
 
-    private Supervised(ServerConfig config, Member member) {
+    private Supervised(Member member, Launch launch) {
       this.member = member;
-      this.pidFile = PidFile.of(config, member.id());
+      this.launch = launch;
     }
 
-    /// A child counts as alive until Java has reaped it, because it has no exit status before.
-    private boolean isAlive() {
-      return process.isPresent()
-          && (started.isPresent()
-              ? started.get().process().isAlive()
-              : ProcessState.isRunning(process.get()));
+    private boolean isActive() {
+      return state == State.WAITING || state == State.RUNNING;
+    }
+
+    private Row row() throws IOException {
+      Optional<Integer> status =
+          requested.isPresent() ? requested.get().exit().status() : Optional.empty();
+      return new Row(
+          member.id(),
+          isActive(),
+          requested.map(one -> new Run(one.pid(), one.logStart(), status)));
     }
   }
 
+  /// @param members the servers to run, of which those on other machines are ignored
+  /// @param ownsAll whether any other server that a command starts belongs to this supervisor too
   /// @param replaceAfter how long a server must be down before it is replaced, or empty to never
   ///   replace one
-  Supervisor(ServerConfig config, CommonOptions options, Optional<Duration> replaceAfter) {
+  Supervisor(
+      ServerConfig config,
+      CommonOptions options,
+      List<Member> members,
+      boolean ownsAll,
+      Optional<Duration> replaceAfter) {
     this.config = config;
     this.options = options;
+    this.ownLaunch = Launch.of(config, options.sets(), Map.of());
+    this.pending = new ArrayList<>(members);
+    this.ownsAll = ownsAll;
     this.replaceAfter = replaceAfter;
   }
 
-  /// Keeps the given servers running, ignoring those that belong to other machines. Returns when
-  /// all of them have been shut down or `stop` is called. The result is false if any of them exited
-  /// with one of the `PERMANENT_FAILURES`.
-  boolean run(List<Member> members) throws IOException, InterruptedException {
-    List<Member> pending = new ArrayList<>(members);
-    try {
-      boolean isOver = false;
-      while (!isOver && !stopping.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-        adoptLocalServers(pending);
+  /// Keeps the servers running. Returns when all of them have been shut down or `stop` is called.
+  /// The result is false if any of them exited with one of the `PERMANENT_FAILURES`.
+  boolean run() throws IOException, InterruptedException {
+    try (SupervisorSocket socket = new SupervisorSocket(config.dataDir())) {
+      while (!isStopping && !isOver()) {
+        adoptLocalServers();
+        serve(socket);
         for (Supervised server : List.copyOf(servers)) {
           try {
             poll(server);
@@ -131,29 +181,31 @@ final class Supervisor {
           }
           if (replaceAfter.isPresent()
               && server.deadNanos.isPresent()
-              && servers.contains(server)) {
+              && server.state != State.STOPPED) {
             replaceIfDead(server, replaceAfter.get());
           }
         }
-        isOver =
-            pending.isEmpty()
-                && servers.stream().allMatch(one -> one.isRejected && replaceAfter.isEmpty());
       }
-      Map<ServerId, ProcessHandle> running = new TreeMap<>();
-      // Stopping any other process could delete the pid file of one that `restart` has started.
-      servers.stream()
-          .filter(one -> one.pidFile.state() != PidFile.State.LOCKED && one.isAlive())
-          .forEach(one -> one.process.ifPresent(it -> running.put(one.member.id(), it)));
-      BackgroundProcess.stop(config, running, log::info);
-      return servers.stream().noneMatch(one -> one.isRejected);
+      boolean isClean = servers.stream().noneMatch(one -> one.state == State.REJECTED);
+      stopProcesses(servers, log::info);
+      return isClean;
     } finally {
       ended.countDown();
     }
   }
 
+  private boolean isOver() {
+    holders.removeIf(command -> !ProcessState.isRunning(command));
+    return holders.isEmpty()
+        && pending.isEmpty()
+        && servers.stream()
+            .noneMatch(
+                one -> replaceAfter.isPresent() ? one.state != State.STOPPED : one.isActive());
+  }
+
   /// Shuts down all servers, and waits until they have exited.
   void stop() {
-    stopping.countDown();
+    isStopping = true;
     try {
       ended.await();
     } catch (InterruptedException e) {
@@ -164,9 +216,9 @@ final class Supervisor {
   /// Moves the servers whose address belongs to this machine from `pending` to `servers`. This
   /// method is called on every poll, because at boot the network may be down and host names may not
   /// resolve yet.
-  private void adoptLocalServers(List<Member> pending) {
+  private void adoptLocalServers() {
     List<Member> here = pending.stream().filter(config::isLocal).toList();
-    here.forEach(member -> servers.add(new Supervised(config, member)));
+    here.forEach(member -> servers.add(new Supervised(member, ownLaunch)));
     pending.removeAll(here);
     if (!servers.isEmpty()) {
       pending.retainAll(
@@ -177,80 +229,198 @@ final class Supervisor {
     }
   }
 
-  private void poll(Supervised server) throws IOException {
-    // The process is checked first, because a command locks the pid file before it ends it.
-    if (server.isAlive()) {
-      return;
-    }
-    switch (server.pidFile.state()) {
-      case LOCKED -> {}
-      case REPLACED -> watch(server, Optional.empty());
-      case EMPTIED -> onShutDown(server);
-      case UNTOUCHED -> {
-        if (server.process.isPresent()) {
-          onExit(server);
-        } else if (!server.isRejected && System.nanoTime() - server.nanos >= 0) {
-          server.pidFile.close();
-          watch(server, start(server));
-        }
+  /// Executes requests, or waits for one. The servers are kept running even without a socket, for
+  /// example on a full disk.
+  private void serve(SupervisorSocket socket) throws InterruptedException {
+    try {
+      socket.listen();
+      socketProblem = "";
+    } catch (IOException e) {
+      if (!socketProblem.equals(e.getClass().getName())) {
+        socketProblem = e.getClass().getName();
+        log.error("other commands cannot reach this supervisor: {}", FileOwner.describe(e));
       }
     }
+    try {
+      socket.serve(POLL_INTERVAL, this::handle);
+    } catch (IOException e) {
+      log.warn("a request failed: {}", e.toString());
+    }
   }
 
-  /// Starts the server, unless it is running.
-  private Optional<BackgroundProcess.Started> start(Supervised server) throws IOException {
-    return server.pidFile.running().isPresent()
-        ? Optional.empty()
-        : Optional.of(BackgroundProcess.start(config, server.member.id(), options.sets()));
+  private Response handle(Request request) throws InterruptedException {
+    List<String> lines = new ArrayList<>();
+    Consumer<String> printer =
+        line -> {
+          log.info(line);
+          lines.add(line);
+        };
+    try {
+      boolean isGraceful = true;
+      switch (request.verb()) {
+        case STATUS -> {}
+        case HOLD -> ProcessHandle.of(request.pid()).ifPresent(holders::add);
+        case START -> {
+          Start start = request.start().orElseThrow(() -> new IOException("no server named"));
+          ProcessHandle.of(request.pid()).ifPresent(holders::add);
+          onStart(start, printer);
+        }
+        case STOP -> isGraceful = onStop(request.ids(), printer);
+        case EXITING ->
+            servers.forEach(one ->
+                one.isExiting |= one.process.filter(it -> it.pid() == request.pid()).isPresent());
+      }
+      List<Row> rows = new ArrayList<>();
+      for (Supervised server : servers) {
+        rows.add(server.row());
+      }
+      return new Response(rows, lines, isGraceful, Optional.empty());
+    } catch (IOException e) {
+      log.error("{} failed: {}", request.verb(), FileOwner.describe(e));
+      return new Response(List.of(), lines, false, Optional.of(FileOwner.describe(e)));
+    }
   }
 
-  /// Watches the process that this supervisor has `started`, or else adopts the recorded one.
-  private void watch(Supervised server, Optional<BackgroundProcess.Started> started)
-      throws IOException {
+  private void onStart(Start request, Consumer<String> printer)
+      throws IOException, InterruptedException {
+    ServerId id = request.member().id();
+    Optional<Supervised> known =
+        servers.stream().filter(one -> one.member.id().equals(id)).findAny();
+    if (known.isEmpty() && !pending.removeIf(one -> one.id().equals(id)) && !ownsAll) {
+      return;
+    }
+    request.launch().checkReadable();
+    BackgroundProcess.checkRestart(config, id);
+    Supervised server = known.orElseGet(() -> new Supervised(request.member(), request.launch()));
+    if (known.isEmpty()) {
+      servers.add(server);
+    }
+    if (server.state != State.RUNNING) {
+      adopt(server);
+    }
+    stopProcesses(List.of(server), printer);
+    server.member = request.member();
+    server.launch = request.launch();
+    server.state = State.WAITING;
+    server.failures = 0;
+    server.deadNanos = Optional.of(System.nanoTime());
+    start(server);
+    server.requested = server.started;
+    try {
+      config = reload(); // `join` changes the servers and the secret.
+    } catch (ConfigException e) {
+      log.warn("this supervisor keeps its old settings: {}", e.getMessage());
+    }
+  }
+
+  private boolean onStop(List<ServerId> ids, Consumer<String> printer)
+      throws IOException, InterruptedException {
+    pending.removeIf(one -> ids.isEmpty() || ids.contains(one.id()));
+    List<Supervised> chosen =
+        servers.stream()
+            .filter(one -> one.state != State.STOPPED)
+            .filter(one -> ids.isEmpty() || ids.contains(one.member.id()))
+            .toList();
+    for (Supervised server : chosen) {
+      if (server.state != State.RUNNING) {
+        printer.accept("server %s will not be restarted".formatted(server.member.id()));
+      }
+      server.state = State.STOPPED;
+    }
+    return stopProcesses(chosen, printer);
+  }
+
+  private boolean stopProcesses(List<Supervised> chosen, Consumer<String> printer)
+      throws IOException, InterruptedException {
+    Map<ServerId, ProcessHandle> running = new TreeMap<>();
+    for (Supervised server : chosen) {
+      server
+          .process
+          .filter(ProcessState::isRunning)
+          .ifPresent(it -> running.put(server.member.id(), it));
+      server.process = Optional.empty(); // Its announcement must be ignored.
+      server.isExiting = false;
+    }
+    return BackgroundProcess.stop(config, running, printer);
+  }
+
+  private void poll(Supervised server) throws IOException {
+    if (server.state == State.RUNNING && server.process.filter(ProcessState::isRunning).isEmpty()) {
+      onExit(server);
+    }
+    if (server.state == State.RUNNING || server.state == State.STOPPED) {
+      return;
+    }
+    server.launch.keepBuild();
+    if (server.isExiting) {
+      onShutDown(server); // The announcement was read after the exit.
+    } else if (System.nanoTime() - server.nanos >= 0
+        && !adopt(server)
+        && server.state == State.WAITING
+        && !isStopping) {
+      start(server);
+    }
+  }
+
+  /// Adopts the process in the pid file, or leaves the server to whatever else runs it. Returns
+  /// false if it does not run.
+  private boolean adopt(Supervised server) throws IOException {
+    PidFile file = PidFile.of(config, server.member.id());
+    Optional<LockHolder> other = file.startedElsewhere();
+    Optional<ProcessHandle> process = file.running();
+    if (process.isPresent()) {
+      watch(server, process.get().pid(), Optional.empty());
+    } else if (other.isPresent()) {
+      log.warn(
+          "server {} is left alone: {} was not started by up", server.member.id(), other.get());
+      server.state = State.STOPPED;
+    }
+    return process.isPresent() || other.isPresent();
+  }
+
+  private void start(Supervised server) throws IOException {
+    Started started = BackgroundProcess.start(config, server.member.id(), server.launch);
+    watch(server, started.pid(), Optional.of(started));
+  }
+
+  private static void watch(Supervised server, long pid, Optional<Started> started) {
+    server.state = State.RUNNING;
+    server.process = ProcessHandle.of(pid);
     server.started = started;
-    server.process =
-        started.isPresent()
-            ? Optional.of(started.get().process().toHandle())
-            : server.pidFile.running();
-    server.isRejected = false;
-    server.nanos = System.nanoTime() + (server.process.isPresent() ? 0 : ADOPT_WITHIN.toNanos());
-    server.pidFile.watch();
-    server.process.ifPresent(
-        it -> log.info("server {} is running: pid {}", server.member.id(), it.pid()));
+    server.isExiting = false;
+    server.nanos = System.nanoTime();
+    log.info("server {} is running: pid {}", server.member.id(), pid);
   }
 
   private void onShutDown(Supervised server) throws IOException {
     log.info("server {} was shut down and will not be restarted", server.member.id());
-    servers.remove(server);
-    server.pidFile.close();
+    server.state = State.STOPPED;
+    PidFile file = PidFile.of(config, server.member.id());
+    if (file.running().isEmpty()) {
+      file.delete();
+    }
   }
 
   private void onExit(Supervised server) throws IOException {
-    ServerId id = server.member.id();
-    server.process = Optional.empty();
-    // The exit status is unknown if this supervisor did not start the process. That counts as a
-    // crash, unless the pid file is gone: `down` could not then call off a replacement.
-    int unknown = server.pidFile.exists() ? 1 : 0;
-    int status = server.started.map(one -> one.process().exitValue()).orElse(unknown);
-    if (status == 0 && server.started.isEmpty()) {
-      log.warn("server {} has no pid file; if its directory is lost, `replace` it", id);
+    // Only the parent of a process learns its exit status.
+    Optional<Integer> status =
+        server.started.isPresent() ? server.started.get().exit().status() : Optional.empty();
+    if (server.started.isPresent() && status.isEmpty()) {
+      return; // Java has not reaped it yet.
     }
-    if (status == 0) {
+    if (server.isExiting || status.equals(Optional.of(0))) {
       onShutDown(server);
-      server.pidFile.delete();
       return;
     }
-    server.isRejected = PERMANENT_FAILURES.contains(status);
-    if (server.isRejected) {
-      server.pidFile.close();
-    }
+    boolean isRejected = status.filter(PERMANENT_FAILURES::contains).isPresent();
+    server.state = isRejected ? State.REJECTED : State.WAITING;
     Duration backoff = fail(server, Duration.ofNanos(System.nanoTime() - server.nanos));
     log.warn(
-        "server {} ended with exit status {}: {}",
-        id,
-        status,
-        server.isRejected
-            ? "a restart would fail the same way, so check its log and fix the cause"
+        "server {} {}: {}",
+        server.member.id(),
+        status.map(one -> "ended with exit status " + one).orElse("has crashed or was killed"),
+        isRejected
+            ? "a restart would fail the same way, so check its log, fix the cause, and run `up`"
             : "restarting in " + backoff.toSeconds() + " s");
     if (server.started.isPresent()) {
       server.started.get().lastLines(LOG_LINES_SHOWN).forEach(line -> log.warn("  {}", line));
@@ -277,25 +447,23 @@ final class Supervisor {
     boolean isUp = row.filter(ServerStatus::up).isPresent();
     Duration down = Duration.ofNanos(System.nanoTime() - server.deadNanos.orElseThrow());
     try {
-      if (isUp && server.process.isPresent()) {
+      if (isUp && server.state == State.RUNNING) {
         server.deadNanos = Optional.empty();
         Files.deleteIfExists(marker);
       } else if (primary.isEmpty() || isUp) {
         // Downtime counts only while a primary reports the server as down.
         server.deadNanos = Optional.of(System.nanoTime());
-      } else if (down.compareTo(row.isEmpty() ? RESUME_AFTER : after) >= 0
-          && server.pidFile.state() == PidFile.State.UNTOUCHED) {
+      } else if (down.compareTo(row.isEmpty() ? RESUME_AFTER : after) >= 0) {
         server.deadNanos = Optional.of(System.nanoTime());
         // A voter that restarted without data keeps running if all its peers in the config file
         // have been replaced: it dials no server that could reject it.
-        if (server.process.isPresent()
+        if (server.state == State.RUNNING
             && row.map(ServerStatus::voter).orElse(Files.exists(marker))
             && LeftoverDirectories.clusterOf(config.directory(id)).isEmpty()) {
-          server.pidFile.close(); // This stop is not final.
-          BackgroundProcess.stop(config, Map.of(id, server.process.get()), log::info);
-          server.process = Optional.empty();
+          stopProcesses(List.of(server), log::info);
+          server.state = State.WAITING;
           replace(server);
-        } else if (server.isRejected) {
+        } else if (server.state == State.REJECTED) {
           replace(server);
         }
       }
@@ -304,21 +472,25 @@ final class Supervisor {
     }
   }
 
-  private void replace(Supervised dead) throws ConfigException, IOException, InterruptedException {
-    ServerId id = dead.member.id();
+  private ServerConfig reload() throws ConfigException {
     ServerConfig current = options.load();
     if (!current.dataDir().equals(config.dataDir())) {
       throw new ConfigException("data.dir has changed: correct it, or restart supervise");
     }
-    Optional<Member> successor = new ServerReplacement(current, options.sets(), dead.member).run();
+    return current;
+  }
+
+  private void replace(Supervised dead) throws ConfigException, IOException, InterruptedException {
+    ServerId id = dead.member.id();
+    Optional<Member> successor =
+        new ServerReplacement(reload(), dead.launch.sets(), dead.member).run();
     config = options.load();
     servers.remove(dead);
-    dead.pidFile.close();
     if (successor.isEmpty()) {
       log.warn("server {} was removed by an operator: delete its line in {}", id, config.file());
       return;
     }
-    servers.add(new Supervised(config, successor.get()));
+    servers.add(new Supervised(successor.get(), dead.launch));
     log.warn(
         "server {} stayed down and was replaced by server {}, which {} now lists. The old data directory is kept",
         id,

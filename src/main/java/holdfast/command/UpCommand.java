@@ -3,6 +3,7 @@ package holdfast.command;
 import holdfast.config.ServerConfig;
 import holdfast.operate.BackgroundProcess;
 import holdfast.operate.LocalAddresses;
+import holdfast.operate.LocalServers;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
 import holdfast.replication.log.Member;
@@ -77,7 +78,7 @@ final class UpCommand extends ConfiguredCommand {
   /// Starts the servers that are not running. Returns a map from each running server to its new
   /// process, or to empty if the server was already running.
   private Map<Member, Optional<BackgroundProcess.Started>> start(
-      ServerConfig config, List<Member> members) {
+      ServerConfig config, List<Member> members) throws InterruptedException {
     Map<Member, Optional<BackgroundProcess.Started>> servers = new LinkedHashMap<>();
     for (Member member : members) {
       try {
@@ -112,7 +113,7 @@ final class UpCommand extends ConfiguredCommand {
 
   /// Starts a server. Returns empty if its ports are in use.
   private Optional<BackgroundProcess.Started> start(ServerConfig config, Member member)
-      throws IOException {
+      throws IOException, InterruptedException {
     try {
       BackgroundProcess.checkPorts(config.listening(member));
     } catch (BindException e) {
@@ -120,11 +121,12 @@ final class UpCommand extends ConfiguredCommand {
       exitStatus = Math.max(exitStatus, ExitStatus.IN_USE);
       return Optional.empty();
     }
-    BackgroundProcess.Started server = BackgroundProcess.start(config, member.id(), options.sets());
+    BackgroundProcess.Started server =
+        LocalServers.start(config, member, options.sets(), this::printLine);
     printLine(
         String.format(
             "server %s started: pid %d, clients on %s port %d, log %s",
-            member.id(), server.process().pid(), member.host(), member.clientPort(), server.log()));
+            member.id(), server.pid(), member.host(), member.clientPort(), server.log()));
     return Optional.of(server);
   }
 }

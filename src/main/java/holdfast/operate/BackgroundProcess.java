@@ -17,16 +17,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// Starts servers as background processes that outlive the command, and stops them: gracefully, or
-/// by force after a timeout. Their output goes to `server-N/server.log`.
+/// by force after a timeout. Their output goes to `server-N/server.log`. Commands use
+/// [LocalServers], because a supervisor may own the process.
 public final class BackgroundProcess {
   /// Maximum number of bytes read from the end of a log to explain why a server exited.
   private static final int TAIL_BYTES_MAX = 16 << 10;
@@ -40,7 +39,7 @@ public final class BackgroundProcess {
   /// A server that was just started.
   ///
   /// @param logStart the byte offset in the log at which the output of this run starts
-  public record Started(ServerId id, Process process, Path log, long logStart) {
+  public record Started(ServerId id, long pid, Path log, long logStart, Exit exit) {
     /// Returns the last lines written by this run.
     public List<String> lastLines(int count) throws IOException {
       List<String> lines = tail(log, logStart);
@@ -48,7 +47,17 @@ public final class BackgroundProcess {
     }
   }
 
+  /// Reads the exit status of a process.
+  public interface Exit {
+    /// Returns empty while the process runs.
+    Optional<Integer> status() throws IOException;
+  }
+
   private BackgroundProcess() {}
+
+  static Path log(ServerConfig config, ServerId id) {
+    return config.directory(id).resolve("server.log");
+  }
 
   /// Returns the last lines of a log, without reading before the offset `start`.
   static List<String> tail(Path log, long start) throws IOException {
@@ -72,24 +81,20 @@ public final class BackgroundProcess {
     ServerSockets.open(member.host(), member.peerPort()).close();
   }
 
-  /// Checks that this user may start `members`. A command that restarts servers calls this before
-  /// it stops any.
+  /// Checks that this user may start server `id` again, before it is stopped.
   ///
   /// @throws IOException with a message for the operator
-  public static void checkRestart(ServerConfig config, List<Member> members) throws IOException {
-    for (Member member : members) {
-      // Stopping the server deletes its pid file, whoever owns it.
-      Path pidFile = PidFile.of(config, member.id()).path();
-      Optional<String> problem = FileOwner.accessProblem(config.directory(member.id()), pidFile);
-      if (problem.isPresent()) {
-        throw new IOException("no server was stopped: " + problem.get());
-      }
+  public static void checkRestart(ServerConfig config, ServerId id) throws IOException {
+    // Stopping the server deletes its pid file, whoever owns it.
+    Optional<String> problem =
+        FileOwner.accessProblem(config.directory(id), PidFile.of(config, id).path());
+    if (problem.isPresent()) {
+      throw new IOException("no server was stopped: " + problem.get());
     }
   }
 
-  /// Starts server `id` of the configuration file. `sets` overrides settings.
-  public static Started start(ServerConfig config, ServerId id, List<String> sets)
-      throws IOException {
+  /// Starts server `id` of the configuration file.
+  public static Started start(ServerConfig config, ServerId id, Launch launch) throws IOException {
     Optional<String> problem = FileOwner.accessProblem(config.directory(id));
     if (problem.isPresent()) {
       throw new IOException(
@@ -100,35 +105,26 @@ public final class BackgroundProcess {
     // Install a restored data directory, if there is one waiting to be installed. Installing
     // renames the old directory, so it must happen before the log file in that directory is opened.
     NewDirectories.install(config.directory(id), Instant.now());
-    Path directory = OwnerOnly.createDirectories(config.directory(id));
-    Path log = directory.resolve("server.log");
+    OwnerOnly.createDirectories(config.directory(id));
+    Path log = log(config, id);
     OwnerOnly.createFile(log);
     long logStart;
     try (FileChannel file = FileChannel.open(log, StandardOpenOption.APPEND)) {
       logStart = file.size();
     }
-    List<String> command = new ArrayList<>();
+    ProcessBuilder builder = launch.builder(id, log);
     // Run the server in a new session with `setsid`, so that neither Ctrl-C nor closing the
     // terminal stops it.
-    onPath("setsid").ifPresent(setsid -> command.add(setsid.toString()));
-    command.addAll(JavaCommand.with(List.of(LogFile.flag(log)), arguments(config, id, sets)));
+    onPath("setsid").ifPresent(setsid -> builder.command().addFirst(setsid.toString()));
     Process process =
-        new ProcessBuilder(command)
+        builder
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
     PidFile.of(config, id).write(process.toHandle());
-    return new Started(id, process, log, logStart);
-  }
-
-  private static List<String> arguments(ServerConfig config, ServerId id, List<String> sets) {
-    List<String> arguments = new ArrayList<>(List.of("server", id.toString()));
-    arguments.addAll(List.of("--config", config.file().toAbsolutePath().toString()));
-    for (String set : sets) {
-      arguments.addAll(List.of("--set", set));
-    }
-    return arguments;
+    Exit exit = () -> process.isAlive() ? Optional.empty() : Optional.of(process.exitValue());
+    return new Started(id, process.pid(), log, logStart, exit);
   }
 
   private static Optional<Path> onPath(String program) {
@@ -140,56 +136,9 @@ public final class BackgroundProcess {
         .findFirst();
   }
 
-  /// Stops those of `members` that run on this machine, whether they were started by `up` or by
-  /// systemd.
-  public static void stop(ServerConfig config, List<Member> members, Consumer<String> printer)
-      throws IOException, InterruptedException {
-    Map<ServerId, ProcessHandle> running = new TreeMap<>();
-    for (Member member : members) {
-      PidFile file = PidFile.of(config, member.id());
-      file.running().ifPresent(process -> running.put(member.id(), process));
-      if (!running.containsKey(member.id())) {
-        file.delete(); // A supervisor may be about to restart this server.
-      }
-      Optional<String> unit = file.startedElsewhere().flatMap(Systemd::unit);
-      if (unit.isPresent()) {
-        Systemd.stop(unit.get());
-        printer.accept("server %s stopped (%s)".formatted(member.id(), unit.get()));
-      }
-    }
-    stop(config, running, printer);
-  }
-
   /// Stops all `running` servers concurrently. Returns true if none had to be killed.
   public static boolean stop(
       ServerConfig config, Map<ServerId, ProcessHandle> running, Consumer<String> printer)
-      throws IOException, InterruptedException {
-    Map<ServerId, PidFile> locked = new TreeMap<>();
-    try {
-      running.keySet().forEach(id -> locked.put(id, PidFile.of(config, id).lock()));
-      return stop(running, locked, printer);
-    } finally {
-      for (PidFile file : locked.values()) {
-        file.close();
-      }
-    }
-  }
-
-  /// Stops server `id` if it runs, and starts it again. A supervisor sees both as one step.
-  public static Started restart(
-      ServerConfig config, ServerId id, List<String> sets, Consumer<String> printer)
-      throws IOException, InterruptedException {
-    Optional<ProcessHandle> process = PidFile.of(config, id).running();
-    try (PidFile locked = PidFile.of(config, id).lock()) {
-      if (process.isPresent()) {
-        stop(Map.of(id, process.get()), Map.of(id, locked), printer);
-      }
-      return start(config, id, sets);
-    }
-  }
-
-  private static boolean stop(
-      Map<ServerId, ProcessHandle> running, Map<ServerId, PidFile> locked, Consumer<String> printer)
       throws IOException, InterruptedException {
     running.values().forEach(ProcessHandle::destroy);
     boolean isGraceful = true;
@@ -208,13 +157,12 @@ public final class BackgroundProcess {
           continue;
         }
       }
-      locked.get(server.getKey()).deleteLocked();
+      PidFile.of(config, server.getKey()).delete();
       printer.accept("server " + server.getKey() + " stopped");
     }
     return isGraceful;
   }
 
-  /// Does not read the pid file, because that would release its lock.
   private static boolean awaitExit(ProcessHandle process, Duration timeout)
       throws InterruptedException {
     return Poll.until(timeout, () -> Optional.of(process).filter(it -> !ProcessState.isRunning(it)))

@@ -3,16 +3,11 @@ package holdfast.operate;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.LockHolder;
-import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -23,28 +18,10 @@ import java.util.OptionalLong;
 /// Operating systems reuse process IDs, so this class also verifies that the process with the
 /// stored ID is still the server. It does not use the process's start time for that, because the
 /// clock may be changed while servers run.
-///
-/// The file also tells a supervisor that a server was stopped on purpose. A command locks it while
-/// it stops the server, and empties it before deleting it. The supervisor keeps it open, and so
-/// sees that even if the whole directory has been deleted since. Only `lock` and `watch` need a
-/// `close`.
-public final class PidFile implements Closeable {
-  /// What commands have done to a watched file.
-  public enum State {
-    UNTOUCHED,
-    /// A command is stopping or restarting the server.
-    LOCKED,
-    /// A command has started another process for the server.
-    REPLACED,
-    /// A command has stopped the server.
-    EMPTIED
-  }
-
+public final class PidFile {
   private final ServerConfig config;
   private final ServerId id;
   private final Path path;
-  private Optional<FileChannel> channel = Optional.empty();
-  private long watchedPid;
 
   private PidFile(ServerConfig config, ServerId id) {
     this.config = config;
@@ -71,61 +48,8 @@ public final class PidFile implements Closeable {
     Files.move(draft, path, StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /// Deletes the file of a server that is meant to stay down.
   public void delete() throws IOException {
-    try (PidFile locked = of(config, id).lock()) {
-      locked.deleteLocked();
-    }
-  }
-
-  /// Waits for the lock. This process loses it as soon as it reads the file (POSIX `fcntl`).
-  PidFile lock() {
-    try {
-      channel =
-          Optional.of(FileChannel.open(path, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS));
-      channel.get().lock();
-    } catch (IOException e) {
-      // A file that is missing or not writable must not prevent a stop.
-    }
-    return this;
-  }
-
-  void deleteLocked() throws IOException {
-    if (channel.isPresent()) {
-      channel.get().truncate(0);
-    }
     Files.deleteIfExists(path);
-  }
-
-  /// Opens the file for `state`.
-  public void watch() throws IOException {
-    close();
-    channel = Optional.of(FileChannel.open(path));
-    watchedPid = recorded().orElse(-1);
-  }
-
-  /// Returns what has happened since `watch`, or UNTOUCHED if the file is closed or unreadable.
-  public State state() {
-    if (channel.isEmpty()) {
-      return State.UNTOUCHED;
-    }
-    try (FileLock lock = channel.get().tryLock(0, Long.MAX_VALUE, true)) {
-      if (lock == null) {
-        return State.LOCKED;
-      }
-      State own = channel.get().size() == 0 ? State.EMPTIED : State.UNTOUCHED;
-      return recorded().orElse(watchedPid) == watchedPid ? own : State.REPLACED;
-    } catch (IOException e) {
-      return State.UNTOUCHED;
-    }
-  }
-
-  @Override
-  public void close() throws IOException {
-    if (channel.isPresent()) {
-      channel.get().close();
-      channel = Optional.empty();
-    }
   }
 
   /// Returns the recorded process if it is alive and really is this server. The check ensures that

@@ -4,16 +4,23 @@ import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import holdfast.util.Directories;
 import holdfast.util.Processes;
 import holdfast.util.Programs;
+import holdfast.util.RootSafe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -25,8 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/// Tests that `supervise` tells a crash from a stop by another command. A paused supervisor stands
-/// for one that polls at the worst moment.
+/// Tests `supervise` together with the other commands that start and stop servers.
 @Tag("slow")
 final class SuperviseIT {
   /// Runs its arguments, and prints the exit status. It adopts their orphans
@@ -57,12 +63,40 @@ final class SuperviseIT {
   @Test
   void restartedServerIsSupervisedUntilDown() throws Exception {
     servers = ServerProcesses.create(1);
+    // The path of the socket is longer than a socket address.
+    Path data = servers.workDirectory().resolve("d".repeat(120));
+    Files.createSymbolicLink(data, Files.createDirectories(servers.directory(1).getParent()));
+    Files.writeString(
+        servers.file(1),
+        "data.dir="
+            + data
+            + "\n"
+            + Files.readString(servers.file(1)).replaceAll("(?m)^data\\.dir=.*", ""));
     supervise();
-    Commands.ok(servers, "restart");
-    awaitRunning(1);
+    Path build = Files.copy(TestJvm.JAR, servers.workDirectory().resolve("holdfast-new.jar"));
+    Commands.okWith(build, servers, "restart", "--set", "log.format=json");
+    assertEquals(supervisor.toHandle(), process(1).parent().orElseThrow());
     crashAndAwaitRestart(1);
-    Commands.ok(servers, "restart");
-    Commands.ok(servers, "down");
+    assertMentions(log(), "exit status 137");
+    assertMentions(
+        process(1).info().commandLine().orElseThrow(), build.toString(), "log.format=json");
+    assertEquals(3, Commands.run(servers, "supervise").status());
+    assertEquals("server 1 stopped\n", Commands.ok(servers, "down"));
+    assertAllStayDown();
+    assertEquals(List.of(), sockets());
+  }
+
+  @Test
+  void adoptedServerStaysDownAfterSigtermUntilUp() throws Exception {
+    servers = ServerProcesses.create(2, ServerProcesses.LONG_ELECTION_TIMEOUT);
+    Commands.ok(servers, "up");
+    supervise();
+    crashAndAwaitRestart(2);
+    process(1).destroy();
+    ServerProcesses.await("it stays down", () -> log().contains("server 1 was shut down"));
+    Commands.ok(servers, "up", "1");
+    crashAndAwaitRestart(1);
+    supervisor.destroy();
     assertAllStayDown();
   }
 
@@ -100,37 +134,174 @@ final class SuperviseIT {
 
   @Tag("nightly")
   @Test
-  void restartAndCrashBetweenTwoPollsIsACrash() throws Exception {
+  void restartGivesItsOptionsToAServerThatHasCrashed() throws Exception {
+    up(3);
+    supervise();
+    try (var _ = crashAndTakePort(3)) {
+      ServerProcesses.await("a long back-off", () -> log().contains("restarting in 8 s"));
+    }
+    Commands.ok(servers, "restart", "--set", "log.format=json");
+    for (int number : servers.all()) {
+      assertMentions(process(number).info().commandLine().orElseThrow(), "log.format=json");
+    }
+    supervisor.destroy();
+    assertAllStayDown();
+  }
+
+  @Tag("nightly")
+  @Test
+  void supervisorThatIsStoppedDuringARestartLeavesNoServer() throws Exception {
+    up(3);
+    supervise();
+    Process restart =
+        Processes.start(
+            Commands.start(servers, "restart").redirectOutput(ProcessBuilder.Redirect.DISCARD));
+    try {
+      ServerProcesses.await("the first server stops", () -> log().contains(" stopped"));
+      supervisor.destroy();
+      assertTrue(restart.waitFor(ServerProcesses.TIMEOUT_SECONDS, TimeUnit.SECONDS));
+      assertEquals(1, restart.exitValue());
+    } finally {
+      restart.destroyForcibly();
+    }
+    assertAllStayDown();
+  }
+
+  @Tag("nightly")
+  @Test
+  void commandsWorkAfterTheSupervisorWasKilled() throws Exception {
+    servers = ServerProcesses.create(1);
+    supervise();
+    supervisor.destroyForcibly().waitFor();
+    assertEquals(1, sockets().size());
+    assertEquals("server 1 stopped\n", Commands.ok(servers, "down"));
+    assertEquals(List.of(), serverProcesses());
+    assertEquals(List.of(), sockets());
+    servers.passed();
+  }
+
+  @Tag("nightly")
+  @Test
+  void downIsFinalAlthoughTheSupervisorIsSuspended() throws Exception {
     up(1);
     supervise();
     signal("STOP", supervisor.pid());
-    Commands.ok(servers, "restart");
-    long pid = crash(1);
-    signal("CONT", supervisor.pid());
-    awaitRestart(1, pid);
-    signal("STOP", supervisor.pid());
-    Commands.ok(servers, "restart");
-    Commands.ok(servers, "down");
+    assertMentions(Commands.ok(servers, "down"), "warning", "server 1 stopped");
     signal("CONT", supervisor.pid());
     assertAllStayDown();
   }
 
   @Tag("nightly")
   @Test
-  void crashIsRepairedWhileRestartWaitsForThatServer() throws Exception {
-    up(3);
+  void invalidRequestDoesNotEndTheSupervision() throws Exception {
+    servers = ServerProcesses.create(1);
     supervise();
-    signal("STOP", supervisor.pid());
-    crash(3);
-    Path output = servers.workDirectory().resolve("restart.log");
-    Process restart =
-        Processes.start(Commands.start(servers, "restart").redirectOutput(output.toFile()));
-    ServerProcesses.await("restart waits", () -> Files.readString(output).contains("waiting"));
-    signal("CONT", supervisor.pid());
-    assertEquals(0, restart.waitFor());
-    crashAndAwaitRestart(1);
-    supervisor.destroy();
+    var address =
+        UnixDomainSocketAddress.of(
+            Path.of("").toAbsolutePath().relativize(sockets().getFirst().toAbsolutePath()));
+    for (String request :
+        List.of("", "{\"verb\":\"DANCE\"}", "{\"verb\":\"START\",\"pid\":1,\"ids\":[]}")) {
+      try (SocketChannel channel = SocketChannel.open(address)) {
+        channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.UTF_8)));
+      }
+    }
+    try (var _ = SocketChannel.open(address)) {
+      Commands.ok(servers, "down");
+    }
     assertAllStayDown();
+  }
+
+  @Tag("nightly")
+  @Test
+  void eachSupervisorKeepsItsOwnServers() throws Exception {
+    servers = ServerProcesses.create(2, ServerProcesses.LONG_ELECTION_TIMEOUT);
+    Process other =
+        Processes.start(
+            Commands.start(servers, "supervise", "2")
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD));
+    adopters.add(other);
+    startSupervisor("1");
+    servers.awaitPrimary();
+    Commands.ok(servers, "restart");
+    assertEquals(supervisor.toHandle(), process(1).parent().orElseThrow());
+    assertEquals(other.toHandle(), process(2).parent().orElseThrow());
+    Commands.ok(servers, "down");
+    assertEquals(0, other.waitFor());
+    assertAllStayDown();
+  }
+
+  @Tag("nightly")
+  @Test
+  void serverOfATerminalIsLeftAlone() throws Exception {
+    servers = ServerProcesses.create(2, ServerProcesses.LONG_ELECTION_TIMEOUT);
+    servers.start(2);
+    Commands.ok(servers, "up", "1");
+    startSupervisor("--replace-after", "10s");
+    ServerProcesses.await("it is noticed", () -> log().contains("server 2 is left alone"));
+    servers.kill(2);
+    Commands.ok(servers, "down", "1");
+    assertAllStayDown();
+    assertFalse(log().contains("server 2 is running"), log());
+  }
+
+  @Tag("nightly")
+  @Test
+  void rootMayAskAndTheServerKeepsItsOwner() throws Exception {
+    assumeTrue(RootSafe.isRoot(), "not root");
+    servers = ServerProcesses.create(1);
+    Path work = Files.createTempDirectory(Path.of("/tmp"), "holdfast-owner");
+    try {
+      Files.setPosixFilePermissions(work, PosixFilePermissions.fromString("rwxrwxrwx"));
+      Path jar = Files.copy(TestJvm.JAR, work.resolve("holdfast.jar"));
+      Path file =
+          Files.writeString(
+              work.resolve("servers.properties"),
+              "server.1=127.0.0.1:%d:%d\nweb.address=off\nhttp.address=off\n"
+                  .formatted(servers.clientPort(1), servers.peerPort(1)));
+      supervisor =
+          Processes.start(as("nobody", jar, file, "supervise").redirectOutput(logFile().toFile()));
+      servers.awaitPrimary();
+
+      // Even without the protection of the file modes, another user is rejected.
+      Path data = work.resolve("data");
+      Files.createFile(data.resolve("operator.lock"));
+      for (Path one : Stream.concat(Stream.of(data), Directories.list(data).stream()).toList()) {
+        if (!one.endsWith("cluster.secret") && !one.endsWith("server-1")) {
+          Files.setPosixFilePermissions(one, PosixFilePermissions.fromString("rwxrwxrwx"));
+        }
+      }
+      assertEquals(1, Processes.start(as("daemon", jar, file, "down")).waitFor());
+      assertMentions(log(), "rejected", "daemon");
+
+      Path hidden =
+          Files.copy(jar, Files.createTempDirectory(work, "root").resolve("holdfast.jar"));
+      assertEquals(1, Processes.start(as("root", hidden, file, "restart")).waitFor());
+      assertFalse(log().contains("server 1 stopped"), log());
+
+      ProcessBuilder restart = as("root", jar, file, "restart");
+      restart.environment().put("ONLY_FOR_ROOT", "1");
+      assertEquals(0, Processes.start(restart).waitFor(), log());
+      Path process = Path.of("/proc", Files.readString(data.resolve("server-1/pid")).strip());
+      assertEquals("nobody", Files.getOwner(process).getName());
+      assertFalse(Files.readString(process.resolve("environ")).contains("ONLY_FOR_ROOT"));
+      assertEquals(0, Processes.start(as("root", jar, file, "down")).waitFor());
+      assertAllStayDown();
+    } finally {
+      supervisor.destroy();
+      supervisor.waitFor();
+      Directories.deleteRecursively(work);
+    }
+  }
+
+  private static ProcessBuilder as(String user, Path jar, Path file, String verb) {
+    List<String> command = TestJvm.commandOf(jar);
+    String setpriv = Programs.require("setpriv").toString();
+    command.addAll(0, List.of(setpriv, "--reuid", user, "--regid", "65534", "--clear-groups"));
+    command.addAll(List.of(verb, "--config", file.toString()));
+    return new ProcessBuilder(command)
+        .directory(file.getParent().toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD);
   }
 
   @Tag("nightly")
@@ -151,29 +322,31 @@ final class SuperviseIT {
     try (var _ = new ServerSocket(servers.clientPort(1), 1, InetAddress.getLoopbackAddress())) {
       startSupervisor();
       ServerProcesses.await("a long back-off", () -> log().contains("restarting in 8 s"));
-      signal("STOP", supervisor.pid());
+      ServerFailureIT.deleteRecursively(servers.directory(1).getParent());
+      Commands.ok(servers, "down");
     }
-    Commands.ok(servers, "down");
-    ServerFailureIT.deleteRecursively(servers.directory(1).getParent());
-    signal("CONT", supervisor.pid());
     assertAllStayDown();
   }
 
   @Tag("nightly")
   @Test
-  void upThatFailsDoesNotEndTheSupervision() throws Exception {
-    up(1);
+  void rejectedServerIsSupervisedAgainAfterUp() throws Exception {
+    up(3);
     supervise();
-    signal("STOP", supervisor.pid());
-    crash(1);
-    Path log = servers.directory(1).resolve("log");
+    Commands.ok(servers, "down", "3");
+    Path log = servers.directory(3).resolve("log");
     Path moved = Files.move(log, servers.workDirectory().resolve("moved-log"));
-    Commands.Result up = Commands.run(servers, "up");
-    assertTrue(up.text().contains("failed to start, exit status"), up.text());
-    Files.move(moved, log, StandardCopyOption.REPLACE_EXISTING);
-    signal("CONT", supervisor.pid());
-    Commands.ok(servers, "health", "1", "--wait", "1m");
-    servers.passed();
+    Commands.Result up = Commands.run(servers, "up", "3");
+    assertEquals(4, up.status(), up.text());
+    assertMentions(up.text(), "failed to start, exit status 4");
+    if (Files.exists(log)) {
+      ServerFailureIT.deleteRecursively(log);
+    }
+    Files.move(moved, log);
+    Commands.ok(servers, "up", "3");
+    crashAndAwaitRestart(3);
+    supervisor.destroy();
+    assertAllStayDown();
   }
 
   @Tag("nightly")
@@ -182,9 +355,7 @@ final class SuperviseIT {
     up(1);
     supervise("--replace-after", "10s");
     Commands.ok(servers, "backup", "monday.backup");
-    signal("STOP", supervisor.pid());
     Commands.ok(servers, "restore", "monday.backup", "--yes");
-    signal("CONT", supervisor.pid());
     assertAllStayDown();
   }
 
@@ -194,10 +365,9 @@ final class SuperviseIT {
     servers = ServerProcesses.create(1);
     supervise();
     Commands.ok(servers, "backup", "monday.backup");
-    signal("STOP", supervisor.pid());
-    crash(1);
-    Commands.ok(servers, "restore", "monday.backup", "--yes");
-    signal("CONT", supervisor.pid());
+    try (var _ = crashAndTakePort(1)) {
+      Commands.ok(servers, "restore", "monday.backup", "--yes");
+    }
     assertAllStayDown();
   }
 
@@ -217,16 +387,25 @@ final class SuperviseIT {
 
   @Tag("nightly")
   @Test
-  void adoptedServerThatLosesItsDirectoryIsGivenUpWithAWarning() throws Exception {
-    up(1);
+  void adoptedServerThatLosesItsDirectoryIsReplaced() throws Exception {
+    up(3);
     supervise("--replace-after", "10s");
-    signal("STOP", supervisor.pid());
-    crash(1);
-    ServerFailureIT.deleteRecursively(servers.directory(1));
-    signal("CONT", supervisor.pid());
+    crashAndDeleteDirectory(3);
+    servers.awaitVoters(List.of(1, 2, 4), List.of(1, 2));
+    supervisor.destroy();
     assertAllStayDown();
-    assertMentions(log(), "WARN", "server 1", "replace");
-    assertFalse(Files.exists(servers.directory(1)));
+  }
+
+  @Tag("nightly")
+  @Test
+  void downCallsOffAReplacement() throws Exception {
+    up(3);
+    supervise("--replace-after", "10m");
+    crashAndDeleteDirectory(3);
+    ServerProcesses.await("it is rejected", () -> log().contains("exit status 4"));
+    assertMentions(Commands.ok(servers, "down", "3"), "server 3");
+    Commands.ok(servers, "down", "1", "2");
+    assertAllStayDown();
   }
 
   @Tag("nightly")
@@ -311,6 +490,38 @@ final class SuperviseIT {
     // The child of a paused supervisor stays a zombie, which has no command.
     Awaitility.await().until(() -> process.info().command().isEmpty());
     return process.pid();
+  }
+
+  private void crashAndDeleteDirectory(int number) throws Exception {
+    signal("STOP", supervisor.pid());
+    crash(number);
+    ServerFailureIT.deleteRecursively(servers.directory(number));
+    signal("CONT", supervisor.pid());
+  }
+
+  /// Keeps a server from restarting until the result is closed.
+  private ServerSocket crashAndTakePort(int number) throws Exception {
+    signal("STOP", supervisor.pid());
+    crash(number);
+    ServerSocket socket =
+        Awaitility.await()
+            .ignoreExceptions()
+            .until(
+                () ->
+                    new ServerSocket(servers.peerPort(number), 1, InetAddress.getLoopbackAddress()),
+                _ -> true);
+    signal("CONT", supervisor.pid());
+    return socket;
+  }
+
+  private List<Path> sockets() throws IOException {
+    return Directories.list(servers.directory(1).getParent()).stream()
+        .filter(file -> file.toString().endsWith(".sock"))
+        .toList();
+  }
+
+  private ProcessHandle process(int number) throws IOException {
+    return ProcessHandle.of(pid(number)).orElseThrow();
   }
 
   private void crashAndAwaitRestart(int number) throws Exception {
