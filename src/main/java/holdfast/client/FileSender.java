@@ -7,17 +7,18 @@ import holdfast.api.RequestHeader;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 
-/// Uploads one file and sends it as a message (PROTOCOL, Files). Blocks the calling thread.
+/// Uploads one file and sends it as a message (PROTOCOL, Files).
 public final class FileSender {
-  private static final int ID_BYTES = 16;
-
   /// Maximum size of one uploaded piece. It is small so that a piece does not hold up the
   /// connection's other requests on a slow link.
   private static final int PIECE_BYTES_MAX = 32 << 10;
@@ -35,43 +36,71 @@ public final class FileSender {
 
   private final ChatClient client;
   private final Path path;
-  private final long size;
-  private final String id;
+  private final boolean expires;
+  private final CompletableFuture<OkPayload.Sent> result = new CompletableFuture<>();
 
-  private FileSender(ChatClient client, Path path) throws IOException {
+  /// The request in flight.
+  private volatile CompletableFuture<?> request = CompletableFuture.completedFuture(null);
+
+  private FileSender(ChatClient client, Path path, boolean expires) {
     this.client = client;
     this.path = path;
-    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
-      this.size = file.length();
-    }
-    byte[] random = new byte[ID_BYTES];
-    new SecureRandom().nextBytes(random);
-    this.id = HexFormat.of().formatHex(random);
+    this.expires = expires;
   }
 
-  /// Sends a file to an `@account` or a `#room`. The text of the message is the file's name.
+  /// Sends a file on a separate thread. The text of the message is the file's name. A later call
+  /// with the same header and an unchanged file is a retry. Cancelling the result stops the upload.
   ///
-  /// @throws IOException if the file cannot be read
-  /// @throws holdfast.api.InvalidRequestException if the file's size or name is not allowed
-  /// @throws ChatException if a server rejects the file, or no server responds
-  public static OkPayload.Sent send(ChatClient client, String to, Path path)
-      throws IOException, InterruptedException {
-    return new FileSender(client, path).send(to, path.getFileName().toString());
+  /// The result fails with an IOException if the file cannot be read, an InvalidRequestException if
+  /// its size or name is not allowed, and a ChatException if a request fails.
+  ///
+  /// @param message supplies the recipient and the header, which needs a `request_id`
+  /// @param expires whether the requests time out during an outage
+  public static CompletableFuture<OkPayload.Sent> send(
+      ChatClient client, ClientRequest.Send message, Path path, boolean expires) {
+    FileSender sender = new FileSender(client, path, expires);
+    var _ = sender.result.whenComplete((_, _) -> sender.request.cancel(false));
+    Thread.ofVirtual()
+        .name("client-upload")
+        .start(() -> {
+          try {
+            sender.result.complete(sender.send(message));
+          } catch (IOException | InterruptedException | RuntimeException e) {
+            sender.result.completeExceptionally(e);
+          }
+        });
+    return sender.result;
   }
 
-  private OkPayload.Sent send(String to, String name) throws IOException, InterruptedException {
+  private OkPayload.Sent send(ClientRequest.Send given) throws IOException, InterruptedException {
+    long size;
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+      size = file.length();
+    }
+    // A retry must name the same file. The request ID is random, and known only to its account.
+    String identity =
+        given.header().requestId().orElseThrow()
+            + " "
+            + size
+            + " "
+            + Files.getLastModifiedTime(path);
+    String id =
+        UUID.nameUUIDFromBytes(identity.getBytes(StandardCharsets.UTF_8))
+            .toString()
+            .replace("-", "");
+    String name = path.getFileName().toString();
     ClientRequest.Send message =
         new ClientRequest.Send(
-            RequestHeader.of(client.requestPrefix() + id.substring(0, ID_BYTES)),
-            to,
+            given.header(),
+            given.to(),
             name,
             Optional.empty(),
             false,
             List.of(new ClientRequest.SentFile(id, name, Optional.empty(), 0, 0)));
     for (int uploads = 1; ; uploads++) {
-      upload();
+      upload(id, size);
       try {
-        return ChatClient.await(client.ask(message, OkPayload.Sent.class));
+        return call(message, OkPayload.Sent.class);
       } catch (ChatException.Rejected e) {
         if (e.code() != ErrorCode.FILE_MISSING || uploads == UPLOADS_MAX) {
           throw e;
@@ -80,16 +109,24 @@ public final class FileSender {
     }
   }
 
-  private void upload() throws IOException, InterruptedException {
+  private void upload(String id, long size) throws IOException, InterruptedException {
     Duration timeout = QUORUM_TIMEOUT.plus(QUORUM_TIMEOUT_PER_MEGABYTE.multipliedBy(size >> 20));
     new ResumableUpload(() -> new FileInputStream(path.toFile()), size, PIECE_BYTES_MAX, timeout)
-        .sendTo(this::sendPiece);
+        .sendTo((offset, data) ->
+            call(
+                new ClientRequest.Upload(RequestHeader.PLAIN, id, size, offset, data),
+                OkPayload.Uploaded.class));
   }
 
-  private OkPayload.Uploaded sendPiece(long offset, Optional<String> data) {
-    return ChatClient.await(
-        client.ask(
-            new ClientRequest.Upload(RequestHeader.PLAIN, id, size, offset, data),
-            OkPayload.Uploaded.class));
+  private <T extends OkPayload> T call(ClientRequest next, Class<T> type) {
+    if (result.isDone()) {
+      throw new CancellationException();
+    }
+    CompletableFuture<T> response = client.ask(next, type, expires);
+    request = response;
+    if (result.isDone()) {
+      response.cancel(false);
+    }
+    return ChatClient.await(response);
   }
 }

@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.api.NameSyntax;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
 import holdfast.config.ConfigException;
@@ -27,11 +28,12 @@ import picocli.CommandLine.ParameterException;
       "",
       "When input is piped, send the name and the password first, then the same lines as on a terminal.",
       "Exit status: 0 success; 1 no server answered; 2 invalid arguments, or the input ended before "
-          + "sign-in. With --batch or --json also: 3 wrong name or password; 4 a line was invalid, "
+          + "sign-in. With --batch, --json or --to also: 3 wrong name or password; 4 a line was invalid, "
           + "was rejected or timed out.",
       "Set NO_COLOR to turn colours off. Examples:",
       "  chat --user alice",
-      "  echo '#plans backup is done' | chat --batch --user robot --password-file secret"
+      "  echo '#plans backup is done' | chat --batch --user robot --password-file secret",
+      "  df -h | chat --to '#ops' --user robot --password-file secret"
     },
     mixinStandardHelpOptions = true)
 final class ChatCommand extends ConfiguredCommand {
@@ -76,6 +78,15 @@ final class ChatCommand extends ConfiguredCommand {
   private boolean json;
 
   @Option(
+      names = "--to",
+      paramLabel = "NAME",
+      description = {
+        "Send standard input as it is to a user or a #room, then exit. Nothing in it is a command. "
+            + "A long text is split at line ends. Otherwise like --batch."
+      })
+  private Optional<String> to = Optional.empty();
+
+  @Option(
       names = "--password-file",
       paramLabel = "FILE",
       description = {
@@ -91,7 +102,16 @@ final class ChatCommand extends ConfiguredCommand {
   }
 
   ConsoleStart.Options options() {
-    return new ConsoleStart.Options(user, plain, batch, json, passwordFile);
+    return new ConsoleStart.Options(
+        user, plain, batch, json, passwordFile, to.map(this::conversation));
+  }
+
+  private String conversation(String name) {
+    return NameSyntax.conversation(name.matches("[@#].*") ? name : "@" + name)
+        .orElseThrow(() ->
+            new ParameterException(
+                spec.commandLine(),
+                "--to " + name + ": use the form bob or '#room', with the quotes"));
   }
 
   /// Returns the client settings. Servers are authenticated by `--fingerprint` if it is given, then

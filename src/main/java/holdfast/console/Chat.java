@@ -30,6 +30,7 @@ final class Chat {
   private final OpenConversation selection = new OpenConversation();
   private final ReplyGuard replyGuard = new ReplyGuard(selection);
   private final LastSent lastSent = new LastSent(selection);
+  private final ScriptMessages written = new ScriptMessages();
   private final SessionSaver saver;
   private final UserInterface ui;
   private final Connection connection;
@@ -65,7 +66,9 @@ final class Chat {
     var printer = new MessagePrinter(ui, requests, preferences, names, conversations, replyGuard);
     var search = new Search(ui, requests, printer, replyGuard);
     withdrawals = new Withdrawals(ui, requests);
-    outbox = new Outbox(ui, lock, requests, lookups, conversations, printer, lastSent, withdrawals);
+    outbox =
+        new Outbox(
+            ui, lock, requests, lookups, conversations, printer, lastSent, withdrawals, written);
     activity = new Activity(ui, requests, conversations);
     pager = new Pager(ui, requests, selection, conversations, outbox, printer, search);
     navigator = new Navigator(selection, conversations, outbox, activity, pager);
@@ -79,14 +82,31 @@ final class Chat {
     commands =
         new Commands(
             new SendCommands(
-                ui, conversations, selection, outbox, lastSent, navigator, pager, nameLookups),
+                ui,
+                conversations,
+                selection,
+                outbox,
+                lastSent,
+                questions,
+                navigator,
+                pager,
+                nameLookups),
             new ConversationCommands(
                 ui, requests, names, conversations, navigator, pager, nameLookups),
             new HistoryCommands(ui, requests, conversations, pager, search, replyGuard),
             new ThreadCommands(
-                ui, requests, names, conversations, printer, outbox, questions, replyGuard),
+                ui,
+                requests,
+                names,
+                conversations,
+                printer,
+                outbox,
+                questions,
+                search,
+                lastSent,
+                replyGuard),
             new MessageCommands(
-                ui, requests, names, conversations, lookups, outbox, lastSent, questions),
+                ui, requests, names, conversations, lookups, outbox, lastSent, written, questions),
             new JoinCommands(
                 ui, requests, selection, conversations, navigator, pager, nameLookups, input),
             new LeaveCommand(ui, requests, selection, conversations, outbox, questions),
@@ -94,6 +114,8 @@ final class Chat {
             new AccountCommands(ui, requests, names, conversations),
             new PreferenceCommands(ui, requests, conversations, preferences),
             search,
+            new References(ui, conversations, search, written),
+            questions,
             navigator,
             input,
             ui);
@@ -114,7 +136,7 @@ final class Chat {
 
   /// Forgets all that refers to a conversation's seqs, which may now belong to other messages.
   private void onDiscarded(String name) {
-    replyGuard.forget(name);
+    written.forget(name);
     lastSent.forgetIf(last -> last.seq() > 0 && last.conversation().equals(name));
     if (name.equals(selection.name())) {
       questions.line().abandon();

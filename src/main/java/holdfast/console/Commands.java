@@ -32,6 +32,8 @@ record Commands(
     AccountCommands accounts,
     PreferenceCommands preferences,
     Search search,
+    References references,
+    Questions questions,
     Navigator navigator,
     Input input,
     Output out) {
@@ -77,8 +79,7 @@ record Commands(
   private static final Parameter NAME = word("NAME");
   private static final Parameter ACCOUNT = NAME.completing(Names.ACCOUNTS);
   private static final Parameter NUMBER = matching("NUMBER", "\\d{1,9}");
-  private static final Parameter N = matching("N", "\\d{1,9}");
-  private static final Parameter NUMBERS = matching("NUMBER …", "\\d{1,9}(\\s+\\d{1,9}(?!\\S))*+");
+  private static final Parameter N = References.ONE;
 
   /// A room's name or title. Next to another argument, it needs its `#`; before a text, it is one
   /// word.
@@ -106,36 +107,43 @@ record Commands(
           entry("read", (to, _) -> to.history.markRead()),
           entry("last", (to, _) -> to.conversations.last()),
           entry(
-              "reply", (to, a) -> to.threads.reply(a.number(0), a.get(1)), NUMBER.optional(), TEXT),
+              "reply",
+              (to, a) -> to.threads.reply(to.references.repliedTo(a), a.get(1)),
+              References.BEFORE_TEXT,
+              TEXT.omissible()),
           entry(
               "thread",
-              (to, a) -> to.threads.thread(a.number(0), a.get(1)),
-              NUMBER.optional(),
+              (to, a) -> to.threads.thread(to.references.one(a), a.get(1)),
+              N.optional(),
               matching("mute|unmute", "(un)?mute").optional()),
           entry(
               "mentions",
               (to, a) -> to.search.mentions(a.all().isEmpty()),
               matching("all", "all").optional()),
           entry(
-              "edit", (to, a) -> to.messages.edit(a.numbers(0), a.get(1)), NUMBER.optional(), TEXT),
+              "edit",
+              (to, a) -> to.messages.edit(to.references.edited(a).stream().toList(), a.get(1)),
+              References.BEFORE_TEXT,
+              TEXT.omissible()),
           entry(
               "delete",
-              (to, a) -> to.messages.delete(a.numbers(0), a.get(1)),
-              NUMBERS.optional(),
+              (to, a) -> to.messages.delete(to.references.deleted(a), a.get(1)),
+              References.SEVERAL.optional(),
               REASON),
-          entry("hide", (to, a) -> to.messages.hide(a.numbers(0)), NUMBERS),
+          entry("hide", (to, a) -> to.messages.hide(to.references.all(a)), References.SEVERAL),
           entry(
               "react",
-              (to, a) -> to.messages.react(a.number(0), a.get(1), false),
-              NUMBER.optional(),
+              (to, a) -> to.messages.react(to.references.one(a), a.get(1), false),
+              N.optional(),
               word("EMOJI")),
           entry(
               "unreact",
-              (to, a) -> to.messages.react(a.number(0), a.get(1), true),
-              NUMBER.optional(),
+              (to, a) -> to.messages.react(to.references.one(a), a.get(1), true),
+              N.optional(),
               word("EMOJI")),
           entry("send", (to, a) -> to.send.sendFile(a.get(0)), text("FILE")),
           entry("retry", (to, _) -> to.send.retry()),
+          entry("yes", (to, _) -> to.questions.rejectYes()),
           entry("me", (to, a) -> to.send.me(a.get(0)), TEXT),
           entry("numbers", (to, _) -> to.threads.listNumbers()),
           entry(
@@ -186,11 +194,11 @@ record Commands(
               (to, a) -> to.rooms.role(a.get(0), a.get(1)),
               ACCOUNT,
               choice("owner", "moderator", "member")),
-          entry("pin", (to, a) -> to.messages.pin(a.number(0)), N.optional()),
-          entry("unpin", (to, a) -> to.messages.unpin(a.number(0).orElseThrow()), N),
+          entry("pin", (to, a) -> to.messages.pin(to.references.one(a)), N.optional()),
+          entry("unpin", (to, a) -> to.messages.unpin(to.references.one(a).orElseThrow()), N),
           entry("pins", (to, a) -> to.history.pins(a.get(0)), ROOM.optional()),
-          entry("save", (to, a) -> to.messages.save(a.number(0), false), N.optional()),
-          entry("unsave", (to, a) -> to.messages.save(a.number(0), true), N),
+          entry("save", (to, a) -> to.messages.save(to.references.one(a), false), N.optional()),
+          entry("unsave", (to, a) -> to.messages.save(to.references.one(a), true), N),
           entry("saved", (to, _) -> to.history.saved()),
           entry(
               "users",
@@ -228,7 +236,7 @@ record Commands(
       List.of(
           new Group(
               "messages",
-              "msg reply thread send edit delete hide react unreact save unsave saved retry me numbers"),
+              "msg reply thread send edit delete hide react unreact save unsave saved retry yes me numbers"),
           new Group("search", "search mentions show more history"),
           new Group("conversations", "conversations query room next last read"),
           new Group(
@@ -254,14 +262,28 @@ record Commands(
   void run(String line) {
     String text = stripMessage(line);
     if (text.startsWith("/") && !text.startsWith("//")) {
-      command(text.substring(1));
+      Words words = Words.of(text.substring(1));
+      try {
+        command(words);
+      } catch (BadLineException e) {
+        if (mayStartMessage(words)) {
+          send.onRejected();
+        }
+        throw e;
+      }
     } else {
       send.plainLine(line);
     }
   }
 
-  private void command(String text) {
-    Words words = Words.of(text);
+  /// Returns true for `/msg`, `/reply` or a mistyped command, if a text follows.
+  private static boolean mayStartMessage(Words words) {
+    Optional<String> name = find(words.first().toLowerCase(Locale.ROOT)).map(Entry::name);
+    return !Words.of(words.rest()).rest().isEmpty()
+        && name.map(List.of("msg", "reply")::contains).orElse(true);
+  }
+
+  private void command(Words words) {
     String name = words.first().toLowerCase(Locale.ROOT);
     // `/q NAME` means `/query`, as in irssi. `/q` alone quits, as in vi.
     boolean isQuery = name.equals("q") && !words.rest().isEmpty();
@@ -269,7 +291,8 @@ record Commands(
         find(isQuery ? "query" : name)
             .orElseThrow(() -> new BadLineException(CommandHelp.notACommand(name)));
     Runnable action =
-        () -> entry.action().run(this, Values.parse(entry.parameters(), words.rest()));
+        () ->
+            entry.action().run(this, Values.parse(entry.name(), entry.parameters(), words.rest()));
     try {
       if (entry.opens()) {
         navigator.opening(action);

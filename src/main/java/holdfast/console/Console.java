@@ -17,6 +17,7 @@ import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -71,6 +72,7 @@ public final class Console {
     this.connectTimeout = connectTimeout;
     this.clock = clock;
     this.sessions = sessions;
+    sessions.ifPresent(saved -> saved.warnTo(output::error));
   }
 
   /// Runs the console until the user quits.
@@ -153,7 +155,31 @@ public final class Console {
 
   private Optional<Integer> runSession(
       ChatClient client, Events events, OkPayload.LoggedIn login, boolean isNew) {
-    Optional<SavedSessions> kept = login.guest() ? Optional.empty() : sessions;
+    if (login.guest() || sessions.isEmpty()) {
+      return runChat(client, events, login, isNew, Optional.empty(), () -> false);
+    }
+    try (SessionUse use = sessions.get().use(login.username())) {
+      if (use.isShared()) {
+        output.info(
+            "Another terminal is signed in as %s, too. To be someone else here, use /logout: that terminal stays signed in."
+                .formatted(login.username()));
+      }
+      return runChat(client, events, login, isNew, sessions, use::isShared);
+    } catch (IOException e) {
+      output.error("Your sign-in, drafts and unsent messages cannot be saved: " + e.getMessage());
+      return runChat(client, events, login, isNew, Optional.empty(), () -> false);
+    }
+  }
+
+  /// @param kept where the session is saved
+  /// @param isShared whether another console uses the saved session
+  private Optional<Integer> runChat(
+      ChatClient client,
+      Events events,
+      OkPayload.LoggedIn login,
+      boolean isNew,
+      Optional<SavedSessions> kept,
+      BooleanSupplier isShared) {
     SavedSessions.Saved saved =
         kept.flatMap(s -> s.find(login.username()))
             .orElse(SavedSessions.Saved.empty(login.username()));
@@ -182,6 +208,10 @@ public final class Console {
       case SIGNED_OUT -> {
         if (events.logoutReason().isEmpty() && login.guest()) {
           leaveOrStay(client, login.username());
+        } else if (events.logoutReason().isEmpty() && isShared.getAsBoolean()) {
+          output.info(
+              "Signed out here. %s stays signed in on this machine until you use /logout in the other terminal."
+                  .formatted(login.username()));
         } else if (events.logoutReason().isEmpty()) {
           signOut(client, login.username());
         }

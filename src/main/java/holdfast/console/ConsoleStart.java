@@ -94,7 +94,7 @@ public final class ConsoleStart {
     PrintWriter out = TerminalWriter.of(new PrintWriter(System.out, false, StandardCharsets.UTF_8));
     StandardOutput.exitOnFailure();
     return new Script(settings, CONNECT_TIMEOUT, in, out, err, options.json(), !options.batch())
-        .run(options.user(), password.get());
+        .run(options.user(), password.get(), options.to());
   }
 
   /// Returns true unless NO_COLOR is set (no-color.org).
@@ -156,11 +156,17 @@ public final class ConsoleStart {
   /// @param json whether to print events and responses as JSON lines
   /// @param passwordFile a file with the password on its first line. If empty, `batch` and `json`
   ///   read the password from the first line of the input.
+  /// @param to the `@account` or `#room` to which the input is sent as it is
   public record Options(
-      String user, boolean plain, boolean batch, boolean json, Optional<Path> passwordFile) {
+      String user,
+      boolean plain,
+      boolean batch,
+      boolean json,
+      Optional<Path> passwordFile,
+      Optional<String> to) {
     /// Returns true for the modes without prompts.
     boolean isScript() {
-      return batch || json;
+      return batch || json || to.isPresent();
     }
   }
 }

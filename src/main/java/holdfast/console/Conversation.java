@@ -147,7 +147,7 @@ final class Conversation {
     if (!inThread && message.thread().isPresent()) {
       long replies = message.thread().get().replies();
       text +=
-          "\n(%d %s: /thread %d)"
+          "\n(%d %s: /thread ^%d)"
               .formatted(replies, replies == 1 ? "reply" : "replies", message.seq());
     }
     return text;

@@ -146,7 +146,7 @@ final class Conversations {
 
   static BadLineException noMessage() {
     return new BadLineException(
-        "This conversation has no recent message for this command. Specify a message number; Alt-N lists the numbers.");
+        "This conversation has no recent message for this command. Name one, like ^17; Alt-N lists the numbers.");
   }
 
   /// Adds a new message to a conversation. Returns false if it was already present.

@@ -118,7 +118,7 @@ final class Input {
         .newestOwn()
         .filter(_ -> !questions.line().awaitsConfirmation())
         .filter(message -> !last.isEmpty() && Emoji.expand(last).endsWith(message.text()))
-        .map(message -> "/edit " + message.seq() + " " + message.text())
+        .map(message -> "/edit ^" + message.seq() + " " + message.text())
         .orElse("");
   }
 

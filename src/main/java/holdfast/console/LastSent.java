@@ -19,12 +19,16 @@ final class LastSent {
   private long acknowledgedAt;
 
   /// Whether a line was held, rejected or unknown since the user entered their last message. An
-  /// `/edit` may be meant for that line. Uploads set this without the lock.
-  private volatile boolean hasFailedLine;
+  /// `/edit` may be meant for that line.
+  private boolean hasFailedLine;
 
   /// The choice of a conversation during which a line failed or a message went elsewhere, unless a
   /// message has gone to that conversation since. Opening a conversation is a new choice.
-  private volatile long interruptedChoice = NO_CHOICE;
+  private long interruptedChoice = NO_CHOICE;
+
+  /// The choice during which a line went elsewhere or may have been meant to, unless a message has
+  /// gone to the open conversation since. The next lines may be the rest of a paste.
+  private long divertedChoice = NO_CHOICE;
 
   LastSent(OpenConversation selection) {
     this.selection = selection;
@@ -46,6 +50,20 @@ final class LastSent {
     interruptedChoice = conversation.equals(selection.name()) ? NO_CHOICE : selection.choice();
   }
 
+  /// Records a line with text that is, or may be, meant for another than the open conversation.
+  void onDiverted() {
+    divertedChoice = selection.choice();
+  }
+
+  /// Records that the user has entered a message for `conversation`.
+  void onAddressed(String conversation) {
+    divertedChoice = conversation.equals(selection.name()) ? NO_CHOICE : selection.choice();
+  }
+
+  boolean isDiverted() {
+    return divertedChoice == selection.choice();
+  }
+
   /// Returns true if a line failed or a message went elsewhere since the user last opened or wrote
   /// to the open conversation.
   boolean isInterrupted() {
@@ -56,7 +74,7 @@ final class LastSent {
     return hasFailedLine;
   }
 
-  /// Records that the user has entered a message. A lookup or an upload may precede `onQueued`.
+  /// Records that the user has entered a message. A lookup may precede `onQueued`.
   void onEntered() {
     last = Optional.empty();
     hasFailedLine = false;
@@ -71,8 +89,8 @@ final class LastSent {
     last = last.map(one -> one.equals(queued) ? queued.deliveredAs(done.seq()) : one);
   }
 
-  /// Records a file, or a message from another device. After a reconnect, it may be older than
-  /// those that this console has sent.
+  /// Records a message from another device. After a reconnect, it may be older than those that this
+  /// console has sent.
   void onOwnMessage(String conversation, HistoryMessage message) {
     if (message.time() > acknowledgedAt) {
       last = Optional.of(TargetMessage.of(conversation, message));

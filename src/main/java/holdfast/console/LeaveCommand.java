@@ -57,7 +57,6 @@ record LeaveCommand(
       return;
     }
     InputLine line = questions.line();
-    line.addSpelling("/leave " + room);
     requests.reportWaiting("/leave " + room + ", for up to a minute");
     requests.handle(
         leaveWarning(room),

@@ -7,6 +7,7 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.console.Arguments.BadLineException;
+import holdfast.console.SavedSessions.Unsent;
 import holdfast.util.Emoji;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,7 @@ record MessageCommands(
     LookupQueue lookups,
     Outbox outbox,
     LastSent lastSent,
+    ScriptMessages written,
     Questions questions) {
   void edit(List<Long> seqs, String typed) {
     String text = outbox.sendable(typed);
@@ -40,6 +42,10 @@ record MessageCommands(
   /// Edits a delivered message, or replaces a queued one, which stays in its thread.
   private void replace(TargetMessage target, String text) {
     String name = target.conversation();
+    if (target.unsent().filter(one -> one.kind() == Unsent.Kind.FILE).isPresent()) {
+      throw new BadLineException(
+          "Nothing was changed: the file has not arrived yet. /delete withdraws it.");
+    }
     Optional<TargetMessage> delivered = outbox.withdraw(target);
     delivered.ifPresentOrElse(
         sent -> requests.change(new ClientRequest.Edit(PLAIN, name, sent.seq(), text), ""),
@@ -70,7 +76,9 @@ record MessageCommands(
         && outbox.failedIn(name).stream().anyMatch(outbox::isRestored)) {
       // The hint at the start has promised that `/delete` removes a restored message. A newer
       // unsent one comes first, because it has no number and could not be stopped otherwise.
-      var target = TargetMessage.of(ui.me(), outbox.newestUnsent(name, 0).orElseThrow());
+      var target =
+          TargetMessage.of(
+              ui.me(), outbox.newestUnsent(name).orElseGet(() -> outbox.failedIn(name).getLast()));
       ask(questions.line(), List.of(target), question, delete);
     } else {
       withTargets(name, seqs, question, delete);
@@ -89,8 +97,14 @@ record MessageCommands(
   private void remove(ClientRequest.Delete request, String done) {
     BooleanSupplier isApplied =
         () -> conversations.get(request.conversation()).lacksAll(request.seqs());
-    var written = requests.send(request, OkPayload.Written.class);
-    requests.change(written.thenRun(() -> requests.awaitEventInScript(isApplied)), done);
+    var removed =
+        requests
+            .send(request, OkPayload.Written.class)
+            .thenRun(() -> {
+              written.onRemoved(request.conversation(), request.seqs());
+              requests.awaitEventInScript(isApplied);
+            });
+    requests.change(removed, done);
   }
 
   /// Passes the messages `seqs`, or else the user's newest one, to `action`. Asks first, unless the
@@ -98,10 +112,9 @@ record MessageCommands(
   /// needs no server.
   private void withTargets(
       String name, List<Long> seqs, String question, Consumer<List<TargetMessage>> action) {
-    if (ui.isScript() && seqs.isEmpty() && lastSent.isInterrupted()) {
-      throw new BadLineException(
-          "Nothing was changed: since the script last opened or wrote to %s, a message went elsewhere or a line was rejected. Give the message's number, or open the conversation again."
-              .formatted(name));
+    if (ui.isScript()) {
+      fetchAndAsk(name, seqs.isEmpty() ? List.of(newestOfScript(name)) : seqs, question, action);
+      return;
     }
     Optional<TargetMessage> newest =
         seqs.isEmpty() ? Optional.of(newestOwn(name)) : Optional.empty();
@@ -112,13 +125,27 @@ record MessageCommands(
           .ifPresentOrElse(
               one -> action.accept(List.of(conversations.known(name, one.seq()).orElse(one))),
               () -> fetchAndAsk(name, seqs, question, action));
-    } else if (ui.isScript() || last.filter(newest.get()::isSame).isPresent()) {
+    } else if (last.filter(newest.get()::isSame).isPresent()) {
       action.accept(List.of(newest.get()));
     } else if (newest.get().unsent().isPresent()) {
       ask(questions.line(), List.of(newest.get()), question, action);
     } else {
       fetchAndAsk(name, List.of(newest.get().seq()), question, action);
     }
+  }
+
+  private long newestOfScript(String name) {
+    if (lastSent.isInterrupted()) {
+      throw new BadLineException(
+          "Nothing was changed: since the script last opened or wrote to %s, a message went elsewhere or a line was rejected. Give the message's number, like ^17, or open the conversation again."
+              .formatted(name));
+    }
+    return written
+        .newest(name)
+        .orElseThrow(() ->
+            new BadLineException(
+                "Nothing was changed: this run has no message in %s. Give the message's number, like ^17; /numbers lists them."
+                    .formatted(name)));
   }
 
   /// Returns the user's newest message in the open conversation, whether or not it was delivered.
@@ -131,7 +158,7 @@ record MessageCommands(
             .filter(one -> one.seq() > 0)
             .filter(one -> conversations.get(name).messages.ceilingKey(one.seq()) == null);
     return outbox
-        .newestUnsent(name, shown.map(HistoryMessage::time).orElse(0L))
+        .newestUnsent(name)
         .map(one -> TargetMessage.of(ui.me(), one))
         .or(() -> acknowledged)
         .or(() -> shown.map(one -> TargetMessage.of(name, one)))

@@ -43,7 +43,8 @@ record NameLookups(
   /// send "Schmidt hello" to the account `anna`.
   ///
   /// @param expires whether the check times out during an outage
-  void unlessAmbiguous(String line, boolean expires, Runnable action) {
+  /// @param onRejected runs instead of the action if a server's check does not pass
+  void unlessAmbiguous(String line, boolean expires, Runnable action, Runnable onRejected) {
     Words words = Words.of(line);
     String name = NameSyntax.fold(words.first());
     // Skip the check if a script gives an exact `@account` or `#room`. Otherwise any user could
@@ -55,7 +56,7 @@ record NameLookups(
       rejectTitle(name, line);
       action.run();
     } else {
-      checkRealNames(name.replaceFirst("^@", ""), line, expires, action);
+      checkRealNames(name.replaceFirst("^@", ""), line, expires, action, onRejected);
     }
   }
 
@@ -77,7 +78,8 @@ record NameLookups(
         });
   }
 
-  private void checkRealNames(String account, String line, boolean expires, Runnable action) {
+  private void checkRealNames(
+      String account, String line, boolean expires, Runnable action, Runnable onRejected) {
     List<String> next = words(Words.of(Words.of(line).rest()).first());
     List<String> typed = new ArrayList<>(words(account));
     next.stream().limit(1).forEach(typed::add);
@@ -91,14 +93,16 @@ record NameLookups(
         line,
         other -> {
           if (other.isPresent()) {
+            onRejected.run();
             closeIfScript();
             throw new BadLineException(
-                "Nothing was done: the first words match the real name of @%s. Use that username, or open @%s with /query if you meant that user."
-                    .formatted(other.get(), account));
+                "Nothing was done: the first words match the real name of @%s. Use that username, or open @%s with /query if you meant that user. You wrote: %s"
+                    .formatted(other.get(), account, line));
           }
           action.run();
         },
         why -> {
+          onRejected.run();
           closeIfScript();
           requests.error(
               "Not done: %s. %s".formatted(ConsoleTexts.quoted(line), ConsoleTexts.failure(why)));

@@ -12,20 +12,23 @@ import holdfast.client.ChatException;
 import holdfast.client.FileSender;
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.SavedSessions.Unsent;
+import holdfast.console.SavedSessions.Unsent.Kind;
 import holdfast.console.SavedSessions.Withdrawn;
 import holdfast.util.Emoji;
 import holdfast.wire.ErrorMessages;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +54,7 @@ final class Outbox {
   private final MessagePrinter printer;
   private final LastSent lastSent;
   private final Withdrawals withdrawals;
+  private final ScriptMessages written;
 
   /// The messages in flight, by `request_id`.
   private final Map<String, Unsent> sending = new LinkedHashMap<>();
@@ -60,10 +64,8 @@ final class Outbox {
   /// The messages that were rejected or timed out.
   private final List<Unsent> failed = new ArrayList<>();
 
-  /// Files that are being uploaded or sent.
-  private final List<Upload> uploads = new ArrayList<>();
-
-  private record Upload(String conversation, Path file) {}
+  /// The conversations in which a message has failed since the user last wrote there.
+  private final Set<String> failedLast = new HashSet<>();
 
   /// The seqs of delivered messages, by `request_id`. A queued message may be delivered while the
   /// user is asked about it.
@@ -79,7 +81,8 @@ final class Outbox {
       Conversations conversations,
       MessagePrinter printer,
       LastSent lastSent,
-      Withdrawals withdrawals) {
+      Withdrawals withdrawals,
+      ScriptMessages written) {
     this.ui = ui;
     this.lock = lock;
     this.requests = requests;
@@ -88,56 +91,66 @@ final class Outbox {
     this.printer = printer;
     this.lastSent = lastSent;
     this.withdrawals = withdrawals;
+    this.written = written;
   }
 
   /// Sends a message without blocking.
   ///
   /// @param replyTo the seq of the message that this one replies to, or 0 if there is none
   void send(String to, String text, long replyTo) {
-    String expanded = sendable(text);
+    Unsent message = new Unsent(to, sendable(text), replyTo, ui.now(), "", "", Kind.TEXT);
+    checkCapacity();
+    requests.reportWaiting(ConsoleTexts.quoted(message.text()));
+    post(message);
+  }
+
+  private void checkCapacity() {
     if (sending() >= IN_FLIGHT_MAX) {
       throw new BadLineException(
           "Not sent: %d earlier messages are still waiting for a server, which is the limit. Press Up to restore the text."
               .formatted(IN_FLIGHT_MAX));
     }
-    requests.reportWaiting(ConsoleTexts.quoted(expanded));
-    post(new Unsent(to, expanded, replyTo, ui.now(), "", ""));
   }
 
-  /// Uploads and sends a file on a separate thread. Messages typed in the meantime may overtake it.
+  /// Uploads and sends a file. Messages typed in the meantime may overtake it.
   void sendFile(String to, Path file) {
-    Upload upload = new Upload(to, file);
-    if (uploads.size() >= UPLOADS_MAX) {
+    if (sending.values().stream().filter(one -> one.kind() == Kind.FILE).count() >= UPLOADS_MAX) {
       throw new BadLineException(
           "Not sent: %d other files are still being sent. Try again when they have arrived."
               .formatted(UPLOADS_MAX));
     }
-    uploads.add(upload);
-    lastSent.onWriting(to);
-    lastSent.onEntered();
-    conversations.unread(to).keepBacklog();
-    Thread.ofVirtual().name("console-upload").start(() -> run(upload));
+    requests.reportWaiting(file.toString());
+    post(new Unsent(to, file.toAbsolutePath().toString(), 0, ui.now(), "", "", Kind.FILE));
   }
 
-  private void run(Upload upload) {
-    String what = upload.file().getFileName() + " to " + upload.conversation();
-    try {
-      var done = FileSender.send(requests.client(), upload.conversation(), upload.file());
-      ui.response("SEND", done);
-      lock.run(() -> awaitEventInScript(upload.conversation(), done.seq()));
-      if (!ui.isTerminal()) {
-        ui.info("Sent " + what + ".");
-      }
-    } catch (ChatException e) {
-      requests.error("Cannot send " + what + ". " + ConsoleTexts.failure(e));
-    } catch (InvalidRequestException e) {
-      requests.error("Cannot send " + what + ". " + ErrorMessages.of(e));
-    } catch (IOException e) {
-      requests.error("Cannot send " + what + ": " + e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } finally {
-      lock.run(() -> uploads.remove(upload));
+  /// Keeps a new message while its recipient is checked. The caller then calls `release` or `drop`.
+  Unsent hold(String to, String text) {
+    checkCapacity();
+    return hold(new Unsent(to, sendable(text), 0, ui.now(), "", "", Kind.UNCHECKED));
+  }
+
+  /// Counts a message as in flight, and returns it with its request ID.
+  Unsent hold(Unsent given) {
+    Unsent message = given;
+    if (given.requestId().isEmpty()) {
+      message =
+          given.withRequestId(
+              requests.client().requestPrefix() + "c" + ++lastNumber,
+              requests.client().applied().orElse(""));
+      withdrawals.onSending(message.requestId());
+    }
+    sending.put(message.requestId(), message);
+    return message;
+  }
+
+  /// Sends a held message, unless it was withdrawn.
+  void release(Unsent held) {
+    Optional.ofNullable(sending.get(held.requestId())).map(Unsent::checked).ifPresent(this::post);
+  }
+
+  void drop(Unsent held) {
+    if (!requests.isClosed()) {
+      sending.remove(held.requestId());
     }
   }
 
@@ -161,60 +174,87 @@ final class Outbox {
   }
 
   /// Sends or resends a message.
-  private void post(Unsent given) {
-    Unsent message =
-        given.requestId().isEmpty()
-            ? given.withRequestId(
-                requests.client().requestPrefix() + "c" + ++lastNumber,
-                requests.client().applied().orElse(""))
-            : given;
+  void post(Unsent given) {
+    Unsent message = hold(given);
+    // Reject invalid input now, while its line is being executed.
+    try {
+      var _ = request(message);
+    } catch (InvalidRequestException e) {
+      drop(message);
+      throw e;
+    }
+    failedLast.remove(message.conversation());
+    lastSent.onWriting(message.conversation());
+    if (lookups.isNewestLine()) {
+      lastSent.onEntered();
+      lastSent.onAddressed(message.conversation());
+    }
+    lookups.inOrder(() -> transmit(message.requestId()));
+  }
+
+  private static ClientRequest.Send request(Unsent message) {
     RequestHeader header =
         RequestHeader.of(
             message.requestId(), Optional.of(message.since()).filter(index -> !index.isEmpty()));
     Optional<Long> replyTo = Optional.of(message.replyTo()).filter(seq -> seq > 0);
-    var request = new ClientRequest.Send(header, message.conversation(), message.text(), replyTo);
-    sending.put(message.requestId(), message);
-    lastSent.onWriting(message.conversation());
-    if (given.requestId().isEmpty()) {
-      withdrawals.onSending(message.requestId());
-    }
-    if (lookups.isNewestLine()) {
-      lastSent.onEntered();
-    }
-    lookups.inOrder(() -> transmit(message.requestId(), request));
+    return new ClientRequest.Send(header, message.conversation(), message.text(), replyTo);
   }
 
   /// Passes a message to the client library, unless it was withdrawn.
-  private void transmit(String requestId, ClientRequest.Send request) {
+  private void transmit(String requestId) {
     if (sending.containsKey(requestId) && !requests.isClosed()) {
-      conversations.unread(request.to()).keepBacklog();
+      Unsent message = sending.get(requestId);
+      conversations.unread(message.conversation()).keepBacklog();
       // Only the library's own future can cancel the retries.
-      var reply = requests.client().ask(request, OkPayload.Sent.class, ui.isScript());
+      var reply =
+          message.kind() == Kind.FILE
+              ? FileSender.send(
+                  requests.client(), request(message), Path.of(message.text()), ui.isScript())
+              : requests.client().ask(request(message), OkPayload.Sent.class, ui.isScript());
       replies.put(requestId, reply);
-      TargetMessage queued = TargetMessage.of(ui.me(), sending.get(requestId));
+      TargetMessage queued = TargetMessage.of(ui.me(), message);
       lastSent.onQueued(queued);
       var _ =
-          reply.whenComplete((done, failure) ->
-              lock.run(() -> {
-                if (failure != null && requests.isClosed()) {
-                  return; // `describeUnconfirmed` reports the message.
-                }
-                Unsent message = sending.remove(requestId);
-                replies.remove(requestId);
-                if (failure == null) {
-                  onSent(message, done);
-                  confirm(requestId, done.seq());
-                  lastSent.onAcknowledged(queued, done);
-                } else if (Requests.cause(failure) instanceof ChatException why) {
-                  onNotSent(message, why);
-                }
-              }));
+          reply.whenComplete((done, failure) -> lock.run(() -> onOutcome(queued, done, failure)));
     }
+  }
+
+  private void onOutcome(TargetMessage queued, OkPayload.Sent done, Throwable failure) {
+    if (failure != null && requests.isClosed()) {
+      return; // `describeUnconfirmed` reports the message.
+    }
+    String requestId = queued.unsent().orElseThrow().requestId();
+    Unsent message = sending.remove(requestId);
+    replies.remove(requestId);
+    switch (Requests.cause(failure)) {
+      case null -> {
+        written.onSent(message.conversation(), done.seq(), message.replyTo() > 0);
+        onSent(message, done);
+        confirm(requestId, done.seq());
+        lastSent.onAcknowledged(queued, done);
+      }
+      case ChatException why -> onNotSent(message, why);
+      case CancellationException _ -> {}
+      case InvalidRequestException e ->
+          requests.error("Cannot send " + label(message) + ". " + ErrorMessages.of(e));
+      case Throwable e -> requests.error("Cannot send " + label(message) + ": " + e.getMessage());
+    }
+  }
+
+  private static String label(Unsent file) {
+    return Path.of(file.text()).getFileName() + " to " + file.conversation();
   }
 
   /// Handles the acknowledgement of a message sent from this console.
   private void onSent(Unsent message, OkPayload.Sent done) {
     ui.response("SEND", done);
+    if (message.kind() == Kind.FILE) {
+      awaitEventInScript(message.conversation(), done.seq());
+      if (!ui.isTerminal()) {
+        ui.info("Sent " + label(message) + ".");
+      }
+      return;
+    }
     if (message.replyTo() > 0) {
       // Only the event names the thread of a reply.
       awaitEventInScript(message.conversation(), done.seq());
@@ -285,6 +325,7 @@ final class Outbox {
     boolean unknown = why.outcomeUnknown() && !forgotten;
     String to = message.conversation();
     failed.add(unknown ? message : message.withRequestId("", ""));
+    failedLast.add(to);
     boolean kept = to.equals(conversations.current()) || !forgetIfEmpty(to);
     if (!unknown) {
       lastSent.onRejected();
@@ -299,14 +340,11 @@ final class Outbox {
             + (!ui.isScript() && kept ? "\n/retry sends it again, /delete removes it." : ""));
   }
 
-  /// Resends the failed messages of the open conversation.
-  void retry() {
-    List<Unsent> again = failedIn(conversations.current());
-    failed.removeAll(again);
-    if (again.isEmpty()) {
-      ui.info("This conversation has no failed messages to resend.");
-    }
-    again.forEach(this::post);
+  /// Removes and returns the messages to `conversation` that were rejected or timed out.
+  List<Unsent> takeFailed(String conversation) {
+    List<Unsent> taken = failedIn(conversation);
+    failed.removeAll(taken);
+    return taken;
   }
 
   /// Returns the messages to `conversation` that were rejected or timed out.
@@ -324,22 +362,17 @@ final class Outbox {
     }
   }
 
-  /// Returns the newest message in flight to `conversation`, or else the newest failed one that was
-  /// written at or after `time`.
-  Optional<Unsent> newestUnsent(String conversation, long time) {
+  /// Returns the newest message in flight to `conversation`, or else one that has failed since the
+  /// user last wrote there.
+  Optional<Unsent> newestUnsent(String conversation) {
     if (lookups.isWaiting()) {
       throw new BadLineException("An earlier line still waits for a server. Try again later.");
     }
-    if (uploads.stream().anyMatch(upload -> upload.conversation().equals(conversation))) {
-      throw new BadLineException(
-          "A file is still being sent to this conversation. Try again when the file has arrived.");
-    }
-    Optional<Unsent> newestFailed =
-        failedIn(conversation).stream().max(Comparator.comparingLong(Unsent::time));
+    Optional<Unsent> lastFailed = failedIn(conversation).stream().reduce((_, later) -> later);
     return sending.values().stream()
         .filter(one -> one.conversation().equals(conversation))
         .reduce((_, later) -> later)
-        .or(() -> newestFailed.filter(last -> last.time() >= time));
+        .or(() -> lastFailed.filter(_ -> failedLast.contains(conversation)));
   }
 
   /// Returns true if an earlier start sent `message`, so that it may have been delivered long ago.
@@ -432,7 +465,8 @@ final class Outbox {
     List<String> lines = new ArrayList<>();
     for (Unsent message : all()) {
       boolean isUnsent =
-          connection.isLostSince(message.time()) && requests.client().server().isEmpty();
+          message.kind() == Kind.UNCHECKED
+              || (connection.isLostSince(message.time()) && requests.client().server().isEmpty());
       lines.add(
           (isUnsent ? "Not sent to " : "Maybe not sent to ")
               + message.conversation()
@@ -443,13 +477,11 @@ final class Outbox {
       lines.add("You can resend or delete these messages at the next start.");
     }
     lines.addAll(withdrawals.describe(kept));
-    uploads.forEach(
-        one -> lines.add("Maybe not sent to " + one.conversation() + ": " + one.file()));
     return lines;
   }
 
   int sending() {
-    return sending.size() + uploads.size();
+    return sending.size();
   }
 
   /// Restores messages that an earlier run may not have sent. They may be stale, so the user

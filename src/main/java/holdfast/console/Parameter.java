@@ -65,13 +65,14 @@ record Parameter(
 
   /// The arguments of one line.
   ///
+  /// @param command the command's name
   /// @param all the text after the command's name
   /// @param values one per parameter; an empty string if it was omitted
-  record Values(String all, List<String> values) {
+  record Values(String command, String all, List<String> values) {
     /// Assigns `text` to `parameters` from left to right. An optional one takes what it matches.
     ///
     /// @throws Arguments.UsageException if a required argument is missing, or text is left over
-    static Values parse(List<Parameter> parameters, String text) {
+    static Values parse(String command, List<Parameter> parameters, String text) {
       List<String> values = new ArrayList<>();
       String rest = text;
       for (Parameter parameter : parameters) {
@@ -83,7 +84,7 @@ record Parameter(
         rest = found ? stripMessage(rest.substring(match.end())) : rest;
       }
       check(rest.isEmpty());
-      return new Values(text, values);
+      return new Values(command, text, values);
     }
 
     String get(int index) {

@@ -2,7 +2,7 @@ package holdfast.console;
 
 import java.util.Optional;
 
-/// Asks the user to confirm a command by repeating it as the next line.
+/// Asks the user to confirm a command with `/yes` as the next line.
 final class Questions {
   private final UserInterface ui;
   private final LastSent lastSent;
@@ -23,13 +23,18 @@ final class Questions {
   /// abandoned line.
   Optional<Runnable> onLine(String text) {
     Optional<Runnable> confirmed = line.onNextLine(text);
-    if (confirmed.isEmpty() && line.awaitsConfirmation()) {
+    if (confirmed.isEmpty() && line.awaitsConfirmation() && !line.text().equals(text.strip())) {
       // The line is printed in full, because the input history ends with the console.
-      String how = ui.isTerminal() ? "press Up until it reappears, or copy it" : "copy it";
-      ui.info("Not done (to get it back, %s): %s".formatted(how, line.text()));
+      ui.info("Not done: " + line.text());
     }
     line = new InputLine(text);
     return confirmed;
+  }
+
+  /// Handles a `/yes` that confirms nothing.
+  void rejectYes() {
+    throw new Arguments.BadLineException(
+        "Nothing was done: no question is open. /yes confirms only the line before it.");
   }
 
   /// Reports that the user has not confirmed a large text.
@@ -38,16 +43,13 @@ final class Questions {
     ui.info("Not sent (to get it back, press Up until it reappears): " + ConsoleTexts.quoted(text));
   }
 
-  /// Prints `question`, and runs `action` if the line after `asked` repeats it. The repetition is
-  /// not interpreted again, so it acts on the target that the question named.
+  /// Prints `question`, and runs `action` if the line after `asked` is `/yes`.
   void confirm(InputLine asked, String question, Runnable action) {
     lastSent.onLineFailed();
-    String keys = ui.isTerminal() ? " (Up, Enter)" : "";
-    // A line that was entered before the question appeared cannot confirm it. A repetition may then
-    // have another target, so none is suggested.
+    // A line that was entered before the question appeared cannot confirm it.
     ui.info(() ->
         !ui.screen().hasUnreadInput() && asked.awaitConfirmation(action)
-            ? "%s\nRepeat %s to confirm%s.".formatted(question, asked.label(), keys)
+            ? question + "\nType /yes to confirm."
             : question
                 + "\nNot done: you had moved on before this question appeared. You typed: "
                 + asked.text());

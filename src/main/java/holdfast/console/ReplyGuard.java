@@ -1,29 +1,16 @@
 package holdfast.console;
 
-import java.util.LinkedHashSet;
-import java.util.Optional;
-import java.util.SequencedSet;
-
 /// Decides whether `/reply` must ask first, because it may be meant for another conversation.
-///
-/// It asks once a message of another conversation was shown, unless its number is one that the user
-/// knows. Any other number may be the start of the text, as in `/reply 5 pm`.
 final class ReplyGuard {
-  /// Maximum number of remembered message numbers. The least recently used is evicted.
-  private static final int NUMBERS_MAX = 1_000;
-
   private static final long NONE = -1;
-
-  private record Numbered(String conversation, long seq) {}
 
   private final OpenConversation selection;
 
-  /// The numbers that the user was shown or has replied to, since numbered messages of another
-  /// conversation were last shown.
-  private final SequencedSet<Numbered> known = new LinkedHashSet<>();
-
   /// The choice of conversation during which a message of another one was last shown.
   private long doubtfulChoice = NONE;
+
+  /// The conversation whose message numbers were shown last, or an empty string.
+  private String numbered = "";
 
   ReplyGuard(OpenConversation selection) {
     this.selection = selection;
@@ -36,32 +23,20 @@ final class ReplyGuard {
     }
   }
 
+  /// Records that messages of the conversation `name` were shown with numbers.
+  void onNumbersShown(String name) {
+    numbered = name;
+  }
+
   /// Records that the user has confirmed a reply in the open conversation.
   void onConfirmed() {
     doubtfulChoice = NONE;
+    numbered = "";
   }
 
-  /// Records that messages of the conversation `name` were shown with numbers of any kind.
-  void onNumbersShown(String name) {
-    known.removeIf(one -> !one.conversation().equals(name));
-  }
-
-  /// Records that the user knows the number of a message.
-  void learn(String name, long seq) {
-    known.addLast(new Numbered(name, seq));
-    if (known.size() > NUMBERS_MAX) {
-      known.removeFirst();
-    }
-  }
-
-  /// Forgets the numbers of a conversation, which may now belong to other messages.
-  void forget(String name) {
-    known.removeIf(one -> one.conversation().equals(name));
-  }
-
-  /// @param number the message number in the command, if any
-  boolean mustAsk(Optional<Long> number) {
+  /// @param hasNumber whether the command names its message
+  boolean mustAsk(boolean hasNumber) {
     return doubtfulChoice == selection.choice()
-        && number.filter(seq -> known.contains(new Numbered(selection.name(), seq))).isEmpty();
+        && (!hasNumber || !(numbered.isEmpty() || numbered.equals(selection.name())));
   }
 }

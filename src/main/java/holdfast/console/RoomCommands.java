@@ -98,7 +98,7 @@ record RoomCommands(
     ClientRequest.Kick kick =
         new ClientRequest.Kick(PLAIN, in, who, Optional.of(reason).filter(text -> !text.isEmpty()));
     String done = who + " was removed from " + in + ".";
-    nameLookups.unlessAmbiguous(rest, true, () -> requests.change(kick, done));
+    nameLookups.unlessAmbiguous(rest, true, () -> requests.change(kick, done), () -> {});
   }
 
   void bans(String rest) {

@@ -4,6 +4,7 @@ import static com.fasterxml.jackson.annotation.Nulls.AS_EMPTY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
+import holdfast.api.NameSyntax;
 import holdfast.client.HostPort;
 import holdfast.console.SavedSessions.Saved;
 import holdfast.console.SavedSessions.Unsent;
@@ -13,10 +14,12 @@ import holdfast.util.OwnerOnly;
 import holdfast.util.TextFile;
 import holdfast.util.UserDirectories;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -27,8 +30,10 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -48,17 +53,47 @@ final class SavedSessions {
   private final List<String> servers;
   private final String cluster;
 
+  /// Is told where a file that cannot be parsed was moved.
+  private volatile Consumer<String> warnings = _ -> {};
+
   /// An outgoing message that has not been acknowledged.
   ///
+  /// @param text the text, or the absolute path of a file
   /// @param replyTo the seq of the message that it replies to, or 0 if there is none
   /// @param requestId the ID that makes resending idempotent, or an empty string if the message was
   ///   rejected
   /// @param since the `since` field of the request that sent the message (see `RequestIdentity`);
   ///   may be empty
+  /// @param kind absent in files from before 1.5
   record Unsent(
-      String conversation, String text, long replyTo, long time, String requestId, String since) {
+      String conversation,
+      String text,
+      long replyTo,
+      long time,
+      String requestId,
+      String since,
+      Kind kind) {
+    enum Kind {
+      TEXT,
+      /// A text whose recipient no server has checked yet (see [NameLookups]).
+      UNCHECKED,
+      FILE
+    }
+
+    Unsent {
+      checkConversation(conversation);
+      Objects.requireNonNull(text);
+      Objects.requireNonNull(requestId);
+      Objects.requireNonNull(since);
+      kind = Objects.requireNonNullElse(kind, Kind.TEXT);
+    }
+
     Unsent withRequestId(String newRequestId, String newSince) {
-      return new Unsent(conversation, text, replyTo, time, newRequestId, newSince);
+      return new Unsent(conversation, text, replyTo, time, newRequestId, newSince, kind);
+    }
+
+    Unsent checked() {
+      return new Unsent(conversation, text, replyTo, time, requestId, since, Kind.TEXT);
     }
 
     /// Returns true if `other` is this message, perhaps at another attempt to send it.
@@ -68,7 +103,18 @@ final class SavedSessions {
   }
 
   /// A message that the user withdrew before its outcome was known. Its text is never saved.
-  record Withdrawn(String conversation, String requestId) {}
+  record Withdrawn(String conversation, String requestId) {
+    Withdrawn {
+      checkConversation(conversation);
+      Objects.requireNonNull(requestId);
+    }
+  }
+
+  private static void checkConversation(String name) {
+    if (NameSyntax.conversation(name).isEmpty()) {
+      throw new IllegalArgumentException("not a conversation: " + name);
+    }
+  }
 
   /// The content of a session file.
   ///
@@ -85,6 +131,11 @@ final class SavedSessions {
       List<Unsent> unsent,
       @JsonSetter(nulls = AS_EMPTY) List<Withdrawn> withdrawn) {
     Saved {
+      Objects.requireNonNull(username);
+      Objects.requireNonNull(token);
+      if (!conversation.isEmpty()) {
+        checkConversation(conversation);
+      }
       drafts = Map.copyOf(drafts);
       unsent = List.copyOf(unsent);
       withdrawn = List.copyOf(withdrawn);
@@ -166,8 +217,22 @@ final class SavedSessions {
     return new SavedSessions(UserDirectories.state(environment), servers);
   }
 
+  void warnTo(Consumer<String> output) {
+    warnings = output;
+  }
+
   private Path file(String username) {
-    return directory.resolve(cluster + "-" + username + SUFFIX);
+    return file(username, SUFFIX);
+  }
+
+  private Path file(String username, String suffix) {
+    return directory.resolve(cluster + "-" + username + suffix);
+  }
+
+  /// Records that this console uses an account's session, until the result is closed.
+  SessionUse use(String username) throws IOException {
+    OwnerOnly.createDirectories(directory);
+    return new SessionUse(file(username, ".open"));
   }
 
   /// Returns the session of an account, or the most recently used session if `username` is empty.
@@ -199,26 +264,36 @@ final class SavedSessions {
     }
   }
 
-  private static Optional<Saved> read(Path file) throws IOException {
-    try {
-      return Files.exists(file)
-          ? Optional.of(JSON.readValue(TextFile.read(file), Saved.class))
-          : Optional.empty();
-    } catch (JacksonException | NullPointerException e) {
-      // Ignore a file that cannot be parsed. It was written by another release, or edited by hand.
+  /// Reads a session. A file that cannot be parsed is set aside, because it may have the only copy
+  /// of unsent messages.
+  private Optional<Saved> read(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      Saved saved = JSON.readValue(in, Saved.class);
+      if (saved != null
+          && file.getFileName().toString().equals(cluster + "-" + saved.username() + SUFFIX)) {
+        return Optional.of(saved);
+      }
+    } catch (NoSuchFileException e) {
       return Optional.empty();
+    } catch (JacksonException e) {
+      // The file is corrupt, or was edited by hand.
     }
+    Path aside = Files.createTempFile(directory, file.getFileName() + ".", ".unreadable");
+    Files.move(file, aside, StandardCopyOption.ATOMIC_MOVE);
+    warnings.accept(
+        "Your saved session cannot be read. It may contain drafts and unsent messages, and was moved to "
+            + aside);
+    return Optional.empty();
   }
 
   /// Writes what has changed from `before` to `now`.
   void change(Saved before, Saved now) throws IOException {
     OwnerOnly.createDirectories(directory);
-    Path guard = directory.resolve(cluster + "-" + now.username() + ".lock");
+    Path guard = file(now.username(), ".lock");
     OwnerOnly.createFile(guard);
     try (FileChannel channel = FileChannel.open(guard, StandardOpenOption.WRITE);
         FileLock _ = channel.lock()) {
-      Saved present = read(file(now.username())).orElse(Saved.empty(now.username()));
-      write(present.changed(before, now));
+      write(read(file(now.username())).map(present -> present.changed(before, now)).orElse(now));
     }
   }
 
@@ -242,6 +317,8 @@ final class SavedSessions {
   }
 
   void delete(String username) throws IOException {
-    Files.deleteIfExists(file(username));
+    if (read(file(username)).isPresent()) {
+      Files.deleteIfExists(file(username));
+    }
   }
 }

@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerEvent;
@@ -7,6 +8,7 @@ import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
 import holdfast.client.ClientSettings;
 import holdfast.wire.ClientCodec;
+import java.io.IOException;
 import java.io.LineNumberReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -37,8 +39,13 @@ record Script(
   private static final Set<ErrorCode> LOGIN_ERRORS =
       Set.of(ErrorCode.BAD_CREDENTIALS, ErrorCode.PASSWORD_EXPIRED, ErrorCode.FORBIDDEN);
 
-  /// Returns the exit status, one of the constants of [Console].
+  /// Executes the input. Returns the exit status, one of the constants of [Console].
   int run(String user, String password) {
+    return run(user, password, Optional.empty());
+  }
+
+  /// @param to if present, the input is not executed, but sent to this conversation as it is
+  int run(String user, String password, Optional<String> to) {
     Screen errors = new Screen.Plain(in, err, Optional.empty());
     try (Events events = new Events(new Output.Lines(errors, LineRenderer.unwrapped()))) {
       ChatClient client = events.open(settings);
@@ -54,7 +61,11 @@ record Script(
               login.username(), errors, output, InstantSource.system(), ZoneId.systemDefault());
       Chat chat = new Chat(client, ui, SessionSaver.none());
       events.setChat(chat);
-      chat.read(follows);
+      if (to.isPresent()) {
+        post(client, to.get(), output);
+      } else {
+        chat.read(follows);
+      }
       out.flush();
       return output.failed() ? Console.LINES_FAILED : Console.SUCCESS;
     } catch (ChatException e) {
@@ -62,6 +73,20 @@ record Script(
       boolean rejected =
           e instanceof ChatException.Rejected error && LOGIN_ERRORS.contains(error.code());
       return rejected ? Console.LOGIN_FAILED : Console.NOT_CONNECTED;
+    }
+  }
+
+  /// Sends the input. Stops at the first failure, so that no message in between is missing.
+  private void post(ChatClient client, String to, Output output) {
+    try {
+      var input = new VerbatimText(in, ClientRequest.TEXT_CHARACTERS_MAX);
+      for (var text = input.next(); text.isPresent(); text = input.next()) {
+        output.response("SEND", ChatClient.await(client.send(to, text.get())));
+      }
+    } catch (ChatException e) {
+      output.error("Stopped sending to " + to + ". " + ConsoleTexts.failure(e));
+    } catch (IOException e) {
+      output.error("Cannot read the input: " + e.getMessage());
     }
   }
 

@@ -25,7 +25,7 @@ final class Search {
   /// terminal.
   private static final int AROUND = 100;
 
-  private record Location(String conversation, long seq) {}
+  record Location(String conversation, long seq) {}
 
   /// One search or list. A late response extends its own results, not those of a later search.
   private static final class Results {
@@ -33,6 +33,9 @@ final class Search {
     final String query;
     final List<Location> locations = new ArrayList<>();
     Optional<String> next = Optional.empty();
+
+    /// Whether message numbers were listed after the results.
+    boolean isSuperseded;
 
     Results(Optional<String> conversation, String query) {
       this.conversation = conversation;
@@ -57,6 +60,18 @@ final class Search {
   void find(Optional<String> conversation, String query) {
     latest = new Results(conversation, query);
     more();
+  }
+
+  /// Returns the result that a user may mean by `number`.
+  Optional<Location> shownResult(int number) {
+    return latest.isSuperseded || number < 1 || number > latest.locations.size()
+        ? Optional.empty()
+        : Optional.of(latest.locations.get(number - 1));
+  }
+
+  /// Records that the open conversation's message numbers were listed.
+  void onNumbersListed() {
+    latest.isSuperseded = true;
   }
 
   boolean hasMore() {
@@ -148,11 +163,15 @@ final class Search {
   /// Prints further results, and numbers them.
   private void rows(Results results, List<OkPayload.FoundMessage> found) {
     int before = results.locations.size();
+    results.isSuperseded = false;
     for (OkPayload.FoundMessage one : found) {
       results.locations.add(new Location(one.conversation(), one.message().seq()));
       replyGuard.onShown(one.conversation());
-      replyGuard.onNumbersShown(one.conversation());
     }
+    found.stream()
+        .map(OkPayload.FoundMessage::conversation)
+        .filter(name -> !name.equals(printer.conversations().current()))
+        .forEach(replyGuard::onNumbersShown);
     printer.printTable(
         found.stream().map(OkPayload.FoundMessage::message).toList(),
         at -> List.of(Integer.toString(before + at + 1), found.get(at).conversation()));

@@ -6,10 +6,12 @@ import static holdfast.console.Arguments.stripMessage;
 
 import holdfast.console.Arguments.BadLineException;
 import holdfast.console.Arguments.Words;
+import holdfast.console.SavedSessions.Unsent;
 import holdfast.util.UserDirectories;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -20,6 +22,7 @@ record SendCommands(
     OpenConversation selection,
     Outbox outbox,
     LastSent lastSent,
+    Questions questions,
     Navigator navigator,
     Pager pager,
     NameLookups nameLookups) {
@@ -39,7 +42,8 @@ record SendCommands(
     }
     if (addressed && text.matches("(?s)\\s*[@#].*")) {
       Words words = Words.of(text);
-      navigator.opening(() -> goTo(words.first().replaceFirst("[,:]$", "") + " " + words.rest()));
+      String name = words.first().replaceFirst("[,:]$", "");
+      unlessPasted(name, () -> navigator.opening(() -> goTo(name + " " + words.rest())));
     } else {
       sendText(message);
     }
@@ -52,7 +56,25 @@ record SendCommands(
           "No conversation is open, so the text was not sent. Write /msg NAME TEXT or /msg #ROOM TEXT."
               + (ui.isTerminal() ? " Press Up to restore the text." : ""));
     }
-    outbox.send(to, text, 0);
+    unlessPasted(to, () -> outbox.send(to, text, 0));
+  }
+
+  /// Runs `send`, but asks first if the line may be the rest of a paste that began elsewhere.
+  /// Without a line editor, a paste arrives line by line, and cannot be told from typing.
+  private void unlessPasted(String to, Runnable send) {
+    if (!ui.isTerminal() && !ui.isScript() && lastSent.isDiverted()) {
+      questions.confirm(
+          questions.line(),
+          "Not sent yet, because this line may belong to your previous one. Send it to " + to + "?",
+          send);
+    } else {
+      send.run();
+    }
+  }
+
+  /// Records that a line was rejected that may have been the start of a message.
+  void onRejected() {
+    lastSent.onDiverted();
   }
 
   void me(String text) {
@@ -65,6 +87,7 @@ record SendCommands(
       navigator.opening(() -> navigator.enter(Arguments.soleConversation(prefixed(text, '@'))));
     } else {
       String to = conversation(prefixed(words.first(), '@'));
+      lastSent.onAddressed(to);
       sendTo(to, text, pager::showUnread);
     }
   }
@@ -85,19 +108,38 @@ record SendCommands(
 
   /// Sends a line of the form `NAME TEXT`, after passing the recipient to `first`.
   private void sendTo(String to, String line, Consumer<String> first) {
-    String text = Words.of(line).rest();
-    var _ = outbox.sendable(text);
+    release(outbox.hold(to, Words.of(line).rest()), line, first);
+  }
+
+  private void release(Unsent held, String line, Consumer<String> first) {
     lastSent.onEntered();
     Runnable send =
         () -> {
-          first.accept(to);
-          outbox.send(to, text, 0);
+          first.accept(held.conversation());
+          outbox.release(held);
         };
-    nameLookups.unlessAmbiguous(line, ui.isScript(), send);
+    try {
+      nameLookups.unlessAmbiguous(line, ui.isScript(), send, () -> outbox.drop(held));
+    } catch (RuntimeException e) {
+      outbox.drop(held);
+      throw e;
+    }
   }
 
+  /// Resends the failed messages of the open conversation.
   void retry() {
-    outbox.retry();
+    List<Unsent> again = outbox.takeFailed(conversations.current());
+    if (again.isEmpty()) {
+      ui.info("This conversation has no failed messages to resend.");
+    }
+    // A check releases the lock, and the messages must be saved meanwhile.
+    for (Unsent message : again.stream().map(outbox::hold).toList()) {
+      if (message.kind() == Unsent.Kind.UNCHECKED) {
+        release(message, message.conversation() + " " + message.text(), _ -> {});
+      } else {
+        outbox.post(message);
+      }
+    }
   }
 
   void sendFile(String path) {

@@ -16,6 +16,7 @@ final class SessionSaver {
   private SavedSessions.Saved last;
 
   private boolean written;
+  private volatile boolean hasFailed;
 
   /// @param sessions where to save, or empty to save nothing
   /// @param found the content of the file at startup
@@ -33,7 +34,7 @@ final class SessionSaver {
 
   /// Returns true if unsent messages are saved for the next start.
   boolean keeps() {
-    return sessions.isPresent();
+    return sessions.isPresent() && !hasFailed;
   }
 
   /// Saves any changes to the open conversation, the drafts, and the unsent and withdrawn messages.
@@ -48,13 +49,14 @@ final class SessionSaver {
     SavedSessions.Saved now =
         new SavedSessions.Saved(
             last.username(), token.get(), conversation, drafts, unsent, withdrawn);
-    if (!written || !now.equals(last)) {
+    if (!written || hasFailed || !now.equals(last)) {
       try {
         sessions.get().change(last, now);
         last = now;
         written = true;
+        hasFailed = false;
       } catch (IOException e) {
-        // The next call tries again.
+        hasFailed = true; // The next call tries again.
       }
     }
   }

@@ -29,12 +29,12 @@ record TargetMessage(
         && (unsent.isEmpty() || other.unsent.filter(unsent.get()::isSame).isPresent());
   }
 
-  /// Quotes the message, like `message 17 from bob in #town: "lunch?"`.
+  /// Quotes the message, like `message ^17 from bob in #town: "lunch?"`.
   ///
   /// @param isRestored whether an earlier start sent the message
   String quote(KnownNames names, boolean isRestored) {
     String kind = isRestored ? "the unconfirmed message" : "the pending message";
-    String which = unsent.isPresent() ? kind : "message " + seq;
+    String which = unsent.isPresent() ? kind : "message ^" + seq;
     return "%s from %s in %s: \"%s\""
         .formatted(which, sender, names.label(conversation), ConsoleTexts.quoted(text));
   }

@@ -18,19 +18,22 @@ record ThreadCommands(
     MessagePrinter printer,
     Outbox outbox,
     Questions questions,
+    Search search,
+    LastSent lastSent,
     ReplyGuard replyGuard) {
   void reply(Optional<Long> number, String text) {
     String name = conversations.requireOpen();
     long seq = number.orElseGet(conversations::newestSeq);
-    if (ui.isScript() || !replyGuard.mustAsk(number)) {
-      send(name, text, seq);
+    if (ui.isScript() || !replyGuard.mustAsk(number.isPresent())) {
+      outbox.send(name, text, seq);
       return;
     }
     String target =
         conversations
             .known(name, seq)
             .map(message -> message.quote(names, /* isRestored= */ false))
-            .orElse("message " + seq + " in " + names.label(name));
+            .orElse("message ^" + seq + " in " + names.label(name));
+    lastSent.onDiverted();
     questions.confirm(
         questions.line(),
         "Not sent yet. This replies to "
@@ -38,13 +41,8 @@ record ThreadCommands(
             + "\nTo answer elsewhere, first open that conversation with /query NAME or /room #ROOM.",
         () -> {
           replyGuard.onConfirmed();
-          send(name, text, seq);
+          outbox.send(name, text, seq);
         });
-  }
-
-  private void send(String name, String text, long seq) {
-    outbox.send(name, text, seq);
-    replyGuard.learn(name, seq);
   }
 
   void listNumbers() {
@@ -55,8 +53,10 @@ record ThreadCommands(
         OkPayload.History.class,
         page -> {
           replyGuard.onNumbersShown(name);
-          page.messages().forEach(one -> replyGuard.learn(name, one.seq()));
-          printer.printTable(page.messages(), at -> List.of("" + page.messages().get(at).seq()));
+          search.onNumbersListed();
+          // A script may parse the numbers.
+          String sign = ui.isScript() ? "" : "^";
+          printer.printTable(page.messages(), at -> List.of(sign + page.messages().get(at).seq()));
         });
   }
 
@@ -89,13 +89,12 @@ record ThreadCommands(
     ui.response("REPLIES", thread);
     long root = thread.first().map(HistoryMessage::seq).orElse(seq);
     replyGuard.onNumbersShown(name);
-    List.of(root, seq).forEach(number -> replyGuard.learn(name, number));
-    ui.info("-- thread %d in %s%s --".formatted(root, name, thread.muted() ? ", muted" : ""));
+    ui.info("-- thread ^%d in %s%s --".formatted(root, name, thread.muted() ? ", muted" : ""));
     thread.first().ifPresent(first -> printer.print(name, first, name, true, true));
     if (thread.more()) {
       ui.info("Only the newest " + thread.messages().size() + " replies are shown.");
     }
     thread.messages().forEach(reply -> printer.print(name, reply, name, true, true));
-    ui.info("-- /reply " + root + " TEXT writes in this thread --");
+    ui.info("-- /reply ^" + root + " TEXT writes in this thread --");
   }
 }

@@ -4,6 +4,7 @@
 /// - [Input] reads a line, [Commands] selects its handler, and [Requests] or the [Outbox] sends it.
 /// - [OpenConversation] decides where a line goes. [Conversations], [KnownNames] and [Preferences]
 ///   store what the servers have reported.
+/// - [References] reads message numbers, and rejects those that have two readings.
 /// - [Questions] holds a command until it is confirmed. [ReplyGuard] and [LastSent] decide when.
 /// - [Withdrawals] deletes a pending message that arrives after the user has deleted it.
 /// - [MessagePrinter], [Pager] and [Search] print messages, through [LineRenderer] to a [Screen].
@@ -19,7 +20,6 @@
 ///   before or after the events that their requests cause.
 /// - `console-ticks` sends read marks and typing indicators ([Activity]), and saves the session, as
 ///   does a shutdown hook.
-/// - One `console-upload` per file takes the lock when the upload has ended.
 ///
 /// To wait for a server, use the lock's methods, which release it. Never `join` under the lock.
 ///

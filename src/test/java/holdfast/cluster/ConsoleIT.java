@@ -252,7 +252,7 @@ final class ConsoleIT {
       reader.await("the hotel is booked (edited)");
       reader.line("/react 1 :tada:");
       writer.await("nic 🎉 the hotel is booked");
-      reader.line("/reply 1 at last");
+      reader.line("/reply ^1 at last");
       writer.await("(to mia: the hotel is booked)");
       writer.await("at last");
       writer.line("a slip");

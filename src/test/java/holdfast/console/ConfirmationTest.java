@@ -77,17 +77,19 @@ final class ConfirmationTest {
 
   @ParameterizedTest
   @EnumSource(names = {"TERMINAL", "PLAIN"})
-  void deletionIsConfirmedOnlyByTheSameCommandAsTheNextLine(Mode mode) throws Exception {
+  void deletionIsConfirmedOnlyByYesAsTheNextLine(Mode mode) throws Exception {
     start(mode);
     assertMentions(enter("/delete 1", QUESTION), bobName, room, "rules");
     enter("/hide 1", QUESTION);
     enter("/delete 1", QUESTION);
     console.type("");
+    enter("/yes", "no question");
     enter("/delete 1", QUESTION);
-    enter("/delete 1 spam", QUESTION);
+    enter("/delete 1", QUESTION);
+    assertMentions(enter("/delete ^1 3 strikes", QUESTION), "rules");
     assertMentions(askAbandonAndAsk("/delete 1 2"), "rules", "morning");
     assertEquals(List.of("rules", "morning"), texts(ann));
-    assertMentions(enter("/delete 1 2", "morning"), "Deleted", "rules");
+    assertMentions(enter("/yes", "morning"), "Deleted", "rules");
     awaitTexts("", "");
   }
 
@@ -99,7 +101,7 @@ final class ConfirmationTest {
     enter("/delete 1 9", "no message 9");
     assertMentions(askAbandonAndAsk("/hide 1"), bobName, room, "rules");
     assertEquals(List.of("rules", "morning"), texts(ann));
-    enter("/hide 1", "rules");
+    enter("/yes", "rules");
     assertEquals(List.of("morning"), texts(ann));
     awaitTexts("rules", "morning");
   }
@@ -114,7 +116,7 @@ final class ConfirmationTest {
     assertEquals(List.of("rules", "morning", "mine"), texts(bob));
     send(ann, room, "by phone");
     console.await("by phone");
-    console.type("/edit a secret");
+    console.type("/yes");
     awaitTexts("rules", "morning", "a secret", "by phone");
   }
 
@@ -124,7 +126,7 @@ final class ConfirmationTest {
     start(mode);
     say("one");
     enter("/edit two", "two (edited)");
-    enter("/edit 3 three", "three (edited)");
+    enter("/edit ^3 three", "three (edited)");
     enter("/delete 3", "(deleted)");
     assertMentions(console.await("Deleted"), "three");
     say("four");
@@ -133,7 +135,7 @@ final class ConfirmationTest {
     assertMentions(enter("/delete", QUESTION), "morning");
 
     say("five");
-    assertMentions(enter("/edit 2 more guests", QUESTION), "morning");
+    assertMentions(enter("/edit ^2 more guests", QUESTION), "morning");
     say("again");
     enter("/msg b!b secert", "not a name");
     enter("/edit secret", QUESTION);
@@ -153,7 +155,7 @@ final class ConfirmationTest {
         List.of(
             List.of("/reply 80k", QUESTION),
             List.of("/mgs bob 80k", "no /mgs"),
-            List.of("/reply 80", "Usage"),
+            List.of("/reply 80", "/reply ^ 80"),
             List.of("/pin 999", "not exist"))) {
       for (String command : List.of("/edit 90k", "/delete")) {
         String text = "public" + round++;
@@ -169,22 +171,72 @@ final class ConfirmationTest {
 
   @ParameterizedTest
   @EnumSource(names = {"TERMINAL", "PLAIN"})
-  void replyToAKnownNumberAsksOnlyAfterNumbersOfAnotherConversation(Mode mode) throws Exception {
+  void replyToANumberAsksOnlyAfterNumbersOfAnotherConversation(Mode mode) throws Exception {
     start(mode);
-    enter("/thread 1", "writes in this thread");
     arrive("@" + annName, "when?");
-    console.type("/reply 1 a");
-    enter("/reply 2 pm", QUESTION);
+    console.type("/reply ^1 a");
     enter("/reply soon", "\"rules\"");
-    enter("/numbers", "morning");
-    console.type("/reply 2 b");
     enter("/search when", "/show");
-    enter("/reply 1 c", QUESTION);
-    console.type("/reply 1 c");
-    awaitTexts("rules", "morning", "a", "b", "c");
-    arrive("@" + annName, "where?");
-    console.type("/reply 1 d");
-    awaitTexts("rules", "morning", "a", "b", "c", "d");
+    enter("/reply ^1 b", QUESTION);
+    enter("/numbers", "^2");
+    console.type("/reply ^2 c");
+    awaitTexts("rules", "morning", "a", "c");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void bareNumberBeforeTextIsRejectedWithBothSpellings(Mode mode) throws Exception {
+    start(mode);
+    enter("/numbers", "^2");
+    assertMentions(enter("/reply 2 pm", "/reply ^ 2 pm"), "/reply ^2 pm");
+    console.type("/reply ^ 2 pm");
+    awaitTexts("rules", "morning", "2 pm");
+    say("many apples");
+    enter("/edit 4 apples", "/edit ^ 4 apples");
+    say("^ this");
+    enter("/edit ^ that", "^ that (edited)");
+    enter("/edit ^ 4 pears", "4 pears (edited)");
+    awaitTexts("rules", "morning", "2 pm", "many apples", "4 pears");
+    var page = bob.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
+    assertEquals(1, page.at("/messages/2/reply_to").asLong());
+  }
+
+  @Test
+  void searchResultsNumberIsNotTakenForAMessages() throws Exception {
+    start(Mode.PLAIN);
+    enter("/search morning", "/show");
+    for (String line : List.of("/react 1 :+1:", "/pin 1", "/save 1", "/delete 1", "/thread 1")) {
+      assertMentions(enter(line, "^1"), "Not done", "^2");
+    }
+    enter("/pin 2", "pinned message 2");
+    enter("/numbers", "^2");
+    enter("/pin 1", "pinned message 1");
+  }
+
+  @Test
+  void plainConsoleHoldsTheRestOfAPasteAfterAMessageElsewhere() throws Exception {
+    start(Mode.PLAIN);
+    for (String first : List.of("/msg " + bobName + " login", "/mgs bob login")) {
+      console.clear();
+      console.press(first + "\nuser: admin\npassword: 4711");
+      console.await("You typed: user: admin");
+      enter("", QUESTION);
+      assertMentions(enter("meant for all", QUESTION), "password: 4711");
+      console.type("/yes");
+    }
+    console.type("and this");
+    awaitTexts("rules", "morning", "meant for all", "meant for all", "and this");
+  }
+
+  @Test
+  void deleteAfterAFailedRetryMeansTheFailedMessage() throws Exception {
+    start(Mode.PLAIN);
+    enter("/reply ^99 lost", "/retry");
+    say("newer");
+    enter("/retry", "/delete removes");
+    assertMentions(enter("/delete", "Deleted"), "lost");
+    enter("/retry", "no failed messages");
+    awaitTexts("rules", "morning", "newer");
   }
 
   @ParameterizedTest
@@ -192,24 +244,15 @@ final class ConfirmationTest {
   void abandonedLineIsReportedAndCanBeRecovered(Mode mode) throws Exception {
     start(mode);
     arrive("@" + annName, "when?");
-    enter("/reply 1 in the fridge", QUESTION);
-    assertMentions(enter("/server", "Connected to"), "Not done", "/reply 1 in the fridge");
+    enter("/reply in the fridge", QUESTION);
+    assertMentions(enter("/server", "Connected to"), "Not done", "/reply in the fridge");
     if (mode == Mode.TERMINAL) {
       enter("\u001b[A\u001b[A", QUESTION);
-      console.type("\u001b[A");
+      console.type("/yes");
       awaitTexts("rules", "morning", "in the fridge");
       enter("\u001b[200~" + "pasted\n".repeat(30) + "\u001b[201~", "Enter sends");
       assertMentions(enter("/server", "Connected to"), "Not sent", "Up", "pasted");
     }
-  }
-
-  @Test
-  void upRepeatsACommandThatEndsLikeTheLastMessage() throws Exception {
-    start(Mode.TERMINAL);
-    say("1");
-    enter("/delete 1", QUESTION);
-    enter("\u001b[A", "Deleted");
-    awaitTexts("", "morning", "1");
   }
 
   @ParameterizedTest
@@ -217,10 +260,9 @@ final class ConfirmationTest {
   void replyAfterADirectMessageAsksOnceAndKeepsItsTarget(Mode mode) throws Exception {
     start(mode);
     arrive("@" + annName, "salary?");
-    assertMentions(enter("/reply 77 yes", QUESTION), "77", room);
     assertMentions(askAbandonAndAsk("/reply 90k"), room, "rules", "/query");
     arrive(room, "newer");
-    console.type("/reply 90k", "/reply 1 again");
+    console.type("/yes", "/reply again");
     awaitTexts("rules", "morning", "newer", "90k", "again");
     var page = bob.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
     assertEquals(1, page.at("/messages/3/reply_to").asLong());
@@ -271,7 +313,7 @@ final class ConfirmationTest {
     assertMentions(askAbandonAndAsk("/private off"), room, "join", "whole history");
     var rooms = ann.ok("ROOMS", "{'pattern':'%s'}".formatted(room));
     assertEquals("true", rooms.at("/rooms/0/private").toString());
-    enter("/private off", "is public");
+    enter("/yes", "is public");
     enter("/private on", "is private");
   }
 
@@ -285,7 +327,7 @@ final class ConfirmationTest {
       assertFalse(enter("/leave", QUESTION).contains("guests"));
       bob.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(other));
       assertMentions(askAbandonAndAsk("/leave"), "guests", other, "deleted");
-      enter("/leave " + other, "You left");
+      enter("/yes", "You left");
     }
   }
 
@@ -293,7 +335,7 @@ final class ConfirmationTest {
   void pipeIsNeverAsked() throws Exception {
     start(Mode.PIPE);
     arrive("@" + annName, "salary?");
-    console.type("/edit evening", "/reply yes", "/delete 1", "/hide 2", "/private off");
+    console.type("/edit 2 evening", "/reply yes", "/delete 1", "/hide 2", "/private off");
     String shown = console.await("is public");
     assertFalse(shown.contains(QUESTION) || shown.contains("Deleted"), shown);
     awaitTexts("", "evening", "yes");
@@ -318,9 +360,10 @@ final class ConfirmationTest {
     return console.await(awaited);
   }
 
-  /// Sends a message from the console, and waits until the console has its acknowledgement.
+  /// Sends a message from the console, and waits until the console has its acknowledgement. It
+  /// names the room, because `--plain` may ask about a plain line.
   private void say(String text) {
-    console.type(text);
+    console.type("/msg " + room + " " + text);
     Awaitility.await().until(() -> texts(bob).contains(text));
     enter("/topic " + text, "changed");
   }

@@ -32,10 +32,10 @@ final class LeaveTest {
         assertFalse(shown.contains("deleted"), shown);
 
         bob.ok("LEAVE_ROOM", "{'room':'#plans'}");
-        console.type("/leave #plans");
+        console.type("/yes");
         assertMentions(console.await("deleted"), "joined", "invitation");
         ann.ok("HISTORY", "{'conversation':'#plans'}");
-        console.type("/leave #plans");
+        console.type("/yes");
         console.await("You left #plans");
       }
     }

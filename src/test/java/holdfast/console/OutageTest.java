@@ -36,7 +36,7 @@ final class OutageTest {
         server.hasPrimary(false);
         console.type("one");
         console.await("majority");
-        console.type("/msg bob two", "three", "/mute");
+        console.type("/msg bob two", "/msg #plans three", "/mute");
         String shown = console.await("carried out");
         assertMentions(shown, "this change");
         assertFalse(shown.matches("(?si).*(is back|again|not sent|no server).*"), shown);
@@ -119,9 +119,9 @@ final class OutageTest {
           return true;
         });
         server.dropAll();
-        console.type("one", "/msg bob two", "three", "/logout");
+        console.type("one", "/msg bob two", "/msg #plans three", "/logout");
         assertMentions(
-            console.await("Not sent to #plans: three"), "not executed", "sent to #plans: one");
+            console.await("to #plans: three"), "sent to #plans: one", "Not sent to @bob: two");
         server.hasPrimary(true);
         console.await("Signed out");
       }
@@ -164,7 +164,7 @@ final class OutageTest {
         console.type("four", "/msg #other five", "/delete");
         assertMentions(console.await("to confirm"), "\"four\"");
         console.clear();
-        console.type("/delete");
+        console.type("/yes");
         console.await("Deleted");
         console.type("/edit 2nd");
         assertMentions(console.await("to confirm"), "\"two\"");
@@ -174,7 +174,7 @@ final class OutageTest {
         Awaitility.await().until(world::texts, List.of("one", "two", "five")::equals);
         world.add("#plans", "bob", "marker", Optional.empty());
         console.await("marker");
-        console.type("/edit 2nd");
+        console.type("/yes");
         assertEquals(2, server.next(ClientRequest.Edit.class).seq());
       }
     }
@@ -190,7 +190,7 @@ final class OutageTest {
         console.await("No messages");
         server.script((peer, request) ->
             request instanceof ClientRequest.Send send && send.text().equals("tow"));
-        console.type("/unknown", "/reply 7 tow", "/edit two");
+        console.type("/unknown", "/reply ^7 tow", "/edit two");
         Awaitility.await().until(world::texts, List.of("two")::equals);
         assertEquals(Optional.of(7L), server.all(ClientRequest.Send.class).getLast().replyTo());
       }
@@ -212,14 +212,13 @@ final class OutageTest {
           var _ = released.thenRun(() -> peer.respond(request));
           return true;
         });
-        console.type("/delete 1", "/delete 1", "/server");
+        console.type("/delete 1", "/yes", "/server");
         console.await("Connected to server 1.");
         released.complete(null);
-        Awaitility.await().until(() -> console.await("").split("Not done", -1).length == 3);
-        assertFalse(console.await("").contains("Repeat"));
+        assertFalse(console.await("Not done").contains("to confirm"));
         console.clear();
         console.type("/delete 1");
-        console.await("Repeat");
+        console.await("to confirm");
       }
       assertEquals(List.of(), server.all(ClientRequest.Delete.class));
     }

@@ -1,6 +1,7 @@
 package holdfast.console;
 
 import static holdfast.util.Facts.assertMentions;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,8 +41,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The password is requested only once, and `/logout` revokes the session on all servers.
 class SavedSessionsTest {
@@ -162,7 +168,8 @@ class SavedSessionsTest {
   }
 
   private static SavedSessions.Unsent unsent(String requestId) {
-    return new SavedSessions.Unsent("@anna", "one", 0, 12, requestId, "i2.3fa9c012.7");
+    return new SavedSessions.Unsent(
+        "@anna", "one", 0, 12, requestId, "i2.3fa9c012.7", SavedSessions.Unsent.Kind.TEXT);
   }
 
   @Test
@@ -288,7 +295,9 @@ class SavedSessionsTest {
   private void saveAnUnconfirmedMessage() throws IOException {
     run("alice", "/quit");
     SavedSessions.Saved saved = sessions.find("alice").orElseThrow();
-    var old = new SavedSessions.Unsent("#plans", "see you at 5", 0, 1, "earlier-1", "");
+    var old =
+        new SavedSessions.Unsent(
+            "#plans", "see you at 5", 0, 1, "earlier-1", "", SavedSessions.Unsent.Kind.TEXT);
     sessions.change(
         saved,
         new SavedSessions.Saved("alice", saved.token(), "", Map.of(), List.of(old), List.of()));
@@ -336,7 +345,7 @@ class SavedSessionsTest {
         "/history", "at the station",
         "/edit at 6", "",
         "/delete", "to confirm",
-        "/delete", "Deleted");
+        "/yes", "Deleted");
     assertMentions(out.toString().split("Deleted", -1)[1], "see you at 5");
     assertFalse(out.toString().contains("Replace"), out::toString);
     assertTrue(
@@ -352,7 +361,7 @@ class SavedSessionsTest {
         "/room #plans", "No messages",
         "the door code", "",
         "/delete", "to confirm",
-        "/delete", "Deleted");
+        "/yes", "Deleted");
     assertMentions(out.toString(), "pending message", "the door code");
     assertFalse(out.toString().contains("read it"), out::toString);
     List<SavedSessions.Unsent> left = sessions.find("alice").orElseThrow().unsent();
@@ -400,6 +409,70 @@ class SavedSessionsTest {
           """);
     }
     assertEquals(List.of(), withdrawn());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'username':'alice','token':'h1.alice','unsent':[{'text':'the only cop",
+        "null",
+        "{'username':'bob','token':'t','conversation':'','drafts':{},'unsent':[]}",
+        "{'username':'alice','token':'t','conversation':'','drafts':{},'unsent':[],'withdrawn':[{'conversation':'a b','requestId':'1'}]}",
+        "\u00ff\u00fe\u00fd"
+      })
+  void unreadableSessionFileIsSetAside(String content) throws IOException {
+    run("alice", "/quit");
+    byte[] bytes = content.replace('\'', '"').getBytes(StandardCharsets.ISO_8859_1);
+    Files.write(stateFile("*.json"), bytes);
+
+    run("alice", "/logout");
+    Path aside = stateFile("*.unreadable");
+    assertArrayEquals(bytes, Files.readAllBytes(aside));
+    assertMentions(out.toString(), aside.toString(), "Signed out");
+  }
+
+  private Path stateFile(String glob) throws IOException {
+    try (var files = Files.newDirectoryStream(temp.resolve("state"), glob)) {
+      return files.iterator().next();
+    }
+  }
+
+  @Test
+  void logoutLeavesTheSessionToAnotherConsoleThatUsesIt() throws IOException {
+    run("alice", "/quit");
+    try (SessionUse _ = sessions.use("alice")) {
+      run("", "/logout");
+    }
+    assertEquals(List.of(), server.all(ClientRequest.Logout.class));
+    assertTrue(sessions.find("alice").isPresent());
+
+    run("", "/logout");
+    assertTrue(server.next(ClientRequest.Logout.class).end());
+  }
+
+  @Tag("slow")
+  @Test
+  void fileAndUncheckedMessageAreSavedAndSentAtTheNextStart() throws IOException {
+    Path file = Files.writeString(temp.resolve("plan.txt"), "a plan");
+    server.knowsNoPrimary();
+    server.script((_, request) ->
+        request instanceof ClientRequest.Upload || request instanceof ClientRequest.Users);
+    run("alice", "/query bob", "/send " + file, "/msg bob see the plan", "/quit");
+    server.awaitDisconnections();
+    String id = server.next(ClientRequest.Upload.class).file();
+    assertEquals(List.of(), world.texts());
+
+    server.hasPrimary(true);
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.Upload upload) {
+        peer.ok(request, new OkPayload.Uploaded(upload.size(), 4, 1, 1));
+      }
+      return request instanceof ClientRequest.Upload;
+    });
+    runUntil(() -> world.texts().size() == 2, "/query bob\n/retry");
+    assertEquals(Set.of("plan.txt", "see the plan"), Set.copyOf(world.texts()));
+    assertEquals(id, server.all(ClientRequest.Upload.class).getLast().file());
+    assertEquals(List.of(), sessions.find("alice").orElseThrow().unsent());
   }
 
   /// After five wrong passwords, a server rejects further attempts for up to a minute.

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +47,10 @@ final class ScriptAtServerTest {
 
   /// Runs a script, checks its exit status and returns what it printed.
   private static String run(int status, String user, String... lines) {
+    return run(status, user, Optional.empty(), lines);
+  }
+
+  private static String run(int status, String user, Optional<String> to, String... lines) {
     StringWriter out = new StringWriter();
     Script script =
         new Script(
@@ -60,7 +65,7 @@ final class ScriptAtServerTest {
             new PrintWriter(out),
             false,
             false);
-    assertEquals(status, script.run(user, TestServers.PASSWORD), out::toString);
+    assertEquals(status, script.run(user, TestServers.PASSWORD, to), out::toString);
     return out.toString();
   }
 
@@ -156,6 +161,60 @@ final class ScriptAtServerTest {
     run(Console.SUCCESS, hal, "/room #again", "5", elsewhere, "/edit 5 five");
     assertMentions(
         run(Console.SUCCESS, hal, "/room #again"), "one", "two", "three", "four", "five");
+  }
+
+  @Test
+  void bareEditOrDeleteMeansOnlyAMessageOfThisRun() throws Exception {
+    String ida = servers.newUser("ida").name();
+    run(Console.SUCCESS, ida, "/create #jobs", "other job");
+    assertMentions(run(Console.LINES_FAILED, ida, "/room #jobs", "/edit mine"), "line 2: ");
+    assertMentions(run(Console.LINES_FAILED, ida, "#jobs mine", "/delete", "/delete"), "line 3: ");
+    assertMentions(run(Console.SUCCESS, ida, "/room #jobs"), ": other job");
+  }
+
+  @Test
+  void bareNumberBeforeTextIsKeptUnlessTheScriptMayMeanItsOwnMessage() throws Exception {
+    String jo = servers.newUser("jo").name();
+    run(Console.SUCCESS, jo, "/create #refs", "a", "b");
+    run(Console.SUCCESS, jo, "/room #refs", "/edit 1 A", "/reply 1 c", "/reply 2 d");
+    String errors =
+        run(
+            Console.LINES_FAILED,
+            jo,
+            "#refs running",
+            "/edit 2 tests failed",
+            "/reply 1 pm",
+            "/delete 1 2 strikes");
+    assertMentions(errors, "/edit ^ 2 tests failed", "/reply ^1 pm", "line 4: ");
+    run(
+        Console.SUCCESS,
+        jo,
+        "#refs e",
+        "/edit ^ 2 tests failed",
+        "/edit ^2 B",
+        "/delete ^3 4 strikes");
+    assertEquals(List.of("A", "B", "", "d", "running", "2 tests failed"), texts(jo, "#refs"));
+  }
+
+  @Test
+  void inputIsPostedVerbatimAndALongOneIsSplitAtLineEnds() throws Exception {
+    String kim = servers.newUser("kim").name();
+    run(Console.SUCCESS, kim, "/create #reports");
+    String report = "  Filesystem\tUse%\n/dev/sda1 9%\n\n#2 :+1:\n//x\n/quit";
+    run(Console.SUCCESS, kim, Optional.of("#reports"), "\uFEFF" + report.replace("\n", "\r\n"), "");
+    String line = "x".repeat(5_000);
+    run(Console.SUCCESS, kim, Optional.of("#reports"), line, line, "a" + "🎉".repeat(4_096));
+    assertEquals(
+        List.of(report, line, line, "a" + "🎉".repeat(4_095), "🎉"), texts(kim, "#reports"));
+    assertMentions(run(Console.LINES_FAILED, kim, Optional.of("#missing"), "text"), "#missing");
+  }
+
+  private static List<String> texts(String user, String room) throws Exception {
+    try (RawClient reader = servers.client(1)) {
+      reader.ok("LOGIN", TestServers.credentials(user));
+      var page = reader.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
+      return page.path("messages").valueStream().map(one -> one.path("text").asString("")).toList();
+    }
   }
 
   @Test
