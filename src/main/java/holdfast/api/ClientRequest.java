@@ -322,14 +322,20 @@ public sealed interface ClientRequest {
 
   /// Deletes the caller's account. The user confirms this with `password`. An account that uses
   /// single sign-on has no password, so its user must have signed in recently instead.
-  record DeleteAccount(RequestHeader header, @Secret Optional<String> password)
+  ///
+  /// @param rooms the rooms to delete with it, if the caller is their owner and only member
+  record DeleteAccount(
+      RequestHeader header,
+      @Secret Optional<String> password,
+      @Since(Command.VERSION_1_5) @JsonInclude(NON_EMPTY) List<String> rooms)
       implements AccountWrite {
     public DeleteAccount {
+      rooms = Rules.rooms(rooms);
       password.ifPresent(given -> Rules.oldPassword("password", given));
     }
 
     public DeleteAccount(RequestHeader header, String password) {
-      this(header, Optional.of(password));
+      this(header, Optional.of(password), List.of());
     }
   }
 
@@ -688,6 +694,13 @@ public sealed interface ClientRequest {
     /// Creates a request to leave without giving a reason.
     public LeaveRoom(RequestHeader header, String room) {
       this(header, room, Optional.empty());
+    }
+  }
+
+  /// Deletes a room that the caller owns, with its messages and files.
+  record DeleteRoom(RequestHeader header, String room) implements RoomWrite {
+    public DeleteRoom {
+      room = Rules.room("room", room);
     }
   }
 

@@ -41,6 +41,8 @@ public sealed interface OkPayload {
   /// @param sso the host name of the single sign-on provider, if there is one
   /// @param ssoRequired whether only exempt accounts can sign in with a password
   /// @param webUrl the setting `web.url`, with which every link for users must start
+  /// @param keepsRooms whether rooms outlive their members and can be deleted; false until a
+  ///   rolling upgrade to release 1.5 is complete
   record Hello(
       int protocol,
       String cluster,
@@ -55,7 +57,8 @@ public sealed interface OkPayload {
       Optional<String> registration,
       Optional<String> sso,
       @JsonInclude(NON_DEFAULT) boolean ssoRequired,
-      Optional<String> webUrl)
+      Optional<String> webUrl,
+      @JsonInclude(NON_DEFAULT) boolean keepsRooms)
       implements OkPayload {
     /// Returns the URL with which links for users start, or empty if there is no web client.
     public Optional<String> linkOrigin() {
@@ -315,6 +318,34 @@ public sealed interface OkPayload {
   /// @param face the avatar as a JPEG in base64, if it was requested
   record ProfileInfo(
       String username, Optional<String> name, Optional<String> faceId, Optional<String> face) {}
+
+  record AllRooms(List<RoomState> rooms, boolean more) implements OkPayload {}
+
+  /// A room as operators see it, without any of its text.
+  ///
+  /// @param messages the number of its messages, including deleted ones
+  /// @param lastMessage the time of its newest message, in ms since the epoch
+  record RoomState(
+      String room,
+      @JsonProperty("private") boolean isPrivate,
+      boolean archived,
+      RoomAccounts owners,
+      RoomAccounts members,
+      long messages,
+      Optional<Long> lastMessage) {}
+
+  /// The owners or the members of a room.
+  ///
+  /// @param enabled how many of them are not disabled
+  /// @param usernames the first ten, in alphabetical order
+  record RoomAccounts(long count, long enabled, List<String> usernames) {}
+
+  /// The response to REMOVE_MESSAGES.
+  ///
+  /// @param username the name that the account has once it is deleted; it differs for a guest
+  /// @param next present unless all messages have been examined
+  record RemovedMessages(String username, long messages, Optional<String> next)
+      implements OkPayload {}
 
   record Accounts(List<AccountState> accounts, boolean more) implements OkPayload {}
 

@@ -1,6 +1,7 @@
 package holdfast.api;
 
 import holdfast.chat.SearchQuery;
+import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Preferences;
 import holdfast.chat.model.Registration;
@@ -155,6 +156,15 @@ final class Rules {
       throw invalid("`%s` cannot be %s: %s".formatted(field, account, reserved.get()));
     }
     return account;
+  }
+
+  /// Checks the rooms that are deleted with an account.
+  static List<String> rooms(List<String> rooms) {
+    int max = ChatLimits.defaults().roomsPerAccountMax();
+    if (rooms.size() > max) {
+      throw invalid("`rooms` must have at most " + max + " names");
+    }
+    return rooms.stream().map(name -> room("rooms", name)).toList();
   }
 
   static String room(String field, String name) {

@@ -139,6 +139,7 @@ public sealed interface ServerEvent {
   /// @param gone whether the member left because its account was deleted; if the member was a
   ///   guest, its name is now available again
   /// @param guest whether the account `by` is a guest
+  /// @param deleted whether the member left or was kicked because the room was deleted
   /// @param reason the reason given for leaving or for a kick
   record Room(
       String room,
@@ -153,6 +154,7 @@ public sealed interface ServerEvent {
       @JsonInclude(NON_DEFAULT) boolean banned,
       @JsonInclude(NON_DEFAULT) boolean gone,
       @JsonInclude(NON_DEFAULT) boolean guest,
+      @JsonInclude(NON_DEFAULT) boolean deleted,
       Optional<String> reason,
       Optional<Long> time,
       String cursor)

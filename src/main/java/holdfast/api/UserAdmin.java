@@ -1,6 +1,7 @@
 package holdfast.api;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -133,6 +134,60 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     public GiveRoom {
       room = Rules.room("room", room);
       username = Rules.account("username", username);
+    }
+  }
+
+  /// Lists rooms with their owners and members, whether or not they have any. An administrator does
+  /// not see the private rooms of others.
+  record AllRooms(
+      RequestHeader header,
+      @JsonProperty(defaultValue = "*") String pattern,
+      Optional<String> after,
+      @JsonProperty(defaultValue = "50") int limit)
+      implements Delegated {
+    public AllRooms {
+      pattern = Rules.pattern(pattern, true);
+      after = after.map(name -> Rules.room("after", name));
+      Rules.page(limit);
+    }
+  }
+
+  /// Deletes a room, with its messages and files. An administrator can delete only public ones.
+  record RemoveRoom(RequestHeader header, String room) implements Change, Delegated {
+    public RemoveRoom {
+      room = Rules.room("room", room);
+    }
+  }
+
+  /// Deletes an account. `rooms` is as in [ClientRequest.DeleteAccount].
+  ///
+  /// @param messages tells the audit log that [RemoveMessages] follows
+  record RemoveAccount(
+      RequestHeader header,
+      String username,
+      @JsonInclude(NON_EMPTY) List<String> rooms,
+      @JsonInclude(NON_DEFAULT) boolean messages)
+      implements Change {
+    public RemoveAccount {
+      username = Rules.account("username", username);
+      rooms = Rules.rooms(rooms);
+    }
+  }
+
+  /// Deletes the next messages that a deleted account wrote, with their files. Repeating it is
+  /// harmless.
+  ///
+  /// @param after the value of `next` in the previous response
+  /// @param countOnly whether to only count them, which works for any account
+  record RemoveMessages(
+      RequestHeader header,
+      String username,
+      Optional<String> after,
+      @JsonInclude(NON_DEFAULT) boolean countOnly)
+      implements UserAdmin {
+    public RemoveMessages {
+      username = Rules.account("username", username);
+      after.ifPresent(SearchToken::parse);
     }
   }
 

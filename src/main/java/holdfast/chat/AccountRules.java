@@ -8,6 +8,7 @@ import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RejectionCode;
+import holdfast.chat.model.Webhook;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -436,8 +437,31 @@ final class AccountRules {
     if (!matchesPassword(account, delete.verified())) {
       return passwordChanged(change);
     }
-    Account before = state.account(account).orElseThrow();
+    delete(change, state.account(account).orElseThrow(), delete.rooms());
+    return change.done();
+  }
+
+  /// Deletes an account at an operator's request.
+  Outcome removeAccount(ChatChange change, Command.RemoveAccount remove) {
+    Optional<Account> account = state.account(remove.account());
+    if (account.isEmpty()) {
+      return noSuchUser(change);
+    }
+    if (account.get().username().endsWith(Webhook.SUFFIX)) {
+      return change.reject(
+          RejectionCode.FORBIDDEN, "webhooks post as that account; delete the webhooks instead");
+    }
+    if (account.get().isDeleted()) {
+      return remove.messages() ? change.done() : change.doneWithoutEffect();
+    }
+    delete(change, account.get(), remove.rooms());
+    return change.done();
+  }
+
+  private void delete(ChatChange change, Account before, List<Long> solitaryRooms) {
+    long account = before.id();
     boolean wasAdministrator = state.isAdministrator(account);
+    rooms.deleteSolitary(change, account, solitaryRooms);
     rooms.leaveAll(change, account);
     state.deleteAccount(account, change.time());
     if (wasAdministrator) {
@@ -447,7 +471,6 @@ final class AccountRules {
       state.freeName(account, before.nameAfterLeaving());
     }
     revokeTokens(change, account, change.id(), true);
-    return change.done();
   }
 
   private boolean matchesPassword(long account, Digest verified) {

@@ -3,6 +3,7 @@ package holdfast.chat;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.AdminAction.Kind;
+import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
@@ -71,6 +72,8 @@ final class AdministratorRules {
       case Command.DisableAccount disable -> checkTarget(change, disable.account());
       case Command.EndAccountSession end -> checkTarget(change, end.account());
       case Command.GiveRoom give -> checkRoom(change, actor, give.room());
+      case Command.RemoveRoom remove ->
+          checkRoom(change, actor, remove.room()).or(() -> checkPublic(change, remove.room()));
       case Command.CreateAccount _,
           Command.SetRegistration _,
           Command.RemoveFiles _,
@@ -78,6 +81,8 @@ final class AdministratorRules {
           Optional.empty();
       case Command.CreateAdministrator _,
           Command.SetAdministrator _,
+          Command.RemoveAccount _,
+          Command.RemoveMessages _,
           Command.SetReadOnly _,
           Command.SsoPolicyWrite _ ->
           forbidden(change, "only an operator can do that");
@@ -134,18 +139,25 @@ final class AdministratorRules {
         .map(_ -> change.reject(RejectionCode.NO_SUCH_ROOM, "that room is private or closed"));
   }
 
+  private Optional<Outcome> checkPublic(ChatChange change, long room) {
+    return state.room(room).filter(Room::isPrivate).isPresent()
+        ? forbidden(change, "only an owner or an operator can delete a private room")
+        : Optional.empty();
+  }
+
   private static Optional<Outcome> forbidden(ChatChange change, String why) {
     return Optional.of(change.reject(RejectionCode.FORBIDDEN, why));
   }
 
-  /// Adds a successful administrative write to the audit log, and ignores other writes. The
-  /// behaviour depends on the command version:
+  /// Adds a successful administrative write to the audit log. The behaviour depends on the command
+  /// version:
   /// - Command version 1 has no audit log.
   /// - Command version 2 records every administrative write, and keeps only the newest entries.
   /// - Command version 3 omits writes that changed nothing, and keeps each entry for at least
   ///   `AdminAction.RETENTION_MS`.
+  /// - Command version 5 also records the rooms and accounts that users delete.
   void record(ChatChange change, Command.Write write) {
-    if (!isAdministrative(write) || state.commandVersion() < Command.VERSION_1_1) {
+    if (!isAudited(write) || state.commandVersion() < Command.VERSION_1_1) {
       return;
     }
     if (state.commandVersion() < Command.VERSION_1_2) {
@@ -157,11 +169,26 @@ final class AdministratorRules {
     }
   }
 
+  private boolean isAudited(Command.Write write) {
+    return switch (write) {
+      case Command.DeleteRoom _ -> true;
+      // The entry of `RemoveAccount` covers these commands, of which there may be thousands.
+      case Command.RemoveMessages _ -> false;
+      case Command.DeleteAccount c ->
+          state.commandVersion() >= Command.VERSION_1_5
+              && !state.account(c.request().account()).orElseThrow().isFormerGuest();
+      case Command.Write _ -> isAdministrative(write);
+    };
+  }
+
   private void add(ChatChange change, Command.Write write) {
     Entry entry =
-        write instanceof Command.SetInviteCode set
-            ? entry(set)
-            : entry(change, (Command.OperatorWrite) write);
+        switch (write) {
+          case Command.SetInviteCode set -> entry(set);
+          case Command.DeleteRoom delete -> deletedRoom(delete.room());
+          case Command.DeleteAccount c -> new Entry(Kind.DELETE_ACCOUNT, c.request().account());
+          case Command.Write _ -> entry(change, (Command.OperatorWrite) write);
+        };
     state.addAdminAction(
         new AdminAction(
             change.id(),
@@ -205,6 +232,10 @@ final class AdministratorRules {
               c.remove() ? Kind.DISMISS_ADMINISTRATOR : Kind.APPOINT_ADMINISTRATOR, c.account());
       case Command.SetRegistration c -> new Entry(Kind.SET_REGISTRATION, c.registration().text());
       case Command.GiveRoom c -> new Entry(Kind.GIVE_ROOM, c.account(), c.room(), "");
+      case Command.RemoveRoom c -> deletedRoom(c.room());
+      case Command.RemoveAccount c ->
+          new Entry(Kind.DELETE_ACCOUNT, c.account(), 0, c.messages() ? "with messages" : "");
+      case Command.RemoveMessages _ -> throw new IllegalArgumentException("not audited: " + write);
       case Command.RemoveFiles c ->
           new Entry(Kind.REMOVE_FILES, Integer.toString(filesRemoved(change, c)));
       case Command.Announce c -> new Entry(Kind.ANNOUNCE, excerpt(c.text()));
@@ -215,6 +246,11 @@ final class AdministratorRules {
       case Command.SetReadOnly c ->
           new Entry(c.readOnly() ? Kind.STOP_WRITES : Kind.RESUME_WRITES, "");
     };
+  }
+
+  private Entry deletedRoom(long room) {
+    long messages = state.lastSeq(ConversationId.room(room));
+    return new Entry(Kind.DELETE_ROOM, 0, room, Long.toString(messages));
   }
 
   /// Returns the number of removed files to record in the audit log. From command version 3 on,

@@ -130,6 +130,9 @@ final class ChatRules {
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());
       case Command.GiveRoom give -> rooms.give(change, give);
+      case Command.RemoveRoom remove -> rooms.delete(change, actor, remove.room());
+      case Command.RemoveAccount remove -> accounts.removeAccount(change, remove);
+      case Command.RemoveMessages remove -> messages.removeWritten(change, remove);
       case Command.RemoveFiles remove -> messages.removeFiles(change, actor, remove.files());
       case Command.Announce announce -> announce(change, announce);
       case Command.DeleteAccount delete -> accounts.deleteAccount(change, actor, delete);
@@ -153,6 +156,7 @@ final class ChatRules {
       case Command.SetRoom set -> rooms.setOptions(change, actor, set);
       case Command.JoinRoom join -> rooms.join(change, actor, join.room());
       case Command.LeaveRoom leave -> rooms.leave(change, actor, leave);
+      case Command.DeleteRoom delete -> rooms.deleteOwn(change, actor, delete.room());
       case Command.Invite invite -> rooms.invite(change, actor, invite);
       case Command.Kick kick -> rooms.kick(change, actor, kick);
       case Command.Ban ban -> rooms.ban(change, actor, ban);
@@ -291,6 +295,7 @@ final class ChatRules {
 
   private Outcome delete(ChatChange change, long actor, Command.Delete delete) {
     return checkAccess(change, actor, delete.conversation())
+        .filter(_ -> !rooms.mayDeleteAfterLeaving(actor, delete))
         .or(() -> checkReason(change, actor, delete))
         .orElseGet(() -> messages.delete(change, actor, delete));
   }

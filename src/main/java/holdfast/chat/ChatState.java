@@ -265,6 +265,20 @@ public interface ChatState {
   /// 3.
   void setArchiver(long room, long account);
 
+  /// Returns the last registered member who left the room. This and the next four methods require
+  /// command version 5.
+  Optional<Room.Keeper> keeper(long room);
+
+  void setKeeper(long room, Optional<Room.Keeper> keeper);
+
+  /// Returns whether a guest created the room, and only guests have left it since.
+  boolean isGuestsOnly(long room);
+
+  void setGuestsOnly(long room, boolean isGuestsOnly);
+
+  /// Returns whether the newest closed room with this name was private.
+  boolean wasPrivate(String name);
+
   void setTopic(long room, String topic);
 
   void setPrivate(long room, boolean isPrivate);

@@ -265,6 +265,41 @@ public sealed interface Command {
   record GiveRoom(long time, RequestKey request, long room, @JsonProperty("whom") long account)
       implements OperatorWrite {}
 
+  /// Deletes any room, like [DeleteRoom].
+  @Since(VERSION_1_5)
+  record RemoveRoom(long time, RequestKey request, long room) implements OperatorWrite {}
+
+  /// Deletes any account, like [DeleteAccount].
+  ///
+  /// @param messages whether [RemoveMessages] commands follow, for the audit log. The account may
+  ///   then be deleted already
+  @Since(VERSION_1_5)
+  record RemoveAccount(
+      long time,
+      RequestKey request,
+      @JsonProperty("whom") long account,
+      List<Long> rooms,
+      boolean messages)
+      implements OperatorWrite {
+    public RemoveAccount {
+      rooms = List.copyOf(rooms);
+    }
+  }
+
+  /// Deletes those of `messages` that the deleted account `account` wrote in the conversation.
+  @Since(VERSION_1_5)
+  record RemoveMessages(
+      long time,
+      RequestKey request,
+      @JsonProperty("whom") long account,
+      @JsonUnwrapped ConversationId conversation,
+      List<Long> messages)
+      implements OperatorWrite {
+    public RemoveMessages {
+      messages = List.copyOf(messages);
+    }
+  }
+
   /// Deletes the files with these ids, and their previews. The messages to which they were attached
   /// remain. Unknown ids are ignored.
   @Since(VERSION_1_1)
@@ -285,11 +320,23 @@ public sealed interface Command {
   /// Deletes the account. `verified` is as in [SetPassword]. This command also deletes the account
   /// of a guest who leaves, which makes the guest's name available again. In that case it is issued
   /// either by the guest's client or by the primary.
-  record DeleteAccount(long time, RequestKey request, Digest verified) implements Write {
+  ///
+  /// @param rooms the rooms to delete with it, if it is their owner and only member
+  record DeleteAccount(
+      long time,
+      RequestKey request,
+      Digest verified,
+      @Since(VERSION_1_5) @JsonInclude(NON_EMPTY) List<Long> rooms)
+      implements Write {
     /// The request id of the commands created by [#ofGuestWhoLeft]. A guest leaves only once, so a
     /// fixed id is enough. Clients must not use this id: if a guest had already used it for another
     /// request, the command that deletes the guest would be rejected as a conflicting duplicate.
     public static final String LEFT = "~left";
+
+    /// Creates a command that deletes no room.
+    public DeleteAccount(long time, RequestKey request, Digest verified) {
+      this(time, request, verified, List.of());
+    }
 
     /// Returns the command with which a server deletes a guest who has left. The command has no
     /// effect if the guest has chosen a password in the meantime. Its `time` is the placeholder 0,
@@ -486,6 +533,11 @@ public sealed interface Command {
 
   record LeaveRoom(long time, RequestKey request, long room, Optional<String> reason)
       implements Write {}
+
+  /// Removes all members of a room that the account owns, and closes it. [Purge] later deletes its
+  /// messages.
+  @Since(VERSION_1_5)
+  record DeleteRoom(long time, RequestKey request, long room) implements Write {}
 
   /// Allows `account` to join the room.
   record Invite(long time, RequestKey request, long room, @JsonProperty("whom") long account)

@@ -61,7 +61,7 @@ public final class IdTranslation {
           Optional.of(new Command.SetPassword(c.time(), key, c.passwordHash(), c.verified()));
       case Command.OperatorWrite c -> operatorWrite(c, key);
       case Command.DeleteAccount c ->
-          Optional.of(new Command.DeleteAccount(c.time(), key, c.verified()));
+          Optional.of(new Command.DeleteAccount(c.time(), key, c.verified(), existing(c.rooms())));
       case Command.SetPreference c ->
           Optional.of(
               new Command.SetPreference(c.time(), key, c.name(), c.value(), c.add(), c.remove()));
@@ -97,6 +97,8 @@ public final class IdTranslation {
           ids.apply(c.room()).map(room -> new Command.JoinRoom(c.time(), key, room));
       case Command.LeaveRoom c ->
           ids.apply(c.room()).map(room -> new Command.LeaveRoom(c.time(), key, room, c.reason()));
+      case Command.DeleteRoom c ->
+          ids.apply(c.room()).map(room -> new Command.DeleteRoom(c.time(), key, room));
       case Command.Invite c ->
           both(c.room(), c.account())
               .map(of -> new Command.Invite(c.time(), key, of.getFirst(), of.getLast()));
@@ -217,6 +219,20 @@ public final class IdTranslation {
       case Command.EndAccountSession c ->
           ids.apply(c.account())
               .map(target -> new Command.EndAccountSession(c.time(), key, target, c.session()));
+      case Command.RemoveRoom c ->
+          ids.apply(c.room()).map(room -> new Command.RemoveRoom(c.time(), key, room));
+      case Command.RemoveAccount c ->
+          ids.apply(c.account())
+              .map(target ->
+                  new Command.RemoveAccount(
+                      c.time(), key, target, existing(c.rooms()), c.messages()));
+      case Command.RemoveMessages c ->
+          conversation(c.conversation())
+              .flatMap(translated ->
+                  ids.apply(c.account())
+                      .map(author ->
+                          new Command.RemoveMessages(
+                              c.time(), key, author, translated, existing(c.messages()))));
       case Command.RemoveFiles c -> Optional.of(new Command.RemoveFiles(c.time(), key, c.files()));
       case Command.CreateAccount c ->
           Optional.of(

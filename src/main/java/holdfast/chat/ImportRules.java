@@ -58,6 +58,9 @@ final class ImportRules {
       case Command.JoinRoom c -> room(c.room());
       case Command.LeaveRoom c -> room(c.room());
       case Command.GiveRoom c -> room(c.room());
+      case Command.DeleteRoom c -> room(c.room());
+      case Command.RemoveRoom c -> room(c.room());
+      case Command.RemoveMessages c -> Optional.of(c.conversation());
       case Command.SetInviteCode c -> room(c.room());
       case Command.CreateWebhook c -> room(c.room());
       case Command.Write _ -> Optional.empty();

@@ -1,5 +1,6 @@
 package holdfast.chat;
 
+import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
@@ -103,12 +104,35 @@ final class MessageRules {
           RejectionCode.FORBIDDEN,
           "only its sender, or a moderator of the room, can delete a message for everyone");
     }
+    return erase(change, actor, conversation, messages, delete.reason().orElse(""));
+  }
+
+  /// Deletes messages of a deleted account at an operator's request, in the name of that account.
+  Outcome removeWritten(ChatChange change, Command.RemoveMessages remove) {
+    if (state.account(remove.account()).filter(Account::isDeleted).isEmpty()) {
+      return change.reject(RejectionCode.FORBIDDEN, "delete the account before its messages");
+    }
+    List<MessageHeader> messages = new ArrayList<>();
+    for (long id : new TreeSet<>(remove.messages())) {
+      inConversation(id, remove.conversation())
+          .filter(message -> message.sender() == remove.account())
+          .ifPresent(messages::add);
+    }
+    return erase(change, remove.account(), remove.conversation(), messages, "");
+  }
+
+  private Outcome erase(
+      ChatChange change,
+      long actor,
+      ConversationId conversation,
+      List<MessageHeader> messages,
+      String reason) {
     messages.removeIf(MessageHeader::deleted);
     messages.forEach(message -> state.deleteMessage(message.id()));
     if (conversation.isRoom()) {
       unpin(conversation.roomId(), messages.stream().map(MessageHeader::seq).toList());
     }
-    recordDeletion(change, actor, conversation, messages, Kind.DELETED, delete.reason().orElse(""));
+    recordDeletion(change, actor, conversation, messages, Kind.DELETED, reason);
     return change.done();
   }
 

@@ -32,4 +32,7 @@ public sealed interface RoomChangeDetail {
 
   /// For `LEFT`: the member left because its account was deleted.
   record AccountDeleted() implements RoomChangeDetail {}
+
+  /// For `LEFT` and `KICKED`: the room was deleted. Only the member itself gets the event.
+  record RoomDeleted() implements RoomChangeDetail {}
 }

@@ -31,11 +31,13 @@ final class RoomRules {
   private final ChatState state;
   private final ChatLimits limits;
   private final CredentialRules credentials;
+  private final KeeperRules keepers;
 
   RoomRules(ChatState state, ChatLimits limits, CredentialRules credentials) {
     this.state = state;
     this.limits = limits;
     this.credentials = credentials;
+    this.keepers = new KeeperRules(state);
   }
 
   Outcome create(ChatChange change, long creator, Command.CreateRoom create) {
@@ -43,6 +45,15 @@ final class RoomRules {
       return change.reject(
           RejectionCode.ROOM_EXISTS,
           create.room() + " already exists; join it or choose another name");
+    }
+    // Clients may still hold text for the private room, and know it only by its name.
+    if (!create.isPrivate()
+        && state.commandVersion() >= Command.VERSION_1_5
+        && state.wasPrivate(create.room())) {
+      return change.reject(
+          RejectionCode.ROOM_EXISTS,
+          create.room()
+              + " was a private room; choose another name, or create it as private and then make it public");
     }
     if (create.room().equals(GENERAL) && !mayCreateGeneral(creator)) {
       return change.reject(RejectionCode.FORBIDDEN, "only an administrator can create " + GENERAL);
@@ -52,6 +63,10 @@ final class RoomRules {
     }
     if (isAtRoomLimit(creator)) {
       return tooManyRooms(change, creator);
+    }
+    Optional<Outcome> rejection = AccountLimit.KEPT_ROOMS.check(state, change, creator);
+    if (rejection.isPresent()) {
+      return rejection.get();
     }
     open(change, creator, create.room(), create.topic(), create.isPrivate());
     return change.done();
@@ -108,6 +123,7 @@ final class RoomRules {
     long room = change.id();
     state.addRoom(new Room(room, name, topic, isPrivate, false));
     state.addMember(new RoomMember(room, creator, RoomRole.OWNER, change.id()));
+    keepers.onCreated(room, creator);
     emitChange(change, room, RoomChange.CREATED, creator, creator);
   }
 
@@ -171,7 +187,9 @@ final class RoomRules {
     if (state.isBanned(roomId, account)) {
       return banned(change, room.get());
     }
-    if (room.get().isPrivate() && !state.isInvited(roomId, account)) {
+    if (room.get().isPrivate()
+        && !state.isInvited(roomId, account)
+        && keepers.roleOnReturn(roomId, account).isEmpty()) {
       return change.reject(
           RejectionCode.FORBIDDEN, room.get().name() + " is private; ask to be invited");
     }
@@ -196,13 +214,19 @@ final class RoomRules {
     if (state.isInvited(roomId, account)) {
       state.removeInvitation(roomId, account);
     }
-    state.addMember(new RoomMember(roomId, account, RoomRole.MEMBER, change.id()));
+    RoomRole role = keepers.roleOnReturn(roomId, account).orElse(RoomRole.MEMBER);
+    RoomMember member = new RoomMember(roomId, account, RoomRole.MEMBER, change.id());
+    state.addMember(member);
+    keepers.onJoined(roomId, account);
     ConversationId conversation = ConversationId.room(roomId);
     long last = state.lastSeq(conversation);
     if (isRead && last > state.readSeq(account, conversation)) {
       state.addMark(change.id(), account, conversation, last);
     }
     emitChange(change, roomId, RoomChange.JOINED, account, account);
+    if (role != member.role()) {
+      giveRole(change, member, role, account);
+    }
   }
 
   /// Makes an account an owner of a room at an operator's request. This lifts any ban of the
@@ -228,7 +252,7 @@ final class RoomRules {
     }
     RoomMember member = state.member(room, account).orElseThrow();
     if (member.role() == RoomRole.OWNER) {
-      return change.doneWithoutEffect();
+      return member.joined() == change.id() ? change.done() : change.doneWithoutEffect();
     }
     giveRole(change, member, RoomRole.OWNER, account);
     return change.done();
@@ -297,17 +321,20 @@ final class RoomRules {
   }
 
   /// Removes a departing member. If that member was the last owner, another member is promoted to
-  /// owner. If no members remain, the room is closed, unless it is archived or being imported.
+  /// owner. If no members remain, the room is closed, unless it is archived, being imported, or
+  /// kept for its messages.
   private void removeLeaver(ChatChange change, RoomMember leaver, RoomChangeDetail detail) {
     long room = leaver.room();
     long account = leaver.account();
     Optional<RoomMember> successor = successorOf(leaver);
     removeMember(leaver);
+    keepers.onLeft(leaver);
     emitChange(change, room, RoomChange.LEFT, account, account, detail);
     successor.ifPresent(next -> giveRole(change, next, RoomRole.OWNER, account));
     if (state.memberCount(room) == 0
         && !state.roomOptions(room).isArchived()
-        && !awaitsMembers(room)) {
+        && !awaitsMembers(room)
+        && !keepers.keeps(room)) {
       close(change, room, account);
     }
   }
@@ -322,6 +349,7 @@ final class RoomRules {
 
   private void removeMember(RoomMember member) {
     state.removeMember(member.room(), member.account());
+    keepers.onRemoved(member);
     if (state.commandVersion() >= Command.VERSION_1_3) {
       String room = state.room(member.room()).orElseThrow().name();
       Preferences.SETTINGS.forEach(
@@ -332,9 +360,75 @@ final class RoomRules {
     }
   }
 
+  /// Deletes a room at its owner's request. A guest may have inherited the room from the accounts
+  /// that wrote its history, and can delete only a room of guests.
+  Outcome deleteOwn(ChatChange change, long actor, long room) {
+    Optional<Outcome> rejection = checkAccess(change, actor, room);
+    if (rejection.isPresent()) {
+      return rejection.get();
+    }
+    if (!hasRole(actor, room, RoomRole.OWNER)) {
+      return ownersOnly(change);
+    }
+    return isGuest(actor) && !state.isGuestsOnly(room)
+        ? change.reject(
+            RejectionCode.FORBIDDEN, "guests cannot delete this room; choose a password first")
+        : delete(change, actor, room);
+  }
+
+  /// Deletes those of `rooms` that the account owns, and in which it is alone.
+  void deleteSolitary(ChatChange change, long account, List<Long> rooms) {
+    for (long room : rooms) {
+      if (state.member(room, account).isPresent()
+          && state.memberCount(room) == 1
+          && !awaitsMembers(room)) {
+        deleteOwn(change, account, room);
+      }
+    }
+  }
+
+  /// Removes all members, and closes the room. Its messages are purged later.
+  ///
+  /// @param actor the account that deletes it, or 0 for an operator
+  Outcome delete(ChatChange change, long actor, long room) {
+    if (openRoom(room).isEmpty()) {
+      return noSuchRoom(change);
+    }
+    // An event for each member also reaches those who are offline, and no longer members on return.
+    for (long account : state.accountsIn(room)) {
+      removeMember(state.member(room, account).orElseThrow());
+      long by = actor == 0 ? account : actor;
+      RoomChange what = by == account ? RoomChange.LEFT : RoomChange.KICKED;
+      emitChange(change, room, what, account, by, new RoomChangeDetail.RoomDeleted());
+    }
+    close(change, room, actor);
+    return change.done();
+  }
+
+  /// Returns whether `account` may delete these messages although it is not a member of their room.
+  /// They must be its own, and it must not have been removed from the room since. A reason would be
+  /// new text, which only members may write.
+  boolean mayDeleteAfterLeaving(long account, Command.Delete delete) {
+    if (state.commandVersion() < Command.VERSION_1_5
+        || !delete.conversation().isRoom()
+        || delete.forMe()
+        || delete.reason().isPresent()) {
+      return false;
+    }
+    long room = delete.conversation().roomId();
+    return openRoom(room).isPresent()
+        && !state.isBanned(room, account)
+        && delete.messages().stream()
+            .allMatch(id -> state.messageHeader(id).filter(m -> m.sender() == account).isPresent())
+        && delete.messages().stream()
+            .min(Long::compare)
+            .filter(first -> !state.wasKickedSince(first, room, account))
+            .isPresent();
+  }
+
   /// Closes a room without members.
   ///
-  /// @param last the member that left last, or 0 if the room never had one
+  /// @param last the member that left last or the account that deleted the room, or else 0
   void close(ChatChange change, long room, long last) {
     state.closeRoom(room, change.time());
     emitChange(change, room, RoomChange.CLOSED, last, last);

@@ -85,13 +85,18 @@ abstract class ConfiguredCommand implements Callable<Integer> {
   ///
   /// @param purpose completes the prompt "Type yes to"
   protected final boolean isConfirmed(String purpose) throws IOException {
+    return isConfirmed("yes", purpose);
+  }
+
+  /// Asks for confirmation by `word`, such as the name of what is to be deleted.
+  protected final boolean isConfirmed(String word, String purpose) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    out.print("Type yes to " + purpose + ": ");
+    out.print("Type %s to %s: ".formatted(word, purpose));
     out.flush();
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     boolean isYes =
-        Optional.ofNullable(in.readLine()).map(line -> line.strip().equals("yes")).orElse(false);
+        Optional.ofNullable(in.readLine()).map(line -> line.strip().equals(word)).orElse(false);
     if (!isYes) {
       printLine("cancelled");
     }

@@ -69,6 +69,7 @@ public final class HoldfastCommand implements Runnable {
           ImportCommand.class,
           ExportCommand.class,
           UserCommand.class,
+          RoomCommand.class,
           UserCommand.RegistrationCommand.class,
           UserCommand.SsoCommand.class,
           BootstrapCommand.class,

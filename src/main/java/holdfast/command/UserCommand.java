@@ -46,6 +46,7 @@ import picocli.CommandLine.Unmatched;
       "Exit status: 0 done, 4 rejected, 1 result unknown or no server answers.",
       "Examples: user reset bob        user invite --uses 20 --room '#welcome'"
     },
+    subcommands = DeleteUserCommand.class,
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true)
 final class UserCommand extends ConfiguredCommand {
@@ -78,7 +79,7 @@ final class UserCommand extends ConfiguredCommand {
     return name.startsWith("@") ? name.substring(1) : name;
   }
 
-  private static String room(String name) {
+  static String room(String name) {
     return name.startsWith("#") ? name : "#" + name;
   }
 

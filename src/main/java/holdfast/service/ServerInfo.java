@@ -2,6 +2,7 @@ package holdfast.service;
 
 import holdfast.api.OkPayload;
 import holdfast.api.RequestTypes;
+import holdfast.chat.Command;
 import holdfast.chat.model.Registration;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
@@ -91,7 +92,8 @@ final class ServerInfo {
         /* registration= */ Optional.of(views.registration().text()),
         /* sso= */ provider.map(OidcProvider::host),
         /* ssoRequired= */ views.isSsoRequired(),
-        /* webUrl= */ sharedWebUrl);
+        /* webUrl= */ sharedWebUrl,
+        /* keepsRooms= */ views.mayLog(Command.VERSION_1_5));
   }
 
   /// Returns this server's applied index, which clients send back as `since`.

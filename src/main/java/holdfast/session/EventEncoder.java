@@ -15,6 +15,7 @@ import holdfast.chat.RoomChangeDetail.NewTitle;
 import holdfast.chat.RoomChangeDetail.NewTopic;
 import holdfast.chat.RoomChangeDetail.PinnedMessage;
 import holdfast.chat.RoomChangeDetail.Reason;
+import holdfast.chat.RoomChangeDetail.RoomDeleted;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import java.util.List;
@@ -150,6 +151,7 @@ public final class EventEncoder {
         /* banned= */ changed.detail() instanceof Banned,
         /* gone= */ changed.detail() instanceof AccountDeleted,
         /* guest= */ isGuest.test(changed.by()),
+        /* deleted= */ changed.detail() instanceof RoomDeleted,
         /* reason= */ detail(changed, Reason.class).map(Reason::text),
         /* time= */ Optional.of(changed.time()).filter(time -> time > 0),
         /* cursor= */ cursor);

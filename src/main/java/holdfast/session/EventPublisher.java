@@ -6,6 +6,7 @@ import holdfast.api.service.SharedEvent;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.EventFilter;
+import holdfast.chat.RoomChangeDetail;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Preferences;
@@ -480,7 +481,11 @@ final class EventPublisher {
         toRoom(changed, room, changed.account());
       }
       case LEFT, KICKED -> {
-        toRoom(changed, room, changed.account());
+        if (changed.detail() instanceof RoomChangeDetail.RoomDeleted) {
+          toAccount(changed, changed.account());
+        } else {
+          toRoom(changed, room, changed.account());
+        }
         Optional.ofNullable(byAccount.get(changed.account()))
             .ifPresent(account -> subscribers.leave(account, room));
       }

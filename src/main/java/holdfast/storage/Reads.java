@@ -20,6 +20,7 @@ import holdfast.chat.model.Webhook;
 import holdfast.quota.LifeCycle;
 import holdfast.quota.Quota;
 import holdfast.storage.chat.AdminReads;
+import holdfast.storage.chat.AuthorReads;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ConversationReads;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
@@ -41,6 +42,7 @@ import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.MissedEventsScan;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.PushReads;
+import holdfast.storage.chat.RoomReads;
 import holdfast.storage.chat.SearchReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import holdfast.storage.chat.SentMessageSearch;
@@ -302,6 +304,11 @@ public final class Reads {
   /// Returns the open room with this name, which begins with `#`.
   public Optional<Room> roomNamed(String name) {
     return read(main -> new ChatRows(main).roomNamed(name));
+  }
+
+  /// Returns the ids of those of the named rooms that are open.
+  public List<Long> roomIds(List<String> names) {
+    return names.stream().flatMap(name -> roomNamed(name).stream()).map(Room::id).toList();
   }
 
   public Optional<RoomMember> member(long room, long account) {
@@ -707,6 +714,16 @@ public final class Reads {
   /// Runs a query for operators and administrators.
   public <T> T admin(Function<AdminReads, T> query) {
     return read(main -> query.apply(new AdminReads(main)));
+  }
+
+  /// Runs a query about the life of rooms.
+  public <T> T aboutRooms(Function<RoomReads, T> query) {
+    return indexed((main, rows) -> query.apply(new RoomReads(main, rows)));
+  }
+
+  /// See `AuthorReads.written`.
+  public AuthorReads.Step written(long account, long afterId) {
+    return read(main -> new AuthorReads(main).written(account, afterId));
   }
 
   public RoomOptions roomOptions(long room) {

@@ -208,6 +208,8 @@ public final class SampleRequests {
         new ClientRequest.Delete(header, "#r", List.of(3L), false, Optional.of("spam")),
         new ClientRequest.Kick(header, "#r", "bob", Optional.of("spam")),
         new ClientRequest.LeaveRoom(header, "#r", Optional.of("bye")),
+        new ClientRequest.DeleteRoom(header, "#r"),
+        new ClientRequest.DeleteAccount(header, Optional.of("x"), List.of("#r")),
         new ClientRequest.SetPrivate(header, "#r", true));
   }
 
@@ -273,6 +275,11 @@ public final class SampleRequests {
         new UserAdmin.IssueInviteCode(header, "kibomu-tasole-refina", Optional.of("#r"), 1, 7),
         new UserAdmin.Accounts(header, "al*", Optional.of("alf"), 200),
         new UserAdmin.GiveRoom(header, "#r", "bob"),
+        new UserAdmin.AllRooms(header, "#a*", Optional.of("#ab"), 200),
+        new UserAdmin.RemoveRoom(header, "#r"),
+        new UserAdmin.RemoveAccount(header, "bob", List.of(), false),
+        new UserAdmin.RemoveAccount(header, "bob", List.of("#r"), true),
+        new UserAdmin.RemoveMessages(header, "bob", Optional.of(SearchToken.text(7)), true),
         new UserAdmin.Announce(header, "soon", 0),
         new UserAdmin.Announce(header, "soon", 7_200),
         new UserAdmin.ExportAccount(header, "bob", Optional.of("i2.3fa9c012.0"), Optional.empty()),

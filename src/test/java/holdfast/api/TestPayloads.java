@@ -34,7 +34,8 @@ public final class TestPayloads {
         Optional.empty(),
         Optional.empty(),
         false,
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   public static OkPayload.Status status(
@@ -163,6 +164,7 @@ public final class TestPayloads {
         Optional.empty(),
         seq,
         banned,
+        false,
         false,
         false,
         Optional.empty(),

@@ -39,7 +39,8 @@ final class IdTranslationTest {
         new Command.SsoLink(9, by, new Identity("https://a", "7"), by.payload()),
         new Command.LogoutAll(9, by),
         new Command.SetPassword(9, by, "hash", DIGEST),
-        new Command.DeleteAccount(9, by, DIGEST),
+        new Command.DeleteAccount(9, by, DIGEST, List.of(3L + more)),
+        new Command.DeleteRoom(9, by, 3L + more),
         new Command.SetPreference(9, by, "name", Optional.of("value")),
         new Command.Block(9, by, 2L + more),
         new Command.Unblock(9, by, 2L + more),
@@ -68,6 +69,10 @@ final class IdTranslationTest {
         new Command.DisableAccount(9, OPERATOR, 2L + more, true),
         new Command.EndAccountSession(9, OPERATOR, 2L + more, 5),
         new Command.GiveRoom(9, OPERATOR, 3L + more, 2L + more),
+        new Command.RemoveRoom(9, OPERATOR, 3L + more),
+        new Command.RemoveAccount(9, OPERATOR, 2L + more, List.of(3L + more), true),
+        new Command.RemoveMessages(
+            9, OPERATOR, 2L + more, ConversationId.room(3L + more), List.of(4L + more)),
         new Command.CreateAccount(9, OPERATOR, "bob", "hash", false));
   }
 
@@ -181,6 +186,7 @@ final class IdTranslationTest {
             self,
             self,
             self,
+            inRoom,
             self,
             both,
             both,
@@ -207,6 +213,9 @@ final class IdTranslationTest {
             self,
             List.of(3L),
             List.of(2L),
+            List.of(2L),
+            List.of(2L, 3L),
+            List.of(3L),
             List.of(2L),
             List.of(2L, 3L),
             List.of()),

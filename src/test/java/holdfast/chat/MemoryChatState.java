@@ -90,6 +90,8 @@ public final class MemoryChatState implements ChatState {
   private final Map<Long, ImportItem> importItems = new HashMap<>();
   private final Map<Long, Long> creators = new HashMap<>();
   private final Map<Long, Long> archivers = new HashMap<>();
+  private final Map<Long, Optional<Room.Keeper>> keepers = new HashMap<>();
+  private final Map<Long, Boolean> guestsOnly = new HashMap<>();
   private Timelines timelines = Timelines.FIRST;
   private DedupFreeze freeze = DedupFreeze.NONE;
   private int commandVersion = 1;
@@ -168,6 +170,8 @@ public final class MemoryChatState implements ChatState {
     copy.importItems.putAll(importItems);
     copy.creators.putAll(creators);
     copy.archivers.putAll(archivers);
+    copy.keepers.putAll(keepers);
+    copy.guestsOnly.putAll(guestsOnly);
     copy.timelines = timelines;
     copy.freeze = freeze;
     copy.commandVersion = commandVersion;
@@ -209,6 +213,8 @@ public final class MemoryChatState implements ChatState {
         importItems,
         creators,
         archivers,
+        keepers,
+        guestsOnly,
         timelines,
         freeze,
         commandVersion);
@@ -338,6 +344,12 @@ public final class MemoryChatState implements ChatState {
     Stream<Long> createdBy =
         switch (limit) {
           case ARCHIVED_ROOMS -> archivers.values().stream();
+          case KEPT_ROOMS ->
+              keepers.keySet().stream()
+                  .filter(room -> closedAt(room) == 0 && memberCount(room) == 0)
+                  .flatMap(room -> keeper(room).stream())
+                  .filter(keeper -> keeper.role() == RoomRole.OWNER)
+                  .map(Room.Keeper::account);
           case BANS -> bans.values().stream().map(RoomBan::by);
           case BOTS -> creators.values().stream();
           case INVITE_CODES ->
@@ -549,6 +561,35 @@ public final class MemoryChatState implements ChatState {
   @Override
   public long closedAt(long room) {
     return closedAt.getOrDefault(room, 0L);
+  }
+
+  @Override
+  public Optional<Room.Keeper> keeper(long room) {
+    return keepers.getOrDefault(room, Optional.empty());
+  }
+
+  @Override
+  public void setKeeper(long room, Optional<Room.Keeper> keeper) {
+    put(keepers, room, keeper);
+  }
+
+  @Override
+  public boolean isGuestsOnly(long room) {
+    return guestsOnly.getOrDefault(room, false);
+  }
+
+  @Override
+  public void setGuestsOnly(long room, boolean isGuestsOnly) {
+    put(guestsOnly, room, isGuestsOnly);
+  }
+
+  @Override
+  public boolean wasPrivate(String name) {
+    return rooms.values().stream()
+        .filter(room -> room.closed() && room.name().equals(name))
+        .max(Comparator.comparingLong(Room::id))
+        .filter(Room::isPrivate)
+        .isPresent();
   }
 
   @Override

@@ -45,7 +45,7 @@ final class ClosedRoomPurgeTest {
       for (int i = 0; i < MESSAGES; i++) {
         alice.ok("SEND", "{'to':'#hall','text':'hello'}");
       }
-      alice.ok("LEAVE_ROOM", "{'room':'#hall'}");
+      alice.ok("DELETE_ROOM", "{'room':'#hall'}");
       for (int server : List.of(1, 2, 3)) {
         await("server " + server)
             .pollInterval(Duration.ofMillis(100))

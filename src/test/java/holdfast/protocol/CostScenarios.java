@@ -230,6 +230,8 @@ final class CostScenarios {
             ok("LEAVE_ROOM", "", "{'room':'#spare'}"),
             ok("CREATE_ROOM", "", "{'room':'#new'}"),
             ok("LEAVE_ROOM", "closes it", "{'room':'#new'}"),
+            ok("CREATE_ROOM", "to delete", "{'room':'#new'}"),
+            ok("DELETE_ROOM", "", "{'room':'#new'}"),
             ok("JOIN_ROOM", "", "{'room':'#spare'}"),
             ok("SET_ROLE", "promote", ally.formatted(",'role':'owner'")),
             ok("SET_ROLE", "demote, 1,000 invite codes", ally.formatted(",'role':'member'")),

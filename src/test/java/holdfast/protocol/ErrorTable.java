@@ -231,6 +231,12 @@ public final class ErrorTable {
       LEAVE_ROOM | alice | {'room':'#over'} | NO_SUCH_ROOM
       LEAVE_ROOM | carol | {'room':'#open'} | NOT_A_MEMBER
 
+      DELETE_ROOM | alice | {} | BAD_REQUEST
+      DELETE_ROOM | alice | {'room':'#open'} | BAD_REQUEST | 'request_id':'used'
+      DELETE_ROOM | alice | {'room':'#over'} | NO_SUCH_ROOM
+      DELETE_ROOM | carol | {'room':'#open'} | NOT_A_MEMBER
+      DELETE_ROOM | bob | {'room':'#open'} | FORBIDDEN
+
       INVITE | alice | {'room':'#open'} | BAD_REQUEST
       INVITE | alice | {'room':'#secret','username':'bob'} | BAD_REQUEST | 'request_id':'used'
       INVITE | alice | {'room':'#secret','username':'no-such'} | NO_SUCH_USER
@@ -532,6 +538,18 @@ public final class ErrorTable {
       GIVE_ROOM | operator | {'room':'#over'} | BAD_REQUEST
       GIVE_ROOM | operator | {'room':'#over','username':'bob'} | NO_SUCH_ROOM
       GIVE_ROOM | operator | {'room':'#secret','username':'no-such'} | NO_SUCH_USER
+
+      ALL_ROOMS | alice | {} | FORBIDDEN
+      ALL_ROOMS | operator | {'limit':0} | BAD_REQUEST
+      REMOVE_ROOM | alice | {'room':'#open'} | FORBIDDEN
+      REMOVE_ROOM | operator | {} | BAD_REQUEST
+      REMOVE_ROOM | operator | {'room':'#over'} | NO_SUCH_ROOM
+      REMOVE_ACCOUNT | alice | {'username':'bob'} | FORBIDDEN
+      REMOVE_ACCOUNT | operator | {'username':'bob','rooms':['open']} | BAD_REQUEST
+      REMOVE_ACCOUNT | operator | {'username':'no-such'} | NO_SUCH_USER
+      REMOVE_MESSAGES | alice | {'username':'bob'} | FORBIDDEN
+      REMOVE_MESSAGES | operator | {'username':'bob','after':'x'} | BAD_REQUEST
+      REMOVE_MESSAGES | operator | {'username':'no-such'} | NO_SUCH_USER
 
       SET_ADMINISTRATOR | alice | {'username':'alice'} | FORBIDDEN
       SET_ADMINISTRATOR | operator | {} | BAD_REQUEST

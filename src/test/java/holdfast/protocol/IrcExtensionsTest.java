@@ -441,7 +441,11 @@ class IrcExtensionsTest {
     String room = "#" + alice;
     try (IrcSocket client = IrcSocket.signIn(irc, alice, "echo-message");
         RawClient other = servers.as(mallory, 1)) {
-      client.send("JOIN " + room, "PRIVMSG " + room + " :old", "PART " + room, "PART " + room);
+      client.send("JOIN " + room, "PRIVMSG " + room + " :old");
+      client.all();
+      try (RawClient operator = servers.operator(1)) {
+        operator.ok("REMOVE_ROOM", "{'room':'%s'}".formatted(room));
+      }
       client.all();
       other.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
       other.ok("SEND", "{'to':'%s','text':'new'}".formatted(room));

@@ -61,7 +61,7 @@ class IrcTest {
       other.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
       client.send("PART " + room);
       client.until(" PART " + room);
-      other.error("NO_SUCH_ROOM", "HISTORY", "{'conversation':'%s'}".formatted(room));
+      other.error("NOT_A_MEMBER", "HISTORY", "{'conversation':'%s'}".formatted(room));
     }
   }
 

@@ -75,6 +75,7 @@ record RequestFixture(
       for (String room : List.of(fixture.chatRoom, fixture.toLeave, fixture.toBeKicked)) {
         member.ok("JOIN_ROOM", in(room));
       }
+      member.ok("CREATE_ROOM", in(fixture.toLeave + "-d"));
       for (int i = 1; i <= 4; i++) {
         owner.ok("SEND", "{'to':'%s','text':'word %d'}".formatted(fixture.chatRoom, i));
       }
@@ -126,6 +127,7 @@ record RequestFixture(
                 "INVITE",
                 "{'room':'%s','username':'%s'}".formatted(forGuests, leaver.name())),
             RequestSpec.of(owner, "KICK", memberIn(toBeKicked, "")),
+            RequestSpec.of(member, "DELETE_ROOM", in(toLeave + "-d")),
             RequestSpec.of(owner, "SET_PUSH", "{}"),
             RequestSpec.of(owner, "BAN", banned),
             RequestSpec.of(owner, "UNBAN", banned),

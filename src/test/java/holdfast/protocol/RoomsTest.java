@@ -123,7 +123,7 @@ final class RoomsTest {
       a.error("NOT_A_MEMBER", "LEAVE_ROOM", room(name));
       assertRoomEvent(b.event("ROOM"), name, "role", bob, alice);
       assertEquals(Map.of(bob.name(), "owner"), roles(b, name));
-      b.ok("LEAVE_ROOM", room(name));
+      b.ok("DELETE_ROOM", room(name));
       assertEquals("left", b.event("ROOM").path("change").asString());
       assertEquals("closed", b.event("ROOM").path("change").asString());
       b.error("NO_SUCH_ROOM", "JOIN_ROOM", room(name));

@@ -59,7 +59,10 @@ public final class RandomChat {
           new Command.CreateRoom(
               time, request, "#r" + random.nextInt(6), "t?", random.nextInt(3) == 0);
       case 4, 5 -> new Command.JoinRoom(time, request, room());
-      case 6 -> new Command.LeaveRoom(time, request, roomOf(actor), reason());
+      case 6 ->
+          random.nextInt(4) == 0 && model.state().commandVersion() >= Command.VERSION_1_5
+              ? new Command.DeleteRoom(time, request, roomOf(actor))
+              : new Command.LeaveRoom(time, request, roomOf(actor), reason());
       case 7, 8, 9 -> {
         ConversationId conversation = conversation(actor);
         yield new Command.MarkRead(time, request, conversation, messageIn(conversation));

@@ -11,6 +11,7 @@ import holdfast.chat.SearchQuery;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.Preferences;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
@@ -200,9 +201,15 @@ final class ReadsModelTest {
       List<Message> all = model.mainView(account, row.conversation());
       List<Message> drawn = all.stream().filter(m -> m.sender() != ignored).toList();
       assertEquals(drawn.reversed().stream().findFirst(), row.last(), where);
+      ConversationId conversation = row.conversation();
+      String name =
+          conversation.isRoom()
+              ? model.state().room(conversation.roomId()).orElseThrow().name()
+              : "@" + model.state().account(conversation.other(account)).orElseThrow().username();
+      long mark = Preferences.unreadMark(model.state().preference(account, "unread." + name));
       assertEquals(
           drawn.stream()
-              .filter(m -> m.seq() > row.readSeq() && !m.deleted())
+              .filter(m -> (m.seq() > row.readSeq() || m.seq() >= mark) && !m.deleted())
               .map(Message::seq)
               .toList(),
           row.unreadSeqs().orElseThrow(),

@@ -523,7 +523,20 @@ class ClientCodecTest {
             Optional.of("guests"),
             none(),
             false,
-            none()),
+            none(),
+            false),
+        new OkPayload.AllRooms(
+            List.of(
+                new OkPayload.RoomState(
+                    "#r",
+                    true,
+                    false,
+                    new OkPayload.RoomAccounts(0, 0, List.of()),
+                    new OkPayload.RoomAccounts(1, 1, List.of("anna")),
+                    3,
+                    Optional.of(5L))),
+            false),
+        new OkPayload.RemovedMessages("anna", 3, Optional.of("next")),
         new OkPayload.LoggedIn(
             "anna",
             "h1.t",
@@ -618,6 +631,7 @@ class ClientCodecTest {
             false,
             true,
             true,
+            false,
             Optional.of("bye"),
             Optional.of(5L),
             CURSOR));

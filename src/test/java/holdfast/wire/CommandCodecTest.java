@@ -269,6 +269,11 @@ public class CommandCodecTest {
             Optional.of(new Digest(7, -8))),
         new Command.CreateAccount(TIME, BY_OPERATOR, "bob", "$argon2id$", false),
         new Command.GiveRoom(TIME, BY_OPERATOR, LARGE_ID, 9),
+        new Command.DeleteRoom(TIME, BY_ALICE, LARGE_ID),
+        new Command.DeleteAccount(TIME, BY_ALICE, new Digest(7, -8), List.of(LARGE_ID)),
+        new Command.RemoveRoom(TIME, BY_OPERATOR, LARGE_ID),
+        new Command.RemoveAccount(TIME, BY_OPERATOR, 9, List.of(LARGE_ID), true),
+        new Command.RemoveMessages(TIME, BY_OPERATOR, 9, ConversationId.room(3), List.of(LARGE_ID)),
         new Command.ImportAccount(
             TIME, BY_OPERATOR, 1, 2, "bob", "Bob", "bob", true, false, Optional.empty()),
         new Command.ImportRoom(TIME, BY_OPERATOR, 1, 2, "#r", "soon", true, RoomOptions.DEFAULT),

@@ -1,9 +1,10 @@
 package holdfast.chat.model;
 
-/// An entry in the replicated audit log of operators' and administrators' actions.
+/// An entry in the replicated audit log of operators' and administrators' actions, and of the rooms
+/// and accounts that users have deleted.
 ///
 /// @param id the id of the command
-/// @param by the administrator's account, or 0 for an operator
+/// @param by the acting account, or 0 for an operator
 /// @param account the affected account, or 0 if there is none
 /// @param room the affected room, or 0 if there is none
 /// @param detail depends on the kind, and never contains a secret
@@ -45,6 +46,12 @@ public record AdminAction(
     REQUIRE_SSO,
     LIFT_SSO,
     EXEMPT_FROM_SSO,
-    END_SSO_EXEMPTION
+    END_SSO_EXEMPTION,
+    /// A room was deleted. `detail` is the number of its messages, unless it went with an account.
+    DELETE_ROOM,
+    /// An account was deleted. `detail` is `with messages` if its messages were to go, too.
+    DELETE_ACCOUNT,
+    /// `account` became an owner of `room`, because its only owner was disabled. Never stored.
+    PROMOTE_OWNER
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 ///
 /// @param id the id of the command that created it
 /// @param name in lower case, including `#`; it can be reused once the room is closed
-/// @param closed whether the last member has left
+/// @param closed whether it was deleted, or lost its last member and had nothing to keep
 /// @param pins the seqs of the pinned messages, in the order in which they were pinned
 public record Room(
     long id, String name, String topic, boolean isPrivate, boolean closed, List<Long> pins) {
@@ -24,6 +24,9 @@ public record Room(
   /// @param by the account that imposed the ban
   /// @param time when it was imposed, in ms since the epoch
   public record RoomBan(long room, long account, long by, long time) {}
+
+  /// The last registered member who left a room, with the role that they had. See `KeeperRules`.
+  public record Keeper(long account, RoomRole role) {}
 
   /// A member of a room.
   ///

@@ -68,6 +68,7 @@ public final class AdminHandler {
   private final MemberRequests members;
   private final SurvivorRequests survivor;
   private final UserRequests users;
+  private final DeletionRequests deletions;
   private final FileRequests storage;
   private final ImportRequests imports;
   private final SecureRandom random = new SecureRandom();
@@ -102,6 +103,7 @@ public final class AdminHandler {
     this.backups = new BackupRequests(store, views, operatorThread);
     this.differences = new DifferenceRequests(node, store, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
+    this.deletions = new DeletionRequests(replicaExecutor, consistency, store.reads());
     this.storage =
         new FileRequests(consistency, store.reads(), clients.names(), files.limitBytes());
     this.imports = new ImportRequests(replicaExecutor, consistency, store.reads(), files);
@@ -169,6 +171,8 @@ public final class AdminHandler {
       case UserAdmin.AccountSessions sessions -> users.sessions(by, sessions);
       case UserAdmin.AllInviteCodes codes -> users.inviteCodes(by, codes);
       case UserAdmin.AdminActions actions -> users.actions(by, actions);
+      case UserAdmin.AllRooms rooms -> deletions.rooms(by, rooms);
+      case UserAdmin.RemoveMessages remove -> deletions.removeMessages(connection, remove);
       case UserAdmin.FileUsage _ -> storage.usage();
       case UserAdmin.StoredFiles list -> storage.list(by, list);
       case UserAdmin.Accounts accounts -> users.accounts(accounts);

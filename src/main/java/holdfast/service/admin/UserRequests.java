@@ -102,13 +102,20 @@ final class UserRequests {
                 ? Optional.empty()
                 : Optional.of(RequestGate.requireLogin(connection).id()));
     WriteFuture pending = new WriteFuture();
-    replicaExecutor.submit(
-        connection,
-        command(request, key),
-        AckLevel.MAJORITY,
-        requestId.isPresent(),
-        pending,
-        startNanos);
+    try {
+      replicaExecutor.submit(
+          connection,
+          command(request, key),
+          AckLevel.MAJORITY,
+          requestId.isPresent(),
+          pending,
+          startNanos);
+    } catch (RequestRejectedException e) {
+      // An earlier attempt may have deleted what the request names.
+      if (requestId.isEmpty() || !replicaExecutor.respondIfDuplicate(connection, key, pending)) {
+        throw e;
+      }
+    }
 
     Outcome outcome = pending.await().outcome();
     if (outcome instanceof Outcome.Rejected rejected) {
@@ -177,6 +184,15 @@ final class UserRequests {
               key,
               room(key.account(), give.room()),
               account(give.username()).id());
+      case UserAdmin.RemoveRoom remove ->
+          new Command.RemoveRoom(WriteHandler.UNSTAMPED, key, room(key.account(), remove.room()));
+      case UserAdmin.RemoveAccount remove ->
+          new Command.RemoveAccount(
+              WriteHandler.UNSTAMPED,
+              key,
+              account(remove.username()).id(),
+              reads.roomIds(remove.rooms()),
+              remove.messages());
       case UserAdmin.RemoveFiles remove ->
           new Command.RemoveFiles(WriteHandler.UNSTAMPED, key, remove.files());
       case UserAdmin.Announce announce ->

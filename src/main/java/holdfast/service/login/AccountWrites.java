@@ -190,7 +190,12 @@ public final class AccountWrites {
         responder,
         delete,
         login,
-        key -> new Command.DeleteAccount(UNSTAMPED, key, owner.check(login).passwordDigest()));
+        key ->
+            new Command.DeleteAccount(
+                UNSTAMPED,
+                key,
+                owner.check(login).passwordDigest(),
+                reads.roomIds(delete.rooms())));
     WriteHandler.awaitFinished(responder.connection().lastWrite());
   }
 

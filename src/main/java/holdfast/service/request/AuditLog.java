@@ -124,6 +124,14 @@ public final class AuditLog {
                   .formatted(r.room().map(room -> " for " + room).orElse(""), r.uses(), r.days()));
       case UserAdmin.GiveRoom r ->
           Optional.of("make %s an owner of %s".formatted(r.username(), r.room()));
+      case UserAdmin.AllRooms r ->
+          r.after().isPresent() ? Optional.empty() : Optional.of("list rooms");
+      case UserAdmin.RemoveRoom r -> Optional.of("delete room " + r.room());
+      case UserAdmin.RemoveAccount r -> Optional.of("delete account " + r.username());
+      case UserAdmin.RemoveMessages r ->
+          r.after().isPresent() || r.countOnly()
+              ? Optional.empty()
+              : Optional.of("delete the messages of " + r.username());
       case UserAdmin.AllInviteCodes r ->
           r.after().isPresent() ? Optional.empty() : Optional.of("list invite codes");
       case UserAdmin.Accounts r ->

@@ -7,6 +7,7 @@ import holdfast.api.RoomTitles;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
+import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.session.Login;
@@ -25,9 +26,23 @@ public final class NameResolver {
   private final NameCache nameCache;
   private final Reads reads;
 
+  /// The last command that the client knew when it wrote the request.
+  private final long since;
+
   public NameResolver(NameCache nameCache, Reads reads) {
+    this(nameCache, reads, Long.MAX_VALUE);
+  }
+
+  private NameResolver(NameCache nameCache, Reads reads, long since) {
     this.nameCache = nameCache;
     this.reads = reads;
+    this.since = since;
+  }
+
+  /// Returns a resolver for a write that may have waited in a disconnected client. It rejects a
+  /// name that has passed to another room in the meantime.
+  public NameResolver forWrite(RequestKey key) {
+    return new NameResolver(nameCache, reads, key.since().orElse(Long.MAX_VALUE));
   }
 
   /// Returns the conversation that `name` (`@account` or `#room`) refers to for this login.
@@ -72,6 +87,34 @@ public final class NameResolver {
     return conversation;
   }
 
+  /// Resolves like `conversationOfMessage`, but also for a former member of a private room who has
+  /// written all the messages with these seqs.
+  public ConversationId conversationOfOwnMessages(String name, List<Long> seqs, Login login)
+      throws RequestRejectedException {
+    try {
+      return conversationOfMessage(name, login);
+    } catch (RequestRejectedException e) {
+      return reads
+          .roomNamed(name)
+          .filter(room -> !isReplacement(room.id()))
+          .map(room -> ConversationId.room(room.id()))
+          .filter(room -> seqs.stream().allMatch(seq -> hasWritten(login, room, seq)))
+          .orElseThrow(() -> e);
+    }
+  }
+
+  private boolean hasWritten(Login login, ConversationId conversation, long seq) {
+    return reads
+        .messageAt(conversation, seq)
+        .filter(m -> m.sender() == login.account())
+        .isPresent();
+  }
+
+  /// Returns whether the room has taken the name of the one for which the request was written.
+  private boolean isReplacement(long room) {
+    return room > since && reads.aboutRooms(rooms -> rooms.hasReplacedAnother(room, since));
+  }
+
   public long account(String username) throws RequestRejectedException {
     Optional<Long> id = nameCache.accountId(username);
     if (id.isEmpty()) {
@@ -81,8 +124,8 @@ public final class NameResolver {
   }
 
   /// Returns the id of the room `name`, or throws if there is no such room or it has been closed. A
-  /// private room is reported as missing to everyone except its members and invited users, so that
-  /// its existence is not revealed.
+  /// private room is reported as missing to everyone except its members, invited users and keeper,
+  /// so that its existence is not revealed.
   public long room(String name, Login login) throws RequestRejectedException {
     Optional<Long> found = findRoom(name, login);
     if (found.isEmpty()) {
@@ -90,7 +133,14 @@ public final class NameResolver {
           ErrorCode.NO_SUCH_ROOM,
           "no room is named %s, or it is private and you are not invited".formatted(name));
     }
-    return found.get();
+    long room = found.get();
+    if (isReplacement(room)) {
+      throw new RequestRejectedException(
+          ErrorCode.NO_SUCH_ROOM,
+          "the room for which this was written is gone, and %s is now another room"
+              .formatted(name));
+    }
+    return room;
   }
 
   /// Resolves the value of a search's `in:` filter to a conversation name. The value may also be a
@@ -136,7 +186,9 @@ public final class NameResolver {
     }
     long id = room.map(Room::id).orElse(0L);
     boolean mayKnow =
-        reads.member(id, login.account()).isPresent() || reads.isInvited(id, login.account());
+        reads.member(id, login.account()).isPresent()
+            || reads.isInvited(id, login.account())
+            || reads.aboutRooms(rooms -> rooms.mayReturn(id, login.account()));
     return room.filter(_ -> mayKnow).map(Room::id);
   }
 

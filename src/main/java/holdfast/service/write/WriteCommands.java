@@ -103,7 +103,8 @@ public final class WriteCommands {
     return switch (write) {
       case ClientRequest.Send send -> send(send, login, key);
       case ClientRequest.Edit edit -> {
-        ConversationId conversation = names.conversationOfMessage(edit.conversation(), login);
+        ConversationId conversation =
+            names.forWrite(key).conversationOfMessage(edit.conversation(), login);
         yield new Command.Edit(
             UNSTAMPED,
             key,
@@ -122,7 +123,8 @@ public final class WriteCommands {
       }
       case ClientRequest.Delete delete -> delete(delete, login, key);
       case ClientRequest.React react -> {
-        ConversationId conversation = names.conversationOfMessage(react.conversation(), login);
+        ConversationId conversation =
+            names.forWrite(key).conversationOfMessage(react.conversation(), login);
         yield new Command.React(
             UNSTAMPED,
             key,
@@ -132,17 +134,20 @@ public final class WriteCommands {
             react.remove());
       }
       case ClientRequest.Save save -> {
-        ConversationId conversation = names.conversationOfMessage(save.conversation(), login);
+        ConversationId conversation =
+            names.forWrite(key).conversationOfMessage(save.conversation(), login);
         long message = names.messageAt(conversation, save.seq()).id();
         yield new Command.Save(UNSTAMPED, key, conversation, message, save.remove());
       }
       case ClientRequest.MarkRead mark -> markRead(mark, login, key);
       case ClientRequest.MarkSeen mark -> {
-        ConversationId conversation = names.conversationOfMessage(mark.conversation(), login);
+        ConversationId conversation =
+            names.forWrite(key).conversationOfMessage(mark.conversation(), login);
         yield new Command.MarkSeen(UNSTAMPED, key, conversation, ids(conversation, mark.seqs()));
       }
       case ClientRequest.MuteThread mute -> {
-        ConversationId conversation = names.conversationOfMessage(mute.conversation(), login);
+        ConversationId conversation =
+            names.forWrite(key).conversationOfMessage(mute.conversation(), login);
         Message message = names.messageAt(conversation, mute.seq());
         long root = reads.threadRoot(message).orElse(message).id();
         yield new Command.MuteThread(UNSTAMPED, key, conversation, root, mute.remove());
@@ -169,7 +174,8 @@ public final class WriteCommands {
 
   private Command.Write delete(ClientRequest.Delete delete, Login login, RequestKey key)
       throws RequestRejectedException {
-    ConversationId conversation = names.conversationOfMessage(delete.conversation(), login);
+    ConversationId conversation =
+        names.forWrite(key).conversationOfOwnMessages(delete.conversation(), delete.seqs(), login);
     return new Command.Delete(
         UNSTAMPED,
         key,
@@ -194,9 +200,9 @@ public final class WriteCommands {
     ConversationId conversation;
     Optional<Message> parent = Optional.empty();
     if (send.replyTo().isEmpty()) {
-      conversation = names.conversation(send.to(), login);
+      conversation = names.forWrite(key).conversation(send.to(), login);
     } else {
-      conversation = names.conversationOfMessage(send.to(), login);
+      conversation = names.forWrite(key).conversationOfMessage(send.to(), login);
       parent = Optional.of(names.messageAt(conversation, send.replyTo().get()));
     }
     Optional<Audience> audience =
@@ -214,7 +220,7 @@ public final class WriteCommands {
 
   private Command.Write markRead(ClientRequest.MarkRead mark, Login login, RequestKey key)
       throws RequestRejectedException {
-    ConversationId conversation = names.conversation(mark.conversation(), login);
+    ConversationId conversation = names.forWrite(key).conversation(mark.conversation(), login);
     // If the seq is beyond the last message, mark everything up to the last message as read.
     long seq = Math.min(mark.seq(), reads.lastSeq(conversation));
     long message = seq == 0 ? 0 : names.messageAt(conversation, seq).id();
@@ -231,49 +237,57 @@ public final class WriteCommands {
       case ClientRequest.JoinRoom join ->
           new Command.JoinRoom(UNSTAMPED, key, names.room(join.room(), login));
       case ClientRequest.LeaveRoom leave ->
-          new Command.LeaveRoom(UNSTAMPED, key, names.room(leave.room(), login), leave.reason());
+          new Command.LeaveRoom(
+              UNSTAMPED, key, names.forWrite(key).room(leave.room(), login), leave.reason());
+      case ClientRequest.DeleteRoom delete ->
+          new Command.DeleteRoom(UNSTAMPED, key, names.forWrite(key).room(delete.room(), login));
       // Resolve the account before the room, because PROTOCOL specifies that order of errors.
       case ClientRequest.Invite invite -> {
         long account = names.account(invite.username());
-        yield new Command.Invite(UNSTAMPED, key, names.room(invite.room(), login), account);
+        yield new Command.Invite(
+            UNSTAMPED, key, names.forWrite(key).room(invite.room(), login), account);
       }
       case ClientRequest.Kick kick -> {
         long account = names.account(kick.username());
         yield new Command.Kick(
-            UNSTAMPED, key, names.room(kick.room(), login), account, kick.reason());
+            UNSTAMPED, key, names.forWrite(key).room(kick.room(), login), account, kick.reason());
       }
       case ClientRequest.Ban ban -> {
         long account = names.account(ban.username());
-        yield new Command.Ban(UNSTAMPED, key, names.room(ban.room(), login), account);
+        yield new Command.Ban(UNSTAMPED, key, names.forWrite(key).room(ban.room(), login), account);
       }
       case ClientRequest.Unban unban -> {
         long account = names.account(unban.username());
-        yield new Command.Unban(UNSTAMPED, key, names.room(unban.room(), login), account);
+        yield new Command.Unban(
+            UNSTAMPED, key, names.forWrite(key).room(unban.room(), login), account);
       }
       case ClientRequest.SetRole set -> {
         long account = names.account(set.username());
         yield new Command.SetRole(
             UNSTAMPED,
             key,
-            names.room(set.room(), login),
+            names.forWrite(key).room(set.room(), login),
             account,
             RoomRoles.of(set.role()).orElseThrow());
       }
       case ClientRequest.Pin pin -> pin(pin.room(), pin.seq(), false, login, key);
       case ClientRequest.Unpin unpin -> pin(unpin.room(), unpin.seq(), true, login, key);
       case ClientRequest.SetTopic set ->
-          new Command.SetTopic(UNSTAMPED, key, names.room(set.room(), login), set.topic());
+          new Command.SetTopic(
+              UNSTAMPED, key, names.forWrite(key).room(set.room(), login), set.topic());
       case ClientRequest.SetPrivate set ->
-          new Command.SetPrivate(UNSTAMPED, key, names.room(set.room(), login), set.isPrivate());
+          new Command.SetPrivate(
+              UNSTAMPED, key, names.forWrite(key).room(set.room(), login), set.isPrivate());
       case ClientRequest.CreateWebhook create ->
           new Command.CreateWebhook(
               UNSTAMPED,
               key,
-              names.room(create.room(), login),
+              names.forWrite(key).room(create.room(), login),
               Webhook.digest(create.secret()),
               create.name());
       case ClientRequest.EndWebhook end ->
-          new Command.EndWebhook(UNSTAMPED, key, names.room(end.room(), login), end.webhook());
+          new Command.EndWebhook(
+              UNSTAMPED, key, names.forWrite(key).room(end.room(), login), end.webhook());
       case ClientRequest.SetInviteCode set ->
           new Command.SetInviteCode(
               UNSTAMPED,
@@ -281,7 +295,7 @@ public final class WriteCommands {
               set.uses() == 0
                   ? InviteCode.digestToRevoke(set.inviteCode())
                   : InviteCode.digest(set.inviteCode()),
-              names.room(set.room(), login),
+              names.forWrite(key).room(set.room(), login),
               set.uses(),
               set.days());
     };
@@ -298,14 +312,14 @@ public final class WriteCommands {
 
   private Command.Write setRoom(ClientRequest.SetRoom set, Login login, RequestKey key)
       throws RequestRejectedException {
-    long room = names.room(set.room(), login);
+    long room = names.forWrite(key).room(set.room(), login);
     return new Command.SetRoom(
         UNSTAMPED, key, room, set.title(), set.posting().flatMap(RoomOptions.Posting::of));
   }
 
   private Command.Write pin(String room, long seq, boolean remove, Login login, RequestKey key)
       throws RequestRejectedException {
-    ConversationId conversation = names.conversationOfMessage(room, login);
+    ConversationId conversation = names.forWrite(key).conversationOfMessage(room, login);
     return new Command.Pin(
         UNSTAMPED, key, conversation.roomId(), names.messageAt(conversation, seq).id(), remove);
   }

@@ -5,6 +5,7 @@ import holdfast.chat.model.AdminAction;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,11 +51,40 @@ public final class AdminReads {
 
   /// Returns the actions with ids below `before`, newest first.
   public Page<AdminAction> actions(long before, int limit) {
-    return Page.cut(
+    List<AdminAction> stored =
         main.query(ACTIONS + "id < ? ORDER BY id DESC LIMIT ?")
             .with(before, limit + 1)
-            .list(AdminReads::readAction),
-        limit);
+            .list(AdminReads::readAction);
+    List<AdminAction> page = new ArrayList<>();
+    for (AdminAction action : stored) {
+      if (page.size() >= limit) {
+        return new Page<>(page, true);
+      }
+      page.addAll(consequences(action));
+      page.add(action);
+    }
+    return new Page<>(page, false);
+  }
+
+  /// Returns what an action did to rooms. One command has only one row in the audit log, so these
+  /// entries come from its room events. They stay on the action's page, even beyond the limit.
+  private List<AdminAction> consequences(AdminAction action) {
+    return switch (action.kind()) {
+      case DISABLE_ACCOUNT -> fromRoomEvents(action, "ROLE", AdminAction.Kind.PROMOTE_OWNER);
+      case DELETE_ACCOUNT -> fromRoomEvents(action, "CLOSED", AdminAction.Kind.DELETE_ROOM);
+      default -> List.of();
+    };
+  }
+
+  private List<AdminAction> fromRoomEvents(
+      AdminAction cause, String change, AdminAction.Kind kind) {
+    return main.query(
+            "SELECT account, room FROM room_event WHERE id = ? AND change = ? ORDER BY part DESC")
+        .set(1, cause.id())
+        .set(2, change)
+        .list(row ->
+            new AdminAction(
+                cause.id(), cause.time(), cause.by(), kind, row.getLong(1), row.getLong(2), ""));
   }
 
   /// Returns every reset of the account's password by an administrator, newest first.

@@ -202,7 +202,9 @@ public final class ListReads {
                 + ", members, EXISTS (SELECT 1 FROM room_member m WHERE m.room = r.id AND m.account = ?6)"
                 + " AS inside, EXISTS (SELECT 1 FROM invitation i WHERE i.room = r.id AND i.account = ?6)"
                 + " AS invited FROM room r WHERE closed = 0 AND name > ?1 AND name >= ?2 AND name < ?3"
-                + " AND name GLOB ?4 AND (private = 0 OR inside OR invited) ORDER BY name LIMIT ?5");
+                + " AND name GLOB ?4 AND (private = 0 OR inside OR invited OR "
+                + RoomReads.mayReturn(main, "?6")
+                + ") ORDER BY name LIMIT ?5");
     setNames(rooms, pattern, after, limit);
     rooms.set(6, account);
     List<RoomRow> found =
@@ -210,6 +212,22 @@ public final class ListReads {
             new RoomRow(
                 ChatRows.readRoom(row), row.getLong(7), row.getBoolean(8), row.getBoolean(9)));
     return Page.cut(found, limit);
+  }
+
+  /// See `RoomReads.summaries`.
+  Page<Room> allRooms(long viewer, String pattern, Optional<String> after, int limit) {
+    if (matchesNothing(pattern)) {
+      return new Page<>(List.of(), false);
+    }
+    PreparedQuery rooms =
+        main.query(
+            "SELECT "
+                + ChatRows.ROOM_COLUMNS
+                + " FROM room r WHERE closed = 0 AND name > ?1 AND name >= ?2 AND name < ?3"
+                + " AND name GLOB ?4 AND (private = 0 OR ?6 = 0 OR EXISTS (SELECT 1 FROM room_member m"
+                + " WHERE m.room = r.id AND m.account = ?6)) ORDER BY name LIMIT ?5");
+    setNames(rooms, pattern, after, limit);
+    return Page.cut(rooms.set(6, viewer).list(ChatRows::readRoom), limit);
   }
 
   /// See `Reads.members`.

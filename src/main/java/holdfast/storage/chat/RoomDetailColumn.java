@@ -11,6 +11,7 @@ import holdfast.chat.RoomChangeDetail.NewTopic;
 import holdfast.chat.RoomChangeDetail.None;
 import holdfast.chat.RoomChangeDetail.PinnedMessage;
 import holdfast.chat.RoomChangeDetail.Reason;
+import holdfast.chat.RoomChangeDetail.RoomDeleted;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.RoomRole;
 import java.util.Arrays;
@@ -21,8 +22,9 @@ import java.util.Optional;
 final class RoomDetailColumn {
   private static final String BANNED = "BANNED";
   private static final String ACCOUNT_DELETED = "GONE";
+  private static final String ROOM_DELETED = "DELETED";
 
-  /// Distinguishes a user's reason from the two constants above.
+  /// Distinguishes a user's reason from the constants above.
   private static final String REASON_PREFIX = ":";
 
   private RoomDetailColumn() {}
@@ -38,6 +40,7 @@ final class RoomDetailColumn {
       case Reason(String text) -> REASON_PREFIX + text;
       case Banned() -> BANNED;
       case AccountDeleted() -> ACCOUNT_DELETED;
+      case RoomDeleted() -> ROOM_DELETED;
     };
   }
 
@@ -51,12 +54,21 @@ final class RoomDetailColumn {
           case TITLE -> Optional.of(new NewTitle(text));
           case POSTING -> Posting.of(text).map(NewPosting::new);
           case PINNED, UNPINNED -> seq(text).map(PinnedMessage::new);
-          case LEFT ->
-              text.equals(ACCOUNT_DELETED) ? Optional.of(new AccountDeleted()) : reason(text);
-          case KICKED -> text.equals(BANNED) ? Optional.of(new Banned()) : reason(text);
+          case LEFT, KICKED -> departure(change, text);
           case CREATED, JOINED, INVITED, PRIVATE, PUBLIC, CLOSED -> Optional.empty();
         };
     return detail.orElseGet(None::new);
+  }
+
+  private static Optional<RoomChangeDetail> departure(RoomChange change, String text) {
+    return switch (text) {
+      case ROOM_DELETED -> Optional.of(new RoomDeleted());
+      case String _ when change == RoomChange.LEFT && text.equals(ACCOUNT_DELETED) ->
+          Optional.of(new AccountDeleted());
+      case String _ when change == RoomChange.KICKED && text.equals(BANNED) ->
+          Optional.of(new Banned());
+      default -> reason(text);
+    };
   }
 
   private static Optional<RoomRole> role(String text) {

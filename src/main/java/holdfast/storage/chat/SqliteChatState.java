@@ -3,6 +3,7 @@ package holdfast.storage.chat;
 import holdfast.chat.AccountLimit;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
+import holdfast.chat.Command;
 import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Account;
@@ -219,6 +220,13 @@ public final class SqliteChatState implements ChatState {
           count("SELECT count(*) FROM account WHERE creator = ? AND creator <> 0", account);
       case INVITE_CODES ->
           count("SELECT count(*) FROM invite_code WHERE by = ? AND until > ?", account, time());
+      case KEPT_ROOMS ->
+          commandVersion() < Command.VERSION_1_5
+              ? 0
+              : count(
+                  "SELECT count(*) FROM room WHERE keeper = ? AND keeper <> 0 AND keeper_role = ? AND members = 0 AND closed = 0",
+                  account,
+                  ChatRows.codeOf(RoomRole.OWNER));
       // See `Webhook.isRevoked`.
       case WEBHOOKS -> count("SELECT count(*) FROM webhook WHERE by = ? AND low <> 0", account);
     };
@@ -717,6 +725,40 @@ public final class SqliteChatState implements ChatState {
   @Override
   public void setArchiver(long room, long account) {
     updateOneRow(updateRoom(room, "archiver = ?2").set(2, account));
+  }
+
+  @Override
+  public Optional<Room.Keeper> keeper(long room) {
+    return main.query("SELECT keeper, keeper_role FROM room WHERE id = ? AND keeper <> 0")
+        .with(room)
+        .first(row -> new Room.Keeper(row.getLong(1), ChatRows.roleOf(row.getInt(2))));
+  }
+
+  @Override
+  public void setKeeper(long room, Optional<Room.Keeper> keeper) {
+    updateOneRow(
+        updateRoom(room, "keeper = ?2, keeper_role = ?3")
+            .set(2, keeper.map(Room.Keeper::account).orElse(0L))
+            .set(3, keeper.map(one -> ChatRows.codeOf(one.role())).orElse(0)));
+  }
+
+  @Override
+  public boolean isGuestsOnly(long room) {
+    return count("SELECT count(*) FROM room WHERE id = ? AND guests_only", room) > 0;
+  }
+
+  @Override
+  public void setGuestsOnly(long room, boolean isGuestsOnly) {
+    updateOneRow(updateRoom(room, "guests_only = ?2").set(2, isGuestsOnly ? 1 : 0));
+  }
+
+  @Override
+  public boolean wasPrivate(String name) {
+    return main.query(
+            "SELECT private FROM room WHERE name = ? AND closed > 0 ORDER BY id DESC LIMIT 1")
+        .set(1, name)
+        .first(row -> row.getBoolean(1))
+        .orElse(false);
   }
 
   @Override

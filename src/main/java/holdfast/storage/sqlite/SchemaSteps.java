@@ -222,7 +222,8 @@ final class SchemaSteps {
           Command.VERSION_1_5,
           List.of(
               new Column("room", "keeper", "INTEGER", "0"),
-              new Column("room", "keeper_role", "INTEGER", "0")),
+              new Column("room", "keeper_role", "INTEGER", "0"),
+              new Column("room", "guests_only", "INTEGER", "0")),
           """
           CREATE INDEX room_by_keeper ON room(keeper) WHERE keeper <> 0;
           CREATE INDEX closed_room_by_name ON room(name, id) WHERE closed > 0;

@@ -331,9 +331,19 @@ public final class ChatModel {
           boolean invited = state.isInvited(room.id(), account);
           return new RoomRow(room, state.memberCount(room.id()), member, invited);
         })
-        .filter(row -> row.member() || row.invited() || !row.room().isPrivate())
+        .filter(row ->
+            row.member()
+                || row.invited()
+                || !row.room().isPrivate()
+                || mayReturn(row.room().id(), account))
         .sorted(Comparator.comparing(row -> row.room().name()))
         .toList();
+  }
+
+  private boolean mayReturn(long room, long account) {
+    return state.commandVersion() >= Command.VERSION_1_5
+        && state.ownerCount(room) == 0
+        && state.keeper(room).filter(keeper -> keeper.account() == account).isPresent();
   }
 
   public List<MemberRow> members(long room) {

@@ -1,0 +1,86 @@
+package holdfast.chat;
+
+import holdfast.chat.model.Account;
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Room.Keeper;
+import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomRole;
+import java.util.Optional;
+
+/// The rules by which a room outlives its members, from command version 5 on. Before that, a room
+/// closes when its last member leaves.
+///
+/// The last registered member who leaves becomes the room's [Keeper]. Any other account that joins
+/// a room without an owner is a plain member, because it could otherwise delete the history.
+final class KeeperRules {
+  private final ChatState state;
+
+  KeeperRules(ChatState state) {
+    this.state = state;
+  }
+
+  private boolean isInEffect() {
+    return state.commandVersion() >= Command.VERSION_1_5;
+  }
+
+  void onCreated(long room, long creator) {
+    if (isInEffect() && isGuest(creator)) {
+      state.setGuestsOnly(room, true);
+    }
+  }
+
+  /// Call it for every member who goes, whether willingly or not.
+  void onRemoved(RoomMember member) {
+    if (isInEffect() && !isGuest(member.account()) && state.isGuestsOnly(member.room())) {
+      state.setGuestsOnly(member.room(), false);
+    }
+  }
+
+  /// Makes a member who has left the keeper, if no owner and no registered member remains. Call it
+  /// before a successor is promoted. A visitor of a public room does not displace a keeper with a
+  /// higher role.
+  void onLeft(RoomMember leaver) {
+    long room = leaver.room();
+    if (!isInEffect()
+        || isGuest(leaver.account())
+        || state.ownerCount(room) > 0
+        || state.successor(room, leaver.account()).filter(m -> !isGuest(m.account())).isPresent()) {
+      return;
+    }
+    boolean isOutranked =
+        !state.room(room).orElseThrow().isPrivate()
+            && state
+                .keeper(room)
+                .filter(old -> old.role().compareTo(leaver.role()) > 0)
+                .isPresent();
+    if (!isOutranked) {
+      state.setKeeper(room, Optional.of(new Keeper(leaver.account(), leaver.role())));
+    }
+  }
+
+  /// Returns whether a room without members stays open for the sake of its messages.
+  boolean keeps(long room) {
+    return isInEffect()
+        && state.lastSeq(ConversationId.room(room)) > 0
+        && !state.isGuestsOnly(room);
+  }
+
+  /// Returns the role that `account` gets back, if it is the keeper and the room has no owner.
+  Optional<RoomRole> roleOnReturn(long room, long account) {
+    return keeperIf(room, account).filter(_ -> state.ownerCount(room) == 0).map(Keeper::role);
+  }
+
+  void onJoined(long room, long account) {
+    keeperIf(room, account).ifPresent(_ -> state.setKeeper(room, Optional.empty()));
+  }
+
+  private Optional<Keeper> keeperIf(long room, long account) {
+    return isInEffect()
+        ? state.keeper(room).filter(keeper -> keeper.account() == account)
+        : Optional.empty();
+  }
+
+  private boolean isGuest(long account) {
+    return state.account(account).filter(Account::isGuest).isPresent();
+  }
+}

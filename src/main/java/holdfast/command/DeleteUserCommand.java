@@ -1,0 +1,102 @@
+package holdfast.command;
+
+import holdfast.api.OkPayload;
+import holdfast.api.OkPayload.RemovedMessages;
+import holdfast.api.OkPayload.RoomState;
+import holdfast.api.UserAdmin;
+import holdfast.console.TextTable;
+import holdfast.operate.OperatorClient;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The command `user delete`.
+@Command(
+    name = "delete",
+    description = {
+      "Delete an account permanently. Its name stays taken.",
+      "Its messages and rooms are kept, unless you choose otherwise. Existing backups keep their copies. "
+          + "If --messages is interrupted, run the command again."
+    })
+final class DeleteUserCommand extends ConfiguredCommand {
+  @Parameters(paramLabel = "NAME")
+  private String name = "";
+
+  @Option(names = "--messages", description = "Also delete all messages and files that it wrote.")
+  private boolean withMessages;
+
+  @Option(names = "--rooms", description = "Also delete the rooms that it owns and is alone in.")
+  private boolean withRooms;
+
+  @Option(names = "--yes", description = "Do not ask for confirmation.")
+  private boolean yes;
+
+  @Override
+  public Integer call() throws Exception {
+    String username = removal(UserCommand.account(name), Optional.empty(), true).username();
+    RemovedMessages written;
+    List<RoomState> solitary;
+    try (OperatorClient client = client()) {
+      written =
+          withMessages
+              ? messages(client, username, true)
+              : client.ask(removal(username, Optional.empty(), true), RemovedMessages.class);
+      solitary =
+          RoomCommand.rooms(client, "*").stream()
+              .filter(room -> room.members().usernames().equals(List.of(username)))
+              .filter(room -> room.owners().count() == 1)
+              .toList();
+    }
+    for (RoomState room : solitary) {
+      printLine(
+          "%s is alone in %s, which has %s and is %s"
+              .formatted(
+                  username,
+                  room.room(),
+                  TextTable.count(room.messages(), "message"),
+                  withRooms ? "deleted too" : "kept; --rooms deletes it"));
+    }
+    String what =
+        withMessages
+            ? "%s and its %s".formatted(username, TextTable.count(written.messages(), "message"))
+            : username;
+    if (!yes && !isConfirmed(username, "delete the account %s permanently".formatted(what))) {
+      return ExitStatus.FAILED;
+    }
+    List<String> rooms = withRooms ? solitary.stream().map(RoomState::room).toList() : List.of();
+    try (OperatorClient client = client()) {
+      client.ask(
+          new UserAdmin.RemoveAccount(
+              OperatorClient.idempotentHeader(), username, rooms, withMessages),
+          OkPayload.Written.class);
+      printLine("deleted the account " + username);
+      if (withMessages) {
+        long deleted = messages(client, written.username(), false).messages();
+        printLine("deleted " + TextTable.count(deleted, "message"));
+      }
+    }
+    return 0;
+  }
+
+  /// Counts or deletes all messages of the account, and returns their total.
+  private static RemovedMessages messages(OperatorClient client, String username, boolean countOnly)
+      throws Exception {
+    long total = 0;
+    Optional<String> next = Optional.empty();
+    RemovedMessages step;
+    do {
+      step = client.ask(removal(username, next, countOnly), RemovedMessages.class);
+      total += step.messages();
+      next = step.next();
+    } while (next.isPresent());
+    return new RemovedMessages(step.username(), total, next);
+  }
+
+  private static UserAdmin.RemoveMessages removal(
+      String username, Optional<String> after, boolean countOnly) {
+    return new UserAdmin.RemoveMessages(
+        OperatorClient.idempotentHeader(), username, after, countOnly);
+  }
+}

@@ -1,0 +1,108 @@
+package holdfast.storage.chat;
+
+import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Message;
+import holdfast.chat.model.Room;
+import holdfast.chat.model.RoomOptions;
+import holdfast.chat.model.RoomRole;
+import holdfast.storage.index.IndexRows;
+import holdfast.storage.sqlite.Schema;
+import holdfast.storage.sqlite.Sqlite;
+import java.util.List;
+import java.util.Optional;
+
+/// The queries about the life of rooms: who may return to one, whether its name has passed to
+/// another, and who still looks after it.
+public final class RoomReads {
+  /// The maximum number of owners, and of members, that a summary names.
+  private static final int NAMES_MAX = 10;
+
+  private static final int OWNER = ChatRows.codeOf(RoomRole.OWNER);
+
+  private final Sqlite main;
+  private final IndexRows index;
+
+  /// A room as operators and administrators see it, without any text.
+  ///
+  /// @param messages the number of its messages, including tombstones
+  /// @param lastMessage the time of its newest message, in ms since the epoch
+  public record Summary(
+      Room room,
+      RoomOptions options,
+      Accounts owners,
+      Accounts members,
+      long messages,
+      Optional<Long> lastMessage) {}
+
+  /// Some of a room's members.
+  ///
+  /// @param enabled how many of them are not disabled
+  /// @param names the first names, in alphabetical order
+  public record Accounts(long count, long enabled, List<String> names) {}
+
+  /// Creates a reader. `main` and `index` must use the same read transaction.
+  public RoomReads(Sqlite main, IndexRows index) {
+    this.main = main;
+    this.index = index;
+  }
+
+  /// Returns an SQL condition for the row `r` of `room`: the account in the parameter `account` may
+  /// return to it, as defined by `KeeperRules.roleOnReturn`.
+  static String mayReturn(Sqlite main, String account) {
+    return "(%s = %s AND NOT EXISTS (SELECT 1 FROM room_member WHERE room = r.id AND role = %d))"
+        .formatted(Schema.isAtLeast(main, Schema.VERSION_1_5) ? "keeper" : "NULL", account, OWNER);
+  }
+
+  /// Returns whether `account` may return to the room without an invitation, as its keeper.
+  public boolean mayReturn(long room, long account) {
+    return main.query("SELECT count(*) FROM room r WHERE id = ?1 AND " + mayReturn(main, "?2"))
+            .with(room, account)
+            .number()
+        > 0;
+  }
+
+  /// Returns whether another room with the name of `room` was closed after the command `since`.
+  public boolean hasReplacedAnother(long room, long since) {
+    return main.query(
+                "SELECT EXISTS (SELECT 1 FROM room_event WHERE id > ?2 AND id < ?1 AND change = 'CLOSED'"
+                    + " AND room = (SELECT max(id) FROM room WHERE closed > 0"
+                    + " AND name = (SELECT name FROM room WHERE id = ?1)))")
+            .with(room, since)
+            .number()
+        > 0;
+  }
+
+  /// Returns a page of the open rooms, ordered by name.
+  ///
+  /// @param viewer the administrator, who gets no private rooms of others, or 0 for an operator
+  public Page<Summary> summaries(long viewer, String pattern, Optional<String> after, int limit) {
+    Page<Room> page = new ListReads(main).allRooms(viewer, pattern, after, limit);
+    return new Page<>(page.items().stream().map(this::summary).toList(), page.more());
+  }
+
+  private Summary summary(Room room) {
+    ConversationId conversation = ConversationId.room(room.id());
+    long last = index.lastSeq(conversation);
+    return new Summary(
+        room,
+        new ChatRows(main).roomOptions(room.id()),
+        accounts(room.id(), "role = " + OWNER),
+        accounts(room.id(), "1"),
+        last,
+        new VerifiedMessages(main, index).at(conversation, last).map(Message::sentAt));
+  }
+
+  private Accounts accounts(long room, String condition) {
+    String from =
+        " FROM room_member m CROSS JOIN account a ON a.id = m.account WHERE room = ? AND "
+            + condition;
+    List<String> names =
+        main.query("SELECT username" + from + " ORDER BY username LIMIT " + NAMES_MAX)
+            .with(room)
+            .list(row -> row.getString(1));
+    return main.query("SELECT count(*), count(*) FILTER (WHERE disabled = 0)" + from)
+        .with(room)
+        .first(row -> new Accounts(row.getLong(1), row.getLong(2), names))
+        .orElseThrow();
+  }
+}
