@@ -46,7 +46,6 @@ import picocli.CommandLine.Unmatched;
       "Exit status: 0 done, 4 rejected, 1 result unknown or no server answers.",
       "Examples: user reset bob        user invite --uses 20 --room '#welcome'"
     },
-    subcommands = DeleteUserCommand.class,
     scope = ScopeType.INHERIT,
     mixinStandardHelpOptions = true)
 final class UserCommand extends ConfiguredCommand {
@@ -212,6 +211,16 @@ final class UserCommand extends ConfiguredCommand {
   int enable(@Parameters(paramLabel = "NAME") String name) throws Exception {
     UserAdmin.EnableAccount request = new UserAdmin.EnableAccount(header(), account(name));
     return change(request, request.username() + " is enabled");
+  }
+
+  @Command(
+      description = {
+        "Delete an account permanently. Its name stays taken.",
+        "Its messages and rooms are kept, unless you choose otherwise. Existing backups keep their copies. "
+            + "If --messages is interrupted, run the command again."
+      })
+  int delete(@Mixin AccountDeletion deletion) throws Exception {
+    return deletion.run(this);
   }
 
   @Command(

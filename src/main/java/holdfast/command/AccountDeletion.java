@@ -8,19 +8,11 @@ import holdfast.console.TextTable;
 import holdfast.operate.OperatorClient;
 import java.util.List;
 import java.util.Optional;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The command `user delete`.
-@Command(
-    name = "delete",
-    description = {
-      "Delete an account permanently. Its name stays taken.",
-      "Its messages and rooms are kept, unless you choose otherwise. Existing backups keep their copies. "
-          + "If --messages is interrupted, run the command again."
-    })
-final class DeleteUserCommand extends ConfiguredCommand {
+/// The arguments and steps of `user delete`.
+final class AccountDeletion {
   @Parameters(paramLabel = "NAME")
   private String name = "";
 
@@ -33,12 +25,12 @@ final class DeleteUserCommand extends ConfiguredCommand {
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
-  @Override
-  public Integer call() throws Exception {
+  /// Returns the exit status.
+  int run(ConfiguredCommand command) throws Exception {
     String username = removal(UserCommand.account(name), Optional.empty(), true).username();
     RemovedMessages written;
     List<RoomState> solitary;
-    try (OperatorClient client = client()) {
+    try (OperatorClient client = command.client()) {
       written =
           withMessages
               ? messages(client, username, true)
@@ -50,7 +42,7 @@ final class DeleteUserCommand extends ConfiguredCommand {
               .toList();
     }
     for (RoomState room : solitary) {
-      printLine(
+      command.printLine(
           "%s is alone in %s, which has %s and is %s"
               .formatted(
                   username,
@@ -62,19 +54,20 @@ final class DeleteUserCommand extends ConfiguredCommand {
         withMessages
             ? "%s and its %s".formatted(username, TextTable.count(written.messages(), "message"))
             : username;
-    if (!yes && !isConfirmed(username, "delete the account %s permanently".formatted(what))) {
+    if (!yes
+        && !command.isConfirmed(username, "delete the account %s permanently".formatted(what))) {
       return ExitStatus.FAILED;
     }
     List<String> rooms = withRooms ? solitary.stream().map(RoomState::room).toList() : List.of();
-    try (OperatorClient client = client()) {
+    try (OperatorClient client = command.client()) {
       client.ask(
           new UserAdmin.RemoveAccount(
               OperatorClient.idempotentHeader(), username, rooms, withMessages),
           OkPayload.Written.class);
-      printLine("deleted the account " + username);
+      command.printLine("deleted the account " + username);
       if (withMessages) {
         long deleted = messages(client, written.username(), false).messages();
-        printLine("deleted " + TextTable.count(deleted, "message"));
+        command.printLine("deleted " + TextTable.count(deleted, "message"));
       }
     }
     return 0;
