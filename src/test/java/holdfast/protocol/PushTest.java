@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import java.util.concurrent.Callable;
 import static holdfast.protocol.TestServers.credentials;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -228,9 +229,9 @@ final class PushTest {
     Device phone = subscribe(bob);
     Device elsewhere = service.new Device("");
     phone.location = elsewhere.endpoint;
-    phone.statuses.addAll(List.of(503, 429, 307, 410));
+    phone.statuses.addAll(List.of(503, 429, 406, 307, 410));
     send(ann, bob, "retried");
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 4; i++) {
       assertEquals("retried", phone.nextRequest().path("text").asString());
     }
     send(ann, bob, "gone");
@@ -239,6 +240,24 @@ final class PushTest {
       await().until(() -> !client.ok("PUSH", "{}", "'read':'linearizable'").has("endpoint"));
     }
     assertFalse(elsewhere.hasRequests());
+  }
+
+  @Test
+  void statusWarnsWhileAServiceRejectsEveryNotification() throws Exception {
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
+    Device phone = subscribe(bob);
+    for (String text : List.of("one", "two", "three")) {
+      phone.statuses.add(403);
+      send(ann, bob, text);
+      assertGets(phone, text);
+    }
+    try (RawClient client = servers.operator(1)) {
+      Callable<String> warning = () -> client.ok("STATUS", "{}").path("warning").asString("");
+      await().until(warning, text -> text.contains("push") && text.contains("403"));
+      send(ann, bob, "accepted");
+      await().until(warning, text -> !text.contains("push"));
+    }
   }
 
   @Test

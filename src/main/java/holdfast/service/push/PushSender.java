@@ -1,5 +1,6 @@
 package holdfast.service.push;
 
+import java.util.stream.Stream;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
@@ -61,17 +62,16 @@ public final class PushSender implements Workers.Work {
 
   private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
 
-  /// How long STATUS warns after a push service could not be reached.
-  private static final Duration WARNING_LIFETIME = Duration.ofHours(1);
-
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
   private static final int TEXT_CHARACTERS_MAX = 160;
 
   /// The HTTP statuses that mean that a subscription no longer exists.
   private static final Set<Integer> GONE = Set.of(404, 410);
 
+  /// The HTTP statuses below 500 that ask for a later attempt. Microsoft throttles with 406.
+  private static final Set<Integer> BUSY = Set.of(406, 408, 429);
+
   private static final int REDIRECTS_FROM = 300;
-  private static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERRORS_FROM = 500;
 
   private static final Logger log = LoggerFactory.getLogger(PushSender.class);
@@ -85,6 +85,7 @@ public final class PushSender implements Workers.Work {
   private final ClusterViews views;
   private final Consumer<Command> propose;
   private final LogThrottle failures = new LogThrottle(LOG_INTERVAL);
+  private final ServiceHealth health = new ServiceHealth();
   private final ExecutorService deliveries = Executors.newVirtualThreadPerTaskExecutor();
 
   /// Results of deliveries, waiting for this worker's thread to apply them to the queue.
@@ -94,13 +95,6 @@ public final class PushSender implements Workers.Work {
   private Optional<PushQueue> queue = Optional.empty();
 
   private long term;
-
-  /// The most recent outage of a push service. An outage is recorded when a notification is dropped
-  /// because the service was still unreachable on the final attempt. It is cleared as soon as any
-  /// push service responds.
-  private volatile Optional<Outage> outage = Optional.empty();
-
-  private record Outage(String host, long time) {}
 
   /// The parameters that tests override.
   ///
@@ -124,13 +118,9 @@ public final class PushSender implements Workers.Work {
     this.propose = node.executor()::propose;
   }
 
-  /// Returns the warning for STATUS if a push service was recently unreachable.
+  /// Returns the warning for STATUS if a push service is losing notifications.
   public Optional<String> warning() {
-    return outage
-        .filter(last -> views.time() - last.time() < WARNING_LIFETIME.toMillis())
-        .map(last ->
-            "push notifications were lost: the primary cannot reach %s; allow outgoing HTTPS, or check https_proxy"
-                .formatted(last.host()));
+    return health.warning(views.time());
   }
 
   @Override
@@ -288,43 +278,42 @@ public final class PushSender implements Workers.Work {
         continue;
       }
       Subscription device = session.subscription().get();
+      URI endpoint = URI.create(device.endpoint());
+      boolean isLastAttempt = notification.failures() == RETRY_DELAYS.size();
       try {
         WebPush.Response response = webPush.send(device, topic, payload, views.time());
-        if (isFinal(response.status(), receiver.account(), device)) {
-          served.add(session.id());
+        int status = response.status();
+        boolean isTemporary = BUSY.contains(status) || status >= SERVER_ERRORS_FROM;
+        if (status < REDIRECTS_FROM) {
+          health.onAccepted(endpoint);
+        } else if (GONE.contains(status)) {
+          unsubscribe(receiver.account(), device);
         } else {
+          health.onRejected(endpoint, response, isLastAttempt || !isTemporary, views.time());
+        }
+        if (isTemporary) {
           hasFailed = true;
-          retryAfter = response.retryAfter();
+          retryAfter =
+              Stream.concat(retryAfter.stream(), response.retryAfter().stream())
+                  .max(Duration::compareTo);
+        } else {
+          served.add(session.id());
         }
       } catch (IOException e) {
         hasFailed = true;
-        logFailure(device, e.getMessage());
-        if (notification.failures() == RETRY_DELAYS.size()) {
-          // Mask the first label of the host name. With some push services, users can choose that
-          // label, so they could use it to inject text into an operator's warning.
-          String service = host(device).replaceFirst("^[^.]+(?=\\.(push|notify)\\.)", "*");
-          outage = Optional.of(new Outage(service, views.time()));
-        }
+        health.onUnreachable(endpoint, e.getMessage(), isLastAttempt, views.time());
       }
     }
     return hasFailed ? retry(notification, served, retryAfter) : Optional.empty();
   }
 
-  /// Handles the HTTP status from a push service. Returns true if the result is final, and false if
-  /// the notification should be retried.
-  private boolean isFinal(int status, long account, Subscription device) {
-    outage = Optional.empty();
-    if (GONE.contains(status)) {
-      Digest digest = Digest.of(Digest.bytesOf(device.endpoint()));
-      RequestKey key = new RequestKey(account, Optional.empty(), "~" + UUID.randomUUID(), digest);
-      // The argument 0 is a placeholder for the command's timestamp, which the primary assigns. A
-      // lost proposal is harmless: the next notification to this device fails in the same way, and
-      // the command is proposed again.
-      propose.accept(new Command.EndPush(0, key, device.endpoint()));
-    } else if (status >= REDIRECTS_FROM) {
-      logFailure(device, "HTTP status " + status);
-    }
-    return status != TOO_MANY_REQUESTS && status < SERVER_ERRORS_FROM;
+  private void unsubscribe(long account, Subscription device) {
+    Digest digest = Digest.of(Digest.bytesOf(device.endpoint()));
+    RequestKey key = new RequestKey(account, Optional.empty(), "~" + UUID.randomUUID(), digest);
+    // The argument 0 is a placeholder for the command's timestamp, which the primary assigns. A
+    // lost proposal is harmless: the next notification to this device fails in the same way, and
+    // the command is proposed again.
+    propose.accept(new Command.EndPush(0, key, device.endpoint()));
   }
 
   private Optional<Notification> retry(
@@ -336,18 +325,6 @@ public final class PushSender implements Workers.Work {
     long notBefore = views.time() + Math.min(delay.toMillis(), RETRY_AFTER_MAX.toMillis());
     return Optional.of(
         new Notification(failed.receiver(), failed.failures() + 1, notBefore, served));
-  }
-
-  /// Returns the endpoint's host. The rest of the URL identifies a device and must not be logged.
-  private static String host(Subscription device) {
-    return URI.create(device.endpoint()).getHost();
-  }
-
-  private void logFailure(Subscription device, String why) {
-    failures
-        .next(System.nanoTime())
-        .ifPresent(more ->
-            log.warn("cannot send a push notification to {}: {}{}", host(device), why, more));
   }
 
   /// Logs a failure, except for rejected reads, which are normal while the server is busy or

@@ -1,5 +1,7 @@
 package holdfast.service.push;
 
+import java.net.http.HttpHeaders;
+import java.util.LinkedHashMap;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.api.ErrorCode;
@@ -58,13 +60,16 @@ public final class WebPush implements AutoCloseable {
   /// How long a push service keeps a message for a device that is offline.
   static final Duration TTL = Duration.ofDays(1);
 
+  private static final Pattern GOOGLE =
+      Pattern.compile("fcm\\.googleapis\\.com|jmt17\\.google\\.com");
+
   /// The hosts to which notifications may be sent: the push services of Google, Mozilla, Apple and
   /// Microsoft. Users choose the endpoint URL. If any host were allowed, a user could make a server
   /// send requests into its internal network.
   private static final TrustedHosts SERVICES =
       new TrustedHosts(
           Pattern.compile(
-              "fcm\\.googleapis\\.com|jmt17\\.google\\.com"
+              GOOGLE.pattern()
                   + "|[a-z0-9-]+\\.(push\\.services\\.mozilla|push\\.apple|notify\\.windows)\\.com"));
 
   /// Matches a URL that can serve as the contact address in a VAPID token. The contact must be a
@@ -80,6 +85,18 @@ public final class WebPush implements AutoCloseable {
   /// margin in both directions, in case this server's clock is ahead of or behind the push
   /// service's clock.
   private static final Duration TOKEN_LIFETIME = Duration.ofHours(12);
+
+  /// How long a VAPID token is reused. Apple asks for at most one new token per hour.
+  private static final Duration TOKEN_REUSE = Duration.ofHours(2);
+
+  /// Maximum number of cached VAPID tokens. Each host needs its own, and Microsoft has many hosts.
+  private static final int TOKENS_MAX = 256;
+
+  /// Maximum length of the reason for a rejection.
+  private static final int REASON_CHARACTERS_MAX = 300;
+
+  /// Matches what could identify a device in a reason that quotes the request.
+  private static final Pattern IDENTIFIER = Pattern.compile("[\\w%+=-]{32,}");
 
   /// Messages are padded to this size, which hides the length of their text.
   private static final int PADDED_BYTES = 1_024;
@@ -110,10 +127,16 @@ public final class WebPush implements AutoCloseable {
   private Optional<KeyPair> key = Optional.empty();
   private Optional<HttpClient> http = Optional.empty();
 
+  /// The `Authorization` headers by host, least recently used first. Guarded by this object's lock.
+  private final LinkedHashMap<String, Token> tokens = new LinkedHashMap<>();
+
+  private record Token(String authorization, long issuedMs) {}
+
   /// The response of a push service.
   ///
   /// @param retryAfter its `Retry-After`, if given in seconds
-  record Response(int status, Optional<Duration> retryAfter) {}
+  /// @param reason the service's explanation as one line of ASCII that is safe to log; may be empty
+  record Response(int status, Optional<Duration> retryAfter, String reason) {}
 
   /// @param bootstrapKey empty until this server has applied the bootstrap entry
   /// @param isService tests whether requests may be sent to an endpoint
@@ -171,50 +194,63 @@ public final class WebPush implements AutoCloseable {
 
   /// Sends a message and waits for the response. Does not follow redirects.
   ///
-  /// @param topic the message replaces any undelivered message with the same topic
+  /// @param topic the message may replace an undelivered message with the same topic
   /// @param nowMs the current time, in ms since the epoch
   Response send(Subscription to, String topic, byte[] message, long nowMs)
       throws IOException, InterruptedException {
+    return exchange(request(to, topic, message, nowMs));
+  }
+
+  HttpRequest request(Subscription to, String topic, byte[] message, long nowMs)
+      throws IOException {
     URI endpoint =
         endpoint(to).orElseThrow(() -> new IOException("the endpoint is not a known push service"));
-    HttpRequest request;
     try {
-      long expiry = Duration.ofMillis(nowMs).plus(TOKEN_LIFETIME).toSeconds();
-      request =
+      HttpRequest.Builder request =
           HttpRequest.newBuilder(endpoint)
-              .header("Authorization", authorization(key(), endpoint, contact, expiry))
+              .header("Authorization", authorization(endpoint, nowMs))
               .header("Content-Encoding", "aes128gcm")
               .header("Content-Type", "application/octet-stream")
               .header("TTL", Long.toString(TTL.toSeconds()))
               .header("Urgency", "high")
-              // Hash the topic with the device's keys, so that the push service cannot guess the
-              // conversation.
-              .header("Topic", text(hkdf(bytes(to.auth()), bytes(to.p256dh()), topic, TOPIC_BYTES)))
-              .POST(HttpRequest.BodyPublishers.ofByteArray(encrypt(to, message)))
-              .build();
+              .POST(HttpRequest.BodyPublishers.ofByteArray(encrypt(to, message)));
+      // Google throttles messages with a topic: after 20 per device, it passes one every 3 minutes.
+      // The service worker merges the notifications of a conversation in any case.
+      if (!GOOGLE.matcher(endpoint.getHost()).matches()) {
+        // Hash the topic with the device's keys, so that the push service cannot guess the
+        // conversation.
+        request.header(
+            "Topic", text(hkdf(bytes(to.auth()), bytes(to.p256dh()), topic, TOPIC_BYTES)));
+      }
+      return request.build();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(
           "cannot sign or encrypt a push message for a subscription that passed validation", e);
     }
-    return exchange(request);
   }
 
   private Response exchange(HttpRequest request) throws IOException, InterruptedException {
+    ByteBuffer body = ByteBuffer.allocate(REASON_CHARACTERS_MAX);
     CompletableFuture<HttpResponse<Void>> exchange;
     try {
-      exchange = http().sendAsync(request, HttpResponse.BodyHandlers.discarding());
+      exchange = http().sendAsync(request, keepingStart(body));
     } catch (IllegalArgumentException invalidProxy) {
       throw new IOException(invalidProxy.getMessage(), invalidProxy);
     }
     try {
       HttpResponse<Void> response = exchange.get(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      HttpHeaders headers = response.headers();
       return new Response(
           response.statusCode(),
-          response
-              .headers()
+          headers
               .firstValue("Retry-After")
               .filter(value -> value.matches("\\d{1,9}"))
-              .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))));
+              .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))),
+          // Microsoft explains in a header, and the other services in the body.
+          loggable(
+              headers
+                  .firstValue("X-WNS-Error-Description")
+                  .orElseGet(() -> new String(body.array(), 0, body.position(), UTF_8))));
     } catch (ExecutionException e) {
       throw new IOException(e.getCause());
     } catch (TimeoutException e) {
@@ -223,6 +259,17 @@ public final class WebPush implements AutoCloseable {
     } finally {
       exchange.cancel(true);
     }
+  }
+
+  /// Returns a handler that fills `start` from the body, and discards the rest.
+  private static HttpResponse.BodyHandler<Void> keepingStart(ByteBuffer start) {
+    return HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk ->
+        chunk.ifPresent(bytes -> start.put(bytes, 0, Math.min(bytes.length, start.remaining()))));
+  }
+
+  private static String loggable(String reason) {
+    String line = IDENTIFIER.matcher(reason).replaceAll("...").replaceAll("[^!-~]+", " ").strip();
+    return line.substring(0, Math.min(line.length(), REASON_CHARACTERS_MAX));
   }
 
   /// Returns the HTTP client, creating it on first use. It is created on a platform thread, because
@@ -252,6 +299,21 @@ public final class WebPush implements AutoCloseable {
   }
 
   // ---- RFC 8292
+
+  /// Returns the `Authorization` header for an endpoint, and reuses a recent one.
+  private synchronized String authorization(URI endpoint, long nowMs)
+      throws GeneralSecurityException {
+    Token token = tokens.get(endpoint.getAuthority());
+    if (token == null || Math.abs(nowMs - token.issuedMs()) >= TOKEN_REUSE.toMillis()) {
+      long expiry = Duration.ofMillis(nowMs).plus(TOKEN_LIFETIME).toSeconds();
+      token = new Token(authorization(key(), endpoint, contact, expiry), nowMs);
+    }
+    tokens.putLast(endpoint.getAuthority(), token);
+    if (tokens.size() > TOKENS_MAX) {
+      tokens.pollFirstEntry();
+    }
+    return token.authorization();
+  }
 
   /// Returns the `Authorization` header: a JSON Web Token for the endpoint's origin, and the public
   /// key.

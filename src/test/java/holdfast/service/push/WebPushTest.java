@@ -1,5 +1,12 @@
 package holdfast.service.push;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import com.sun.net.httpserver.HttpServer;
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import java.util.Map;
+import java.time.Duration;
+import java.io.IOException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -47,7 +54,7 @@ final class WebPushTest {
           + " k=BA1Hxzyi1RUM1b5wjxsn7nGxAszw2u61m164i3MrAIxHF6YK5h4SDYic-dRuU_RCPCfA5aq9ojSwk5Y2EmClBPs";
 
   private final WebPush webPush =
-      new WebPush(Optional::empty, WebPush::isKnownService, Optional.empty());
+      new WebPush(() -> Optional.of(new byte[32]), WebPush::isKnownService, Optional.empty());
 
   private static byte[] bytes(String text) {
     return Base64.getUrlDecoder().decode(text);
@@ -119,6 +126,65 @@ final class WebPushTest {
       })
   void otherEndpointsAreRejected(String endpoint) {
     assertEquals(ErrorCode.FORBIDDEN, rejection(new Subscription(endpoint, UA_PUBLIC, AUTH)));
+  }
+
+  private Optional<String> header(String name, String host, Duration time) throws IOException {
+    Subscription device = new Subscription("https://" + host + "/a", UA_PUBLIC, AUTH);
+    return webPush.request(device, "1 2", new byte[0], time.toMillis()).headers().firstValue(name);
+  }
+
+  @Test
+  void onlyGoogleGetsNoTopicBecauseItWouldThrottleTheDevice() throws Exception {
+    assertEquals(Optional.empty(), header("Topic", "fcm.googleapis.com", Duration.ZERO));
+    assertEquals(Optional.empty(), header("Topic", "jmt17.google.com", Duration.ZERO));
+    assertTrue(header("Topic", "updates.push.services.mozilla.com", Duration.ZERO).isPresent());
+  }
+
+  @Test
+  void tokenIsReusedForMoreThanAnHourAndOnlyForItsHost() throws Exception {
+    String apple = "web.push.apple.com";
+    Optional<String> first = header("Authorization", apple, Duration.ZERO);
+    assertNotEquals(first, header("Authorization", "fcm.googleapis.com", Duration.ZERO));
+    assertEquals(first, header("Authorization", apple, Duration.ofMinutes(61)));
+    for (int hours : new int[] {13, 1}) {
+      String token = header("Authorization", apple, Duration.ofHours(hours)).orElseThrow();
+      assertEquals(
+          Duration.ofHours(hours + 12).toSeconds(),
+          PushService.verifiedClaims(token).path("exp").asLong());
+    }
+  }
+
+  @Test
+  void rejectionHasAReasonThatIsSafeToLog() throws Exception {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            String path = exchange.getRequestURI().getPath();
+            if (path.equals("/windows")) {
+              exchange.getResponseHeaders().add("X-WNS-Error-Description", "Ttl is invalid");
+            }
+            exchange.sendResponseHeaders(403, 0);
+            String body = "BadJwtToken\n\u001b" + path + " ".repeat(100_000) + "end";
+            exchange.getResponseBody().write(body.getBytes(UTF_8));
+          }
+        });
+    server.start();
+    String origin = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+    try (WebPush local =
+        new WebPush(() -> Optional.of(new byte[32]), _ -> true, Optional.empty())) {
+      for (var expected :
+          Map.of("windows", "Ttl is invalid", "d".repeat(64), "BadJwtToken /...").entrySet()) {
+        Subscription device = new Subscription(origin + expected.getKey(), UA_PUBLIC, AUTH);
+        assertEquals(
+            new WebPush.Response(403, Optional.empty(), expected.getValue()),
+            local.send(device, "1 2", new byte[0], 0));
+      }
+    } finally {
+      server.stop(0);
+    }
   }
 
   @Test
