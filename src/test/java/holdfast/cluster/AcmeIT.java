@@ -1,8 +1,10 @@
 package holdfast.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.protocol.FreePorts;
+import holdfast.server.acme.FakeAuthority;
 import holdfast.util.Processes;
 import holdfast.util.Programs;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -110,6 +113,39 @@ final class AcmeIT {
     } finally {
       programs.forEach(Process::destroyForcibly);
     }
+  }
+
+  @Test
+  void revokedCertificateIsReplacedAndStatusWarnsWhileThatFails() throws Exception {
+    try (ServerProcesses servers = ServerProcesses.create(1);
+        FakeAuthority authority = new FakeAuthority()) {
+      String variable = "JAVA_TOOL_OPTIONS=-Dholdfast.acme=" + authority.directory();
+      configure(servers, 1, "web.url=https://" + NAME);
+      servers.startWith(1, variable);
+      servers.awaitPrimary();
+      awaitIssued(authority, 1);
+
+      servers.kill(1);
+      authority.renewalWindow = Optional.of(Instant.EPOCH);
+      authority.rejected.put(NAME, "serverInternal");
+      servers.startWith(1, variable);
+      servers.awaitPrimary();
+      ServerProcesses.await("a warning", () -> warning(servers, 1).contains("revoked"));
+      assertEquals(authority.issued, List.of(presentedCertificate(1)));
+
+      authority.rejected.clear();
+      Commands.ok(servers, "certificate");
+      awaitIssued(authority, 2);
+      ServerProcesses.await("no warning", () -> !warning(servers, 1).contains("certificate"));
+      servers.passed();
+    }
+  }
+
+  /// Waits until server 1 presents the authority's certificate with this number, counted from 1.
+  private void awaitIssued(FakeAuthority authority, int number) throws InterruptedException {
+    ServerProcesses.await(
+        "certificate " + number,
+        () -> authority.issued.indexOf(presentedCertificate(1)) == number - 1);
   }
 
   private static String warning(ServerProcesses servers, int number) throws IOException {

@@ -17,12 +17,8 @@ import holdfast.service.admin.CertificateOrders;
 import holdfast.storage.Reads;
 import holdfast.transport.tls.ClusterAuthority;
 import holdfast.transport.tls.ServerCertificates;
-import holdfast.util.EnvironmentProxy;
-import holdfast.util.MachineTrust;
 import java.net.URI;
-import java.security.KeyPair;
 import java.security.PrivateKey;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,18 +34,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.shredzone.acme4j.AccountBuilder;
-import org.shredzone.acme4j.Authorization;
-import org.shredzone.acme4j.Login;
-import org.shredzone.acme4j.Order;
-import org.shredzone.acme4j.Problem;
-import org.shredzone.acme4j.Session;
-import org.shredzone.acme4j.Status;
-import org.shredzone.acme4j.challenge.TlsAlpn01Challenge;
-import org.shredzone.acme4j.exception.AcmeException;
-import org.shredzone.acme4j.exception.AcmeLazyLoadingException;
-import org.shredzone.acme4j.exception.AcmeRateLimitedException;
-import org.shredzone.acme4j.exception.AcmeServerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,8 +59,8 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   /// How long a starting server may take to report its web URL.
   private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
 
-  /// Timeout for each step at the CA.
-  private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
+  /// How often the primary asks the CA whether the certificate must be replaced early.
+  private static final Duration ADVICE_INTERVAL = Duration.ofHours(6);
 
   /// How long to wait for the servers to apply a change of the replicated ACME state. If a running
   /// server takes longer, it cannot respond to the CA's challenge in time, and the order may fail.
@@ -86,10 +70,6 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   private static final int PROPOSALS_MAX = 6;
 
   private static final Duration POLL = Duration.ofMillis(50);
-
-  /// The length of the random seed for the certificate's key. It is longer than a P-256 key, so
-  /// that the modulo bias is negligible.
-  private static final int KEY_SEED_BYTES = 48;
 
   private final ServerConfig config;
   private final ServerKeys keys;
@@ -106,6 +86,13 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
   /// The `System.nanoTime` at which the first certificate order began to wait for servers that are
   /// down. Empty if no order is waiting for a server that is down.
   private Optional<Long> awaitedNanos = Optional.empty();
+
+  /// The `System.nanoTime` from which to ask the CA for its advice again.
+  private long adviceDueNanos = System.nanoTime();
+
+  /// The certificate that the CA has asked to replace. It is not replicated: the next primary asks
+  /// for itself.
+  private Optional<X509Certificate> obsolete = Optional.empty();
 
   public AcmeOrders(
       ServerConfig config, ServerKeys keys, ServerCertificates certificates, Node node) {
@@ -192,7 +179,13 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
       }
       AcmeState state = state();
       Optional<X509Certificate> used = state.key(secrets()).map(key -> install(key, state));
-      warning = restartWarning(used).or(() -> state.warning(used, names(), now()));
+      warning =
+          restartWarning(used)
+              .or(() -> state.warning(used, names(), now()))
+              .or(() -> used.filter(this::isObsolete).flatMap(_ -> state.replacementWarning()));
+      if (views.current().isPrimary() && used.isPresent()) {
+        askForAdvice(used.get());
+      }
     } catch (RuntimeException e) {
       logFailure(e);
     }
@@ -278,9 +271,38 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     }
     Optional<X509Certificate> used = state.certificate(secrets());
     List<String> names = names();
-    if (!awaitsRestart(used) && state.isDue(used, names, ready(), now())) {
+    if (!awaitsRestart(used) && state.isDue(worthKeeping(state), names, ready(), now())) {
       attempt(state, names);
     }
+  }
+
+  /// Returns the current certificate, unless the CA has asked to replace it.
+  private Optional<X509Certificate> worthKeeping(AcmeState state) {
+    return state.certificate(secrets()).filter(used -> !isObsolete(used));
+  }
+
+  private boolean isObsolete(X509Certificate certificate) {
+    return obsolete.equals(Optional.of(certificate));
+  }
+
+  private void askForAdvice(X509Certificate used) throws InterruptedException {
+    if (System.nanoTime() - adviceDueNanos < 0) {
+      return;
+    }
+    adviceDueNanos = System.nanoTime() + ADVICE_INTERVAL.toNanos();
+    try {
+      if (client().advisesRenewal(used, now())) {
+        log.info("the CA asks for the public certificate to be replaced");
+        obsolete = Optional.of(used);
+      }
+    } catch (AcmeClient.Failure e) {
+      log.warn("cannot ask the CA whether to replace the public certificate: {}", e.getMessage());
+    }
+  }
+
+  private AcmeClient client() {
+    return new AcmeClient(
+        AcmeState.AUTHORITY, ClusterAuthority.keyPair(keys.key(ClusterSecret.Use.ACME)));
   }
 
   /// Orders a certificate, and stores and returns the result.
@@ -291,21 +313,20 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
         "ordering a certificate for {} from {}", String.join(", ", names), AcmeState.AUTHORITY);
     AcmeState result;
     try {
-      MachineTrust.install();
-      Session session = new Session(AcmeState.AUTHORITY);
-      session.networkSettings().setProxySelector(EnvironmentProxy.SYSTEM);
-      EnvironmentProxy.SYSTEM
-          .authenticator()
-          .ifPresent(session.networkSettings()::setAuthenticator);
-      Login login =
-          new AccountBuilder()
-              .agreeToTermsOfService()
-              .useKeyPair(ClusterAuthority.keyPair(keys.key(ClusterSecret.Use.ACME)))
-              .createLogin(session);
-      result = order(login, names, state.certificate(secrets()), attempt);
-    } catch (AcmeException | AcmeLazyLoadingException | IllegalArgumentException e) {
-      throwIfInterrupted(e);
-      result = attempt.failed(describe(e), notBefore(e));
+      AcmeClient.Issued issued =
+          client()
+              .order(
+                  names,
+                  some -> AcmeState.isBetter(some, worthKeeping(state), now()),
+                  (name, answer) -> {
+                    store(attempt.challenge(name, answer));
+                    awaitOthers();
+                  });
+      AcmeState done = attempt.issued(issued.chain(), issued.key(), secrets());
+      result =
+          issued.omission().map(why -> done.failed(why.getMessage(), why.notBefore())).orElse(done);
+    } catch (AcmeClient.Failure e) {
+      result = attempt.failed(e.getMessage(), e.notBefore());
     }
     if (!result.fault().isEmpty()) {
       log.warn(
@@ -317,105 +338,12 @@ public final class AcmeOrders implements Workers.Work, CertificateOrders {
     return result;
   }
 
-  // ---- the CA
-
-  /// Orders a certificate for `names`. A name that fails its challenge is omitted, so that the
-  /// other names still get a certificate. If the first name fails its challenge, the whole order
-  /// fails.
-  private AcmeState order(
-      Login login, List<String> names, Optional<X509Certificate> used, AcmeState attempt)
-      throws AcmeException, InterruptedException {
-    Order order = login.newOrder().domains(names).create();
-    for (Authorization authorization : order.getAuthorizations()) {
-      String name = authorization.getIdentifier().getDomain();
-      try {
-        if (authorization.getStatus() != Status.VALID) {
-          prove(authorization, attempt);
-        }
-      } catch (AcmeServerException e) {
-        List<String> others = names.stream().filter(other -> !other.equals(name)).toList();
-        if (name.equals(names.getFirst()) || !AcmeState.isBetter(others, used, now())) {
-          throw e;
-        }
-        return order(login, others, used, attempt).failed(describe(e), notBefore(e));
-      }
-    }
-    order.waitUntilReady(STEP_TIMEOUT);
-    byte[] seed = new byte[KEY_SEED_BYTES];
-    new SecureRandom().nextBytes(seed);
-    KeyPair key = ClusterAuthority.keyPair(seed);
-    order.execute(key);
-    check(order.waitForCompletion(STEP_TIMEOUT), order.getError());
-    return attempt.issued(
-        order.getCertificate().getCertificateChain(), key.getPrivate(), secrets());
-  }
-
-  private void prove(Authorization authorization, AcmeState attempt)
-      throws AcmeException, InterruptedException {
-    TlsAlpn01Challenge challenge =
-        authorization
-            .findChallenge(TlsAlpn01Challenge.class)
-            .orElseThrow(() ->
-                new AcmeException(
-                    "the certificate authority does not offer the tls-alpn-01 challenge"));
-    store(
-        attempt.challenge(
-            authorization.getIdentifier().getDomain(), challenge.getAcmeValidation()));
-    awaitOthers();
-    challenge.trigger();
-    check(challenge.waitForCompletion(STEP_TIMEOUT), challenge.getError());
-  }
-
-  private static void check(Status status, Optional<Problem> error) throws AcmeException {
-    if (error.isPresent()) {
-      throw new AcmeServerException(error.get());
-    }
-    if (status != Status.VALID) {
-      throw new AcmeException(
-          "the certificate authority has not finished within " + STEP_TIMEOUT.toMinutes() + " min");
-    }
-  }
-
   /// Returns the challenge certificate to present to the CA, or empty if no challenge is pending.
   private Optional<ClusterAuthority.Identity> proof() {
     AcmeState state = state();
     return state.challenged().isEmpty()
         ? Optional.empty()
         : Optional.of(keys.authority().challengeCertificate(state.challenged(), state.answer()));
-  }
-
-  /// Rethrows an interruption that acme4j has wrapped in another exception.
-  private static void throwIfInterrupted(Exception failure) throws InterruptedException {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof InterruptedException) {
-        throw new InterruptedException("interrupted while ordering a certificate");
-      }
-    }
-  }
-
-  private Instant notBefore(Exception failure) {
-    return failure instanceof AcmeRateLimitedException limited
-        ? limited.getRetryAfter().orElse(Instant.EPOCH)
-        : Instant.EPOCH;
-  }
-
-  /// Returns a message with the reason for the failure and its remedy.
-  private String describe(Exception failure) {
-    if (!(failure instanceof AcmeServerException response)) {
-      return "%s cannot be reached or used (%s): the primary needs outgoing HTTPS, directly or through https_proxy"
-          .formatted(AcmeState.AUTHORITY, failure.getMessage());
-    }
-    String type = response.getType().toString();
-    String remedy =
-        switch (type.substring(type.lastIndexOf(':') + 1)) {
-          case "rateLimited" -> "the CA's rate limit is reached: wait for the next attempt";
-          case "dns" -> "create DNS records that point the name to the servers";
-          case "caa" -> "allow this certificate authority in the CAA record of the name";
-          case "connection", "tls", "unauthorized" ->
-              "the name must resolve only to the cluster's servers, and their port 443 must be reachable from the internet";
-          default -> "if this persists, set tls.certificate to a certificate of your own";
-        };
-    return response.getProblem() + "; " + remedy;
   }
 
   // ---- the replicated state

@@ -240,9 +240,21 @@ public record AcmeState(
             : expiresSoon
                 ? "the public certificate expires at " + used.get().getNotAfter().toInstant()
                 : "the public certificate does not cover " + String.join(", ", missing);
-    return Optional.of(
-        "%s: %s; next attempt at %s, or run `certificate` to retry now"
-            .formatted(what, fault, Instant.ofEpochMilli(next).truncatedTo(ChronoUnit.SECONDS)));
+    return Optional.of(withFault(what));
+  }
+
+  /// Returns a warning if the last order failed, for a certificate that the CA has asked to
+  /// replace.
+  Optional<String> replacementWarning() {
+    return fault.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            withFault("the CA asks to replace the public certificate, and may have revoked it"));
+  }
+
+  private String withFault(String problem) {
+    return "%s: %s; next attempt at %s, or run `certificate` to retry now"
+        .formatted(problem, fault, Instant.ofEpochMilli(next).truncatedTo(ChronoUnit.SECONDS));
   }
 
   // ---- the certificate and its key
