@@ -28,6 +28,7 @@ import holdfast.session.limits.RateLimits;
 import holdfast.storage.Reads;
 import holdfast.util.ClusterTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,12 +47,24 @@ import java.util.regex.Pattern;
 /// That is the case if the earlier attempt failed on this server, if its connection was lost, or if
 /// the server that handled it has since restarted or become unreachable. A retry is submitted under
 /// the request id of the earlier attempt.
+///
+/// A server that has stalled can also find an attempt after its retry was stored. It therefore
+/// drops a post whose sender has hung up, if the webhook has recently stored the same text.
+/// Otherwise it stores the post, because some senders never retry.
 public final class WebhookPosts {
   /// Maximum time after an attempt in which a post with the same text can count as its retry.
   private static final long RETRY_WINDOW_MS = 60_000;
 
   /// Number of the room's newest messages that are searched for an earlier attempt.
   private static final int RECENT_MESSAGES = 100;
+
+  /// Number of such pages that are searched for the retry of an abandoned post. That is enough for
+  /// the bursts of several webhooks.
+  private static final int ABANDONED_PAGES_MAX = 10;
+
+  /// The end of the request id of a post whose sender had hung up. It tells every server that the
+  /// sender got no response.
+  private static final String ABANDONED = "!";
 
   /// Maximum number of remembered attempts. Beyond that, the oldest is evicted.
   private static final int ATTEMPTS_MAX = 4_096;
@@ -65,8 +78,10 @@ public final class WebhookPosts {
   private static final Duration SUBMIT_TIMEOUT = Duration.ofSeconds(10);
 
   /// Matches a request id that this class has generated. It consists of the id of the server that
-  /// handled the post, a random name that identifies the server's process, and a counter.
-  private static final Pattern GENERATED_ID = Pattern.compile("(\\d{1,4})(~[\\w-]++)\\.\\d++");
+  /// handled the post, a random name that identifies the server's process, a counter, and perhaps
+  /// `ABANDONED`.
+  private static final Pattern GENERATED_ID =
+      Pattern.compile("(\\d{1,4})(~[\\w-]++)\\.\\d++(" + ABANDONED + ")?");
 
   private final int server;
   private final Reads reads;
@@ -155,7 +170,16 @@ public final class WebhookPosts {
       Digest id = Digest.of(content.toBytes(), Digest.bytesOf(header.requestId().get()));
       return submit(connection, webhook, post, HexFormat.of().formatHex(id.toBytes()), content);
     }
-    String requestId = begin(connection, content, orphans(webhook, content));
+    boolean isAbandoned = connection.isAbandoned();
+    if (isAbandoned) {
+      // The retry may have been stored since the first read index.
+      consistency.confirm(READ_INDEX_TIMEOUT);
+      List<Message> stored = recent(webhook, content, ABANDONED_PAGES_MAX);
+      if (!stored.isEmpty()) {
+        return written(stored.getFirst().id());
+      }
+    }
+    String requestId = begin(connection, isAbandoned, content, orphans(webhook, content));
     boolean hasResponse = false;
     try {
       OkPayload written = submit(connection, webhook, post, requestId, content);
@@ -167,31 +191,47 @@ public final class WebhookPosts {
   }
 
   /// Returns the request ids of recent messages that have this content and whose sender may not
-  /// have received a response. A response is assumed to be lost if the server that handled the
-  /// message has since restarted or become unreachable.
+  /// have received a response. A response is assumed to be lost if the sender had hung up, or if
+  /// the server that handled the message has since restarted or become unreachable.
   private List<String> orphans(Webhook webhook, Digest content) {
-    long since = time.millis() - RETRY_WINDOW_MS;
-    if (webhook.used() < since) {
+    if (webhook.used() < time.millis() - RETRY_WINDOW_MS) {
       return List.of();
     }
-    ConversationId room = ConversationId.room(webhook.room());
-    return reads
-        .history(
-            webhook.account(), room, OptionalLong.empty(), OptionalLong.empty(), RECENT_MESSAGES)
-        .items()
-        .reversed()
-        .stream()
-        .map(row -> row.message())
-        .filter(message -> message.sender() == webhook.account() && message.time() >= since)
-        .filter(message -> message.request().payload().equals(content) && isOrphan(message))
+    return recent(webhook, content, 1).stream()
+        .filter(this::isOrphan)
         .map(message -> message.request().requestId())
         .toList();
+  }
+
+  /// Returns the webhook's messages within the retry window that have this content, newest first.
+  private List<Message> recent(Webhook webhook, Digest content, int pagesMax) {
+    long since = time.millis() - RETRY_WINDOW_MS;
+    ConversationId room = ConversationId.room(webhook.room());
+    List<Message> found = new ArrayList<>();
+    OptionalLong before = OptionalLong.empty();
+    for (int i = 0; i < pagesMax; i++) {
+      var page =
+          reads.history(webhook.account(), room, before, OptionalLong.empty(), RECENT_MESSAGES);
+      List<Message> messages = page.items().reversed().stream().map(row -> row.message()).toList();
+      messages.stream()
+          .filter(message -> message.sender() == webhook.account() && message.time() >= since)
+          .filter(message -> message.request().payload().equals(content))
+          .forEach(found::add);
+      if (!page.more() || messages.isEmpty() || messages.getLast().time() < since) {
+        break;
+      }
+      before = OptionalLong.of(messages.getLast().seq());
+    }
+    return found;
   }
 
   private boolean isOrphan(Message message) {
     Matcher id = GENERATED_ID.matcher(message.request().requestId());
     if (!id.matches()) {
       return false;
+    }
+    if (id.group(3) != null) {
+      return true;
     }
     int handlingServer = Integer.parseInt(id.group(1));
     return handlingServer == server
@@ -202,12 +242,20 @@ public final class WebhookPosts {
   /// Records an attempt and returns the request id to use for it. A retry gets the id of the
   /// earlier attempt, unless another retry is already using that id.
   private synchronized String begin(
-      ClientConnection connection, Digest content, List<String> orphans) {
+      ClientConnection connection, boolean isAbandoned, Digest content, List<String> orphans) {
     long now = time.millis();
     while (!attempts.isEmpty()
         && (attempts.size() >= ATTEMPTS_MAX
             || now - attempts.firstEntry().getValue().time() > RETRY_WINDOW_MS)) {
       attempts.pollFirstEntry();
+    }
+    if (isAbandoned) {
+      // The retry may be in flight on this server, and keeps its record.
+      for (Map.Entry<String, Attempt> other : attempts.reversed().entrySet()) {
+        if (other.getValue().content().equals(content)) {
+          return other.getKey();
+        }
+      }
     }
     String requestId =
         attempts.entrySet().stream()
@@ -216,7 +264,8 @@ public final class WebhookPosts {
             .map(Map.Entry::getKey)
             .findFirst()
             .or(() -> orphans.stream().filter(id -> !attempts.containsKey(id)).findFirst())
-            .orElseGet(() -> server + process + "." + ++lastNumber);
+            .orElseGet(
+                () -> server + process + "." + ++lastNumber + (isAbandoned ? ABANDONED : ""));
     attempts.putLast(requestId, new Attempt(content, now, Optional.of(connection), false));
     return requestId;
   }
@@ -231,6 +280,10 @@ public final class WebhookPosts {
             attempt.waiting().equals(Optional.of(connection))
                 ? new Attempt(attempt.content(), attempt.time(), Optional.empty(), hasResponse)
                 : attempt);
+  }
+
+  private OkPayload written(long id) {
+    return new OkPayload.Written(consistency.indexOf(id), OptionalInt.empty());
   }
 
   private OkPayload submit(
@@ -258,7 +311,7 @@ public final class WebhookPosts {
         if (outcome instanceof Outcome.Rejected rejected) {
           throw RequestRejectedException.of(rejected);
         }
-        return new OkPayload.Written(consistency.indexOf(outcome.id()), OptionalInt.empty());
+        return written(outcome.id());
       } catch (RequestRejectedException e) {
         if (e.code() != ErrorCode.TIMEOUT
             || connection.isAbandoned()
