@@ -23,20 +23,28 @@ public record AllowList(List<Rule> rules) {
       if (claim.equals("email")) {
         // Many providers let users enter any email address, so accept only an address that the
         // provider has verified.
-        return found instanceof String address
-            && String.valueOf(claims.get("email_verified")).equals("true")
-            && matchesAddress(address.toLowerCase(Locale.ROOT));
+        return matchesAddress(found) && String.valueOf(claims.get("email_verified")).equals("true");
       }
       return found instanceof List<?> values
           ? values.contains(value)
           : found != null && found.toString().equals(value);
     }
 
-    private boolean matchesAddress(String address) {
+    private boolean matchesAddress(Object found) {
+      String address = found instanceof String text ? text.toLowerCase(Locale.ROOT) : "";
       String wanted = value.toLowerCase(Locale.ROOT);
       return wanted.startsWith("*@")
           ? address.endsWith(wanted.substring(1))
           : address.equals(wanted);
+    }
+
+    private Optional<String> missingClaim(Map<String, Object> claims) {
+      if (claims.get(claim) == null) {
+        return Optional.of(claim);
+      }
+      return claim.equals("email") && matchesAddress(claims.get(claim)) && !matches(claims)
+          ? Optional.of("email_verified=true")
+          : Optional.empty();
     }
   }
 
@@ -59,6 +67,11 @@ public record AllowList(List<Rule> rules) {
   /// Returns true if a user with these verified claims may sign in.
   public boolean admits(Map<String, Object> claims) {
     return rules.isEmpty() || rules.stream().anyMatch(rule -> rule.matches(claims));
+  }
+
+  /// Returns the claims for lack of which a rule does not match.
+  public List<String> missingClaims(Map<String, Object> claims) {
+    return rules.stream().flatMap(rule -> rule.missingClaim(claims).stream()).distinct().toList();
   }
 
   /// Returns the names of the claims on which the rules depend.

@@ -84,6 +84,9 @@ final class KeycloakScenario {
             .split("```\n", -1);
     keycloak.awaitReady();
     keycloak.run(blocks[1]);
+    // Another application's scope. Keycloak advertises it, but rejects it for this client.
+    keycloak.run(
+        "kcadm.sh create client-scopes -r company -s name=groups -s protocol=openid-connect");
     String[] settings =
         Stream.concat(blocks[3].lines(), Stream.of("web.address=127.0.0.1")).toArray(String[]::new);
     for (int number : servers.all()) {

@@ -293,6 +293,32 @@ final class SingleSignOnTest {
     assertFalse(line.contains("555-0100"), line);
   }
 
+  /// Entra sends no `email_verified`, and no `groups` above 200. Authentik sends false.
+  @Test
+  void rejectionNamesTheMissingClaims() throws Exception {
+    Map<String, Object> claims = staff("entra");
+    claims.remove("groups");
+    claims.put("email", "entra@example.org");
+    String message = assertRejected("FORBIDDEN", visit(claims)).path("message").asString();
+    Facts.assertMentions(message, "groups", "email_verified");
+    claims.putAll(Map.of("groups", List.of("others"), "email_verified", false));
+    message = assertRejected("FORBIDDEN", visit(claims)).path("message").asString();
+    assertTrue(message.contains("email_verified") && !message.contains("groups"), message);
+    claims.put("email", "entra@elsewhere.org");
+    message = assertRejected("FORBIDDEN", visit(claims)).path("message").asString();
+    assertFalse(message.contains("claim"), message);
+  }
+
+  @Test
+  void reauthenticationLeavesTimeForTheProviderToCheckItsAgeAgain() throws Exception {
+    try (RawClient browser = servers.client(1)) {
+      String request =
+          "{'state':'s','reauthenticate':true,%s}".formatted(FLOW.formatted("v".repeat(43)));
+      String url = browser.ok("SSO_URL", request).path("url").asString();
+      assertTrue(url.endsWith("&max_age=60"), url);
+    }
+  }
+
   @Test
   void existingCreatesNoAccount() throws Exception {
     Map<String, Object> claims = staff("hesitant");

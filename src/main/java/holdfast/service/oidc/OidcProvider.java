@@ -56,9 +56,9 @@ public final class OidcProvider implements Workers.Work {
   /// Time allowed for a sign-in, including its wait.
   private static final Duration REDEEM_TIMEOUT = Duration.ofSeconds(30);
 
-  /// The `max_age` parameter that makes the provider ask for credentials again. It is not 0,
-  /// because some providers ignore that value.
-  private static final Duration AUTHENTICATION_AGE_MAX = Duration.ofSeconds(1);
+  /// The `max_age` parameter that makes the provider ask for credentials again. Authentik and
+  /// GitLab check it once more after the password, so a value of seconds would ask in a loop.
+  private static final Duration AUTHENTICATION_AGE_MAX = Duration.ofMinutes(1);
 
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
@@ -253,9 +253,16 @@ public final class OidcProvider implements Workers.Work {
                   loggable(claims.get("sub")),
                   describe(claims),
                   loggable(List.copyOf(claims.keySet()))));
+      List<String> missing = config.allow().missingClaims(claims);
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN,
-          "your account at %s has no access to this chat; ask its operator".formatted(host()));
+          "your account at %s has no access to this chat%s; ask its operator"
+              .formatted(
+                  host(),
+                  missing.isEmpty()
+                      ? ""
+                      : " (claims that the provider did not send: %s)"
+                          .formatted(String.join(", ", missing))));
     }
     return Person.of(config.issuer(), claims);
   }

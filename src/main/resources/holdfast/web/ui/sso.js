@@ -24,6 +24,7 @@ const tabStorage = new Storage(() => sessionStorage);
  * @param {{ username: string, password: string }} [purpose.claim] the name and the code of a claim link
  * @param {boolean} [purpose.reauthenticate] the provider asks for credentials even if it has a session
  * @param {boolean} [purpose.isRetry]
+ * @param {boolean} [purpose.withoutGroups] the provider has rejected the scope `groups`
  */
 export async function beginSso(purpose = {}) {
   const state = randomId();
@@ -36,10 +37,17 @@ export async function beginSso(purpose = {}) {
       reauthenticate: purpose.reauthenticate,
     });
     tabStorage.set('sso', { state, verifier, purpose, address: location.hash });
-    location.assign(url);
+    location.assign(purpose.withoutGroups ? withoutGroupsScope(url) : url);
   } catch (error) {
     toast(errorMessage(error));
   }
+}
+
+function withoutGroupsScope(address) {
+  const url = new URL(address);
+  const scopes = url.searchParams.get('scope').split(' ');
+  url.searchParams.set('scope', scopes.filter(scope => scope !== 'groups').join(' '));
+  return url.href;
 }
 
 /**
@@ -58,8 +66,15 @@ export async function finishSso() {
   // code, and sign the user in to an attacker's account.
   if (begun?.state !== response.get('state'))
     return showFailure('This sign-in was not started in this tab. Start again.');
-  if (response.has('error')) return showFailure(`The provider did not sign you in (${response.get('error')}).`);
   const { verifier, purpose } = begun;
+  // Keycloak advertises every scope of its realm, but rejects one that this client was not given. A mapper sends the
+  // groups without it.
+  if (response.get('error') === 'invalid_scope' && !purpose.withoutGroups)
+    return beginSso({ ...purpose, withoutGroups: true });
+  if (response.has('error')) {
+    const reason = [response.get('error'), response.get('error_description')].filter(Boolean).join(': ');
+    return showFailure(`The provider did not sign you in (${reason}).`);
+  }
   const grant = { code: response.get('code'), verifier, redirect_uri: REDIRECT_URI };
   if (purpose.link) return openDialog('Link your account', html`<${ConfirmLink} grant=${grant} purpose=${purpose} />`);
   toast('Signing in…');
