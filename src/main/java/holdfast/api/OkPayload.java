@@ -301,13 +301,26 @@ public sealed interface OkPayload {
   ///
   /// @param blocked whether the caller has blocked this account
   /// @param guest whether the account has no password, and is deleted when its user leaves
+  /// @param disabled whether the account cannot sign in
   record User(
       String username,
       boolean online,
       long lastSeen,
       @JsonInclude(NON_DEFAULT) boolean blocked,
       @JsonInclude(NON_DEFAULT) boolean guest,
-      Optional<String> name) {}
+      Optional<String> name,
+      @JsonInclude(NON_DEFAULT) boolean disabled) {
+    /// Creates the entry of an account that is not disabled.
+    public User(
+        String username,
+        boolean online,
+        long lastSeen,
+        boolean blocked,
+        boolean guest,
+        Optional<String> name) {
+      this(username, online, lastSeen, blocked, guest, name, false);
+    }
+  }
 
   /// The response to PROFILES. It omits accounts that have neither a real name nor an avatar.
   record Profiles(List<ProfileInfo> profiles) implements OkPayload {}
@@ -733,6 +746,8 @@ public sealed interface OkPayload {
   record Rooms(List<RoomInfo> rooms, boolean more) implements OkPayload {}
 
   /// An entry in the list of rooms. `member` and `invited` refer to the caller.
+  ///
+  /// @param wasReadOnly whether the room is archived, and was read-only before that
   record RoomInfo(
       String room,
       String topic,
@@ -740,7 +755,19 @@ public sealed interface OkPayload {
       long members,
       boolean member,
       @JsonInclude(NON_DEFAULT) boolean invited,
-      @JsonUnwrapped RoomOptionsInfo options) {
+      @JsonUnwrapped RoomOptionsInfo options,
+      @JsonInclude(NON_DEFAULT) boolean wasReadOnly) {
+    public RoomInfo(
+        String room,
+        String topic,
+        boolean isPrivate,
+        long members,
+        boolean member,
+        boolean invited,
+        RoomOptionsInfo options) {
+      this(room, topic, isPrivate, members, member, invited, options, false);
+    }
+
     /// Returns true if the room would close, and lose its messages, if the caller left it.
     public boolean closesOnLeave() {
       boolean isArchived = options.posting.equals(Optional.of(RoomOptions.Posting.NOBODY.text()));
@@ -775,9 +802,20 @@ public sealed interface OkPayload {
     }
   }
 
-  /// A page of a room's members. On the first page, `invited` tells moderators who is invited.
-  record Members(List<MemberInfo> members, boolean more, Optional<List<String>> invited)
-      implements OkPayload {}
+  /// A page of a room's members. The first page tells moderators, and all members of a group, who
+  /// else can join.
+  ///
+  /// @param hasLinks whether the room has a valid invite code
+  record Members(
+      List<MemberInfo> members,
+      boolean more,
+      Optional<List<String>> invited,
+      @JsonInclude(NON_DEFAULT) boolean hasLinks)
+      implements OkPayload {
+    public Members(List<MemberInfo> members, boolean more, Optional<List<String>> invited) {
+      this(members, more, invited, false);
+    }
+  }
 
   /// A member of a room. `role` is owner, moderator or member.
   record MemberInfo(

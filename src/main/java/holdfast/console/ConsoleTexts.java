@@ -133,6 +133,10 @@ public final class ConsoleTexts {
                   + " to "
                   + event.room()
                   + joinHint(event, me);
+          case "uninvited" ->
+              event.by().equals(event.username())
+                  ? event.by() + " declined the invitation to " + event.room()
+                  : event.by() + " no longer invites " + whom(event, me) + " to " + event.room();
           case "kicked" ->
               event.by()
                   + (event.banned() ? " banned " : " removed ")

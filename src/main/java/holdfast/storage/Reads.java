@@ -388,6 +388,11 @@ public final class Reads {
     return onReader(reader -> new PushReads(reader.main).after(afterId, upToId));
   }
 
+  /// See `PushReads.revisions`.
+  public List<PushReads.Revision> pushRevisions(long account) {
+    return read(main -> new PushReads(main).revisions(account));
+  }
+
   /// See `PushReads.lastBefore`.
   public long lastIdBefore(long time, long upToId) {
     return onReader(reader -> new PushReads(reader.main).lastBefore(time, upToId));
@@ -728,6 +733,11 @@ public final class Reads {
 
   public RoomOptions roomOptions(long room) {
     return read(main -> new ChatRows(main).roomOptions(room));
+  }
+
+  /// See `RoomReads.wasReadOnly`.
+  public boolean wasReadOnly(long room) {
+    return read(main -> RoomReads.wasReadOnly(main, room));
   }
 
   /// Runs a query about the files of messages.

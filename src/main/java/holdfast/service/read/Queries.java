@@ -20,6 +20,7 @@ import holdfast.chat.model.Message.Reaction;
 import holdfast.chat.model.Preferences;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import holdfast.quota.Quota;
@@ -551,6 +552,7 @@ public final class Queries {
     List<OkPayload.RoomInfo> rooms = new ArrayList<>();
     long bytes = 0;
     for (RoomRow row : page.items()) {
+      RoomOptions options = reads.roomOptions(row.room().id());
       OkPayload.RoomInfo shown =
           new OkPayload.RoomInfo(
               row.room().name(),
@@ -559,7 +561,8 @@ public final class Queries {
               row.members(),
               row.member(),
               row.invited(),
-              options(row.room().id()));
+              OkPayload.RoomOptionsInfo.of(options),
+              options.isArchived() && reads.wasReadOnly(row.room().id()));
       bytes += budget.bytesOf(shown);
       if (!rooms.isEmpty() && bytes > budget.pageBytes()) {
         return new OkPayload.Rooms(rooms, true);
@@ -593,11 +596,19 @@ public final class Queries {
         request.after().isEmpty()
             && reads
                 .member(room, login.account())
-                .filter(self -> self.role().compareTo(RoomRole.MODERATOR) >= 0)
+                .filter(self ->
+                    self.role().compareTo(RoomRole.MODERATOR) >= 0
+                        || reads.roomOptions(room).isGroup())
                 .isPresent();
     List<String> invited = listsInvited ? reads.invitees(room) : List.of();
+    boolean hasLinks =
+        listsInvited
+            && !reads.inviteCodes(OptionalLong.of(room), Optional.empty(), 1).items().isEmpty();
     return new OkPayload.Members(
-        members, page.more(), invited.isEmpty() ? Optional.empty() : Optional.of(invited));
+        members,
+        page.more(),
+        invited.isEmpty() ? Optional.empty() : Optional.of(invited),
+        hasLinks);
   }
 
   private OkPayload bans(ClientRequest.Bans request, Login login) throws RequestRejectedException {
@@ -771,7 +782,8 @@ public final class Queries {
               account.lastSeen(),
               blocked.contains(account.id()),
               account.isGuest(),
-              Optional.ofNullable(profiles.get(account.username())).flatMap(ProfileRow::name)));
+              Optional.ofNullable(profiles.get(account.username())).flatMap(ProfileRow::name),
+              account.isDisabled()));
     }
     return new OkPayload.Users(users, page.more());
   }

@@ -4,6 +4,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.Sqlite;
 import java.util.List;
+import java.util.Optional;
 
 /// Finds the accounts that should get a push notification for new messages. Only accounts with a
 /// push subscription are notified. They are notified of direct messages and mentions. A room's
@@ -15,7 +16,18 @@ public final class PushReads {
   /// The maximum number of messages that [#lastBefore] scans backwards.
   private static final int LOOKBACK_MESSAGES_MAX = 10_000;
 
+  /// The number of the newest message changes that [#revisions] scans.
+  private static final int LOOKBACK_CHANGES_MAX = 5_000;
+
+  /// The maximum number of revisions per notification, whose payload is limited to 4 KB.
+  private static final int REVISIONS_MAX = 16;
+
   private final Sqlite main;
+
+  /// A message whose text a notification on a device may still show.
+  ///
+  /// @param edited the time of its last edit, or empty if it is deleted or hidden
+  public record Revision(ConversationId conversation, long seq, Optional<Long> edited) {}
 
   /// An account to notify of a message. `time` is the message's time.
   public record Receiver(
@@ -82,6 +94,28 @@ public final class PushReads {
             ImportRows.NOT_IMPORTED,
             ReplyIndex.broadcastColumn(main),
             ChatRows.subscribersQuery(main, "SELECT high FROM newest WHERE low = 0"));
+  }
+
+  /// Returns the recently edited, deleted and hidden messages in an account's conversations. Direct
+  /// messages come first, because all of them notify. Then come the newest changes.
+  public List<Revision> revisions(long account) {
+    return main.query(
+            """
+            SELECT c.low, c.high, c.seq, iif(max(c.kind) = 0 AND m.deleted = 0, m.edited, 0)
+              FROM (SELECT id, kind, message, low, high, seq, account FROM message_change
+                ORDER BY id DESC LIMIT ?2) c
+              LEFT JOIN message m ON m.id = c.message
+              WHERE c.kind IN (1, iif(c.account = ?1, 2, 0))
+                AND iif(c.low > 0, ?1 IN (c.low, c.high),
+                  EXISTS (SELECT 1 FROM room_member WHERE room = c.high AND account = ?1))
+              GROUP BY c.message ORDER BY c.low = 0, max(c.id) DESC LIMIT ?3
+            """)
+        .with(account, LOOKBACK_CHANGES_MAX, REVISIONS_MAX)
+        .list(row ->
+            new Revision(
+                new ConversationId(row.getLong(1), row.getLong(2)),
+                row.getLong(3),
+                Optional.of(row.getLong(4)).filter(time -> time > 0)));
   }
 
   /// Finds the first message sent at or after `time`, and returns its id minus 1. Searches only the

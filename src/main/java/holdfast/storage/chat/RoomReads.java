@@ -61,6 +61,20 @@ public final class RoomReads {
         > 0;
   }
 
+  /// Returns whether an archived room was read-only before it was archived. Returns false until the
+  /// schema has the index for that.
+  public static boolean wasReadOnly(Sqlite main, long room) {
+    return Schema.isAtLeast(main, Schema.VERSION_1_5)
+        && main.query(
+                "SELECT detail = ?2 FROM room_event INDEXED BY posting_event"
+                    + " WHERE room = ?1 AND change = 'POSTING' AND detail <> ?3 ORDER BY id DESC LIMIT 1")
+            .set(1, room)
+            .set(2, RoomOptions.Posting.MODERATORS.text())
+            .set(3, RoomOptions.Posting.NOBODY.text())
+            .first(row -> row.getBoolean(1))
+            .orElse(false);
+  }
+
   /// Returns whether another room with the name of `room` was closed after the command `since`.
   public boolean hasReplacedAnother(long room, long since) {
     return main.query(

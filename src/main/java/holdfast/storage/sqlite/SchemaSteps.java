@@ -226,6 +226,7 @@ final class SchemaSteps {
               new Column("room", "guests_only", "INTEGER", "0")),
           """
           CREATE INDEX room_by_keeper ON room(keeper) WHERE keeper <> 0;
+          CREATE INDEX posting_event ON room_event(room, id) WHERE change = 'POSTING';
           CREATE INDEX closed_room_by_name ON room(name, id) WHERE closed > 0;
           """);
 
