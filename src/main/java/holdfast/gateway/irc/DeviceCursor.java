@@ -48,8 +48,15 @@ final class DeviceCursor {
 
   /// Returns the stored cursor of a device. Any client of the account can write the preference, so
   /// a value that is not a cursor counts as none.
-  static Optional<String> of(Reply reply, String device) throws RejectedException {
-    return reply.preference(PREFERENCE + device).filter(EventCursor::isValid);
+  static Optional<String> of(Reply reply) throws RejectedException {
+    return reply.preference(preference(reply.client())).filter(EventCursor::isValid);
+  }
+
+  /// A client with CHATHISTORY skips missed messages, so it must not advance the cursor of a client
+  /// without it that has the same device name.
+  private static String preference(IrcClient client) {
+    String device = client.account().orElseThrow().device();
+    return PREFERENCE + device + (client.has(Capability.CHATHISTORY) ? "~history" : "");
   }
 
   /// Records that all events up to `cursor` have been written to the connection. Returns the PING
@@ -117,7 +124,7 @@ final class DeviceCursor {
       stored = cursor;
       storedNanos = System.nanoTime();
     }
-    String key = PREFERENCE + client.account().orElseThrow().device();
+    String key = preference(client);
     new Reply(client, 0)
         .run(reply -> {
           try {

@@ -1,5 +1,8 @@
 package holdfast.gateway.irc;
 
+import holdfast.api.OkPayload.HistoryMessage;
+import java.util.function.Consumer;
+import java.util.Set;
 import holdfast.api.EventCursor;
 import holdfast.api.ServerEvent;
 import holdfast.api.service.SharedEvent;
@@ -12,13 +15,17 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
-/// Decides which events an IRC client sees, and formats them as lines. When a client reconnects,
-/// only the messages that it missed are replayed. Other missed events are skipped, because the
-/// client is sent the current state of its rooms at sign-in.
+/// Decides which events an IRC client sees, and formats them as lines. A client that reconnects
+/// gets the messages, edits, deletions and invitations that it missed, and a PART for each room that
+/// it is no longer in. Other missed events are skipped, because the client is sent the current state
+/// of its rooms at sign-in.
 final class EventStream {
   /// The notice about a deleted message gives the message's age in minutes if the age is less than
   /// this many minutes, and in hours otherwise.
   private static final int MINUTES_MAX = 120;
+
+  /// The changes of the user's own membership that are replayed.
+  private static final Set<String> REPLAYED_CHANGES = Set.of("invited", "left", "kicked");
 
   private static final byte[] NOTHING = {};
 
@@ -74,7 +81,7 @@ final class EventStream {
     }
     return switch (event.event()) {
       case ServerEvent.Message message -> message(event, message);
-      case ServerEvent.Room room -> isMissed(room.cursor()) ? NOTHING : room(event, room);
+      case ServerEvent.Room room -> isMissed(room.cursor()) ? missedRoom(event, room) : room(event, room);
       case ServerEvent.Presence presence -> presence(event, presence);
       case ServerEvent.Announcement announcement -> {
         client.sendUnsolicited(
@@ -82,9 +89,12 @@ final class EventStream {
             reply -> EventLines.of(client).lines(announcement).forEach(reply::line));
         yield NOTHING;
       }
-      case ServerEvent.MessageEdited edited -> isMissed(edited.cursor()) ? NOTHING : edited(edited);
+      case ServerEvent.MessageEdited edited ->
+          withPing(edited.cursor(), isMissed(edited.cursor()) ? missedEdit(edited) : edited(edited));
       case ServerEvent.MessageDeleted deleted ->
-          isMissed(deleted.cursor()) ? NOTHING : show(deleted.cursor(), deleted(deleted));
+          withPing(
+              deleted.cursor(),
+              isMissed(deleted.cursor()) ? missedDeletion(deleted) : show(deleted.cursor(), deleted(deleted)));
       case ServerEvent.Reaction reaction ->
           isMissed(reaction.cursor()) ? NOTHING : show(reaction.cursor(), reaction(reaction));
       case ServerEvent.Read read -> read(read);
@@ -101,8 +111,11 @@ final class EventStream {
         primaryWatch.checkSoon();
         yield NOTHING;
       }
-      case ServerEvent.CaughtUp _,
-          ServerEvent.FilesRemoved _,
+      case ServerEvent.CaughtUp _ -> {
+        client.replay().end();
+        yield NOTHING;
+      }
+      case ServerEvent.FilesRemoved _,
           ServerEvent.Seen _,
           ServerEvent.Preference _ ->
           NOTHING;
@@ -126,8 +139,16 @@ final class EventStream {
   }
 
   private byte[] message(SharedEvent event, ServerEvent.Message message) {
-    if (message.deleted() || isShownAlready(message)) {
+    if (isShownAlready(message)) {
       return NOTHING;
+    }
+    boolean isMissed = isMissed(message.cursor());
+    if (isMissed) {
+      client.replay().onMessage(message.conversation(), message.seq());
+    }
+    // A client with CHATHISTORY requests the messages that it has missed.
+    if (message.deleted() || (isMissed && client.has(Capability.CHATHISTORY))) {
+      return withPing(message.cursor(), NOTHING);
     }
     EventLines format = EventLines.of(client);
     byte[] lines = show(event, message.cursor(), format.sharedFor(message));
@@ -135,13 +156,17 @@ final class EventStream {
     if (personal.isPresent()) {
       lines = event.encode(new WithPersonalLines(lines, personal.get()));
     }
-    if (client.has(Capability.CHATHISTORY)) {
-      // A client with CHATHISTORY tracks its own position in the event stream. It needs no PING to
-      // confirm which messages it has received.
+    return withPing(message.cursor(), lines);
+  }
+
+  /// Appends the PING with which the client confirms the event at `cursor`, if one is due. A
+  /// confirmed event is not replayed.
+  private byte[] withPing(String cursor, byte[] lines) {
+    if (client.replay().postpone(reply -> deviceCursor.onWritten(cursor).ifPresent(reply::line))) {
       return lines;
     }
-    Optional<ServerLine> ping = deviceCursor.onWritten(message.cursor());
-    Optional<Reply> currentReply = client.replyFor(message.cursor());
+    Optional<ServerLine> ping = deviceCursor.onWritten(cursor);
+    Optional<Reply> currentReply = client.replyFor(cursor);
     if (ping.isPresent() && currentReply.isPresent()) {
       currentReply.get().after(ping.get());
       return lines;
@@ -213,6 +238,7 @@ final class EventStream {
     switch (room.change()) {
       case "created", "joined" -> {
         if (isOwn) {
+          client.replay().removeLeft(room.room());
           if (!client.rooms().add(room.room())) {
             return NOTHING;
           }
@@ -235,15 +261,40 @@ final class EventStream {
         }
       }
       case "invited" -> {
-        if (!isOwn && !client.has(Capability.INVITE_NOTIFY)) {
+        if (isOwn) {
+          client.replay().removeLeft(room.room());
+        } else if (!client.has(Capability.INVITE_NOTIFY)) {
           return NOTHING;
         }
       }
       default -> {}
     }
     byte[] lines = show(event, room.cursor(), EventLines.of(client).forAllClients());
+    if (isOwn && REPLAYED_CHANGES.contains(room.change())) {
+      return withPing(room.cursor(), lines);
+    }
     String source = client.shared().source(room.username());
     return away.map(why -> join(lines, new ServerLine(source, "AWAY", why).encode())).orElse(lines);
+  }
+
+  /// Reports a missed invitation that is still open, or the end of a membership. A removal is sent
+  /// as PART, too, because some clients answer KICK with JOIN.
+  private byte[] missedRoom(SharedEvent event, ServerEvent.Room room) {
+    String name = room.room();
+    if (!room.username().equals(client.nick()) || !REPLAYED_CHANGES.contains(room.change())) {
+      return NOTHING;
+    }
+    byte[] lines = NOTHING;
+    if (room.change().equals("invited")) {
+      if (client.replay().takeInvitation(name)) {
+        lines = event.encode(EventLines.of(client).forAllClients());
+      }
+    } else if (!client.rooms().contains(name) && client.replay().addLeft(name)) {
+      String why = room.change().equals("left") ? "left" : "removed by " + room.by();
+      lines = new ServerLine(client.source(), "PART", name, why + " while disconnected").encode();
+      client.chargeState();
+    }
+    return withPing(room.cursor(), lines);
   }
 
   private static byte[] join(byte[] first, byte[] second) {
@@ -266,7 +317,6 @@ final class EventStream {
 
   // ---- changes to earlier messages
 
-  /// Sends an edit as a NOTICE that refers to the message, because IRC has no edits.
   private byte[] edited(ServerEvent.MessageEdited event) {
     String conversation = event.conversation();
     lookUp(
@@ -274,16 +324,50 @@ final class EventStream {
         conversation,
         event.seq(),
         event.text().length(),
-        message -> {
-          Map<String, String> tags =
-              Map.of(
-                  "time", ServerLine.time(event.edited()), "+draft/reply", message.id().toString());
-          return EventLines.of(client)
-              .plain(conversation, message.sender(), "NOTICE", "(edited) " + event.text())
-              .stream()
-              .map(line -> line.tagged(tags))
-              .toList();
-        });
+        message -> edit(conversation, message, event.text(), event.edited()));
+    return NOTHING;
+  }
+
+  /// Returns an edit as a NOTICE that refers to the message, because IRC has no edits.
+  private List<ServerLine> edit(String conversation, MessageId.Shown message, String text, long time) {
+    Map<String, String> tags =
+        Map.of("time", ServerLine.time(time), "+draft/reply", message.id().toString());
+    return EventLines.of(client)
+        .plain(conversation, message.sender(), "NOTICE", "(edited) " + text)
+        .stream()
+        .map(line -> line.tagged(tags))
+        .toList();
+  }
+
+  /// Queues the report of a missed edit. It reads the text again, so that the queue holds none.
+  private byte[] missedEdit(ServerEvent.MessageEdited event) {
+    String conversation = event.conversation();
+    long seq = event.seq();
+    Consumer<Reply> report =
+        reply ->
+            readMessage(reply, conversation, seq)
+                .filter(message -> !message.deleted() && message.edited().isPresent())
+                .map(message ->
+                    edit(conversation, shown(conversation, message), message.text(), message.edited().get()))
+                .ifPresent(lines -> lines.forEach(reply::line));
+    if (client.replay().isKnown(conversation, seq)) {
+      client.replay().addChange(conversation, seq, report);
+    }
+    return NOTHING;
+  }
+
+  /// Queues the report of a missed deletion, for the messages that the device has.
+  private byte[] missedDeletion(ServerEvent.MessageDeleted event) {
+    String conversation = event.conversation();
+    List<Long> seqs =
+        event.seqs().stream().filter(seq -> client.replay().isKnown(conversation, seq)).toList();
+    if (!seqs.isEmpty()) {
+      var known =
+          new ServerEvent.MessageDeleted(conversation, seqs, event.by(), event.reason(), event.cursor());
+      client
+          .replay()
+          .addChange(conversation, seqs.getLast(), reply -> deleted(known).forEach(reply::line));
+    }
     return NOTHING;
   }
 
@@ -409,20 +493,23 @@ final class EventStream {
   /// name would not be a safe key, because it may have belonged to another room.
   private Optional<MessageId.Shown> read(
       Reply reply, String cursor, String conversation, long seq) {
+    Optional<MessageId.Shown> found =
+        readMessage(reply, conversation, seq).map(message -> shown(conversation, message));
+    found.ifPresent(message ->
+        client.shared().recent().add(cursor, client.nick(), message.id(), message.sender()));
+    return found;
+  }
+
+  private static Optional<HistoryMessage> readMessage(Reply reply, String conversation, long seq) {
     try {
-      Optional<MessageId.Shown> found =
-          new History(reply, conversation)
-              .atOrBefore(seq)
-              .filter(message -> message.seq() == seq)
-              .map(message ->
-                  new MessageId.Shown(
-                      MessageId.of(conversation, client.nick(), seq, message.time()),
-                      message.sender()));
-      found.ifPresent(message ->
-          client.shared().recent().add(cursor, client.nick(), message.id(), message.sender()));
-      return found;
+      return new History(reply, conversation).atOrBefore(seq).filter(one -> one.seq() == seq);
     } catch (RejectedException _) {
       return Optional.empty(); // The client has left the room meanwhile.
     }
+  }
+
+  private MessageId.Shown shown(String conversation, HistoryMessage message) {
+    MessageId id = MessageId.of(conversation, client.nick(), message.seq(), message.time());
+    return new MessageId.Shown(id, message.sender());
   }
 }

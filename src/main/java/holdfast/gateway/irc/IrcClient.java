@@ -47,6 +47,7 @@ final class IrcClient {
   private final IrcConnection.Shared shared;
   private final ReadMarkers markers = new ReadMarkers();
   private final Multiline multiline = new Multiline();
+  private final Replay replay = new Replay(this);
 
   /// The bytes that `chargeState` has charged to the memory budget.
   private final AtomicLong chargedBytes = new AtomicLong();
@@ -133,6 +134,10 @@ final class IrcClient {
     return markers;
   }
 
+  Replay replay() {
+    return replay;
+  }
+
   Multiline multiline() {
     return multiline;
   }
@@ -140,7 +145,7 @@ final class IrcClient {
   /// Charges the state that a client can enlarge to the connection's memory budget, or releases it
   /// if the connection is closed. Call this after that state has changed. Thread-safe.
   void chargeState() {
-    long entries = (long) rooms.size() + partWarnings.size() + monitored.size() + markers.size();
+    long entries = (long) rooms.size() + partWarnings.size() + monitored.size() + markers.size() + replay.size();
     long bytes = channel.isClosed() ? 0 : entries * ENTRY_BYTES + multiline.bytes();
     channel.memory().add(bytes - chargedBytes.getAndSet(bytes));
     if (bytes > 0 && channel.isClosed()) {

@@ -97,11 +97,11 @@ final class MessageCommands {
   /// Sends a message. A reply to a message that does not exist is sent as a plain message.
   private void send(String to, String text, Optional<Long> repliedTo, boolean isNotice)
       throws RejectedException {
-    client.markers().keepUnread(reply, to);
     try {
       reply.request(
-          new ClientRequest.Send(client.newWrite(), to, text, repliedTo, isNotice),
+          new ClientRequest.Send(client.newWrite(), to, text, repliedTo, isNotice).withSeen(client.markers().seen(to)),
           OkPayload.class);
+      client.markers().onWritten(to);
     } catch (RejectedException e) {
       if (e.code() != ErrorCode.NO_SUCH_MESSAGE || repliedTo.isEmpty()) {
         throw e;

@@ -60,26 +60,14 @@ final class ReadMarkers {
     unsent.computeIfPresent(conversation, (_, range) -> range.without(from, to).orElse(null));
   }
 
-  /// Sets the conversation's unread mark on the first unread message that the client has not
-  /// received, if any. Call it before sending, which marks the whole conversation as read.
-  void keepUnread(Reply reply, String conversation) throws RejectedException {
-    Range range = unsent.get(conversation);
-    if (range == null) {
-      return;
-    }
-    String mark = Preferences.UNREAD + conversation;
-    if (range.first < Preferences.unreadMark(reply.preference(mark))) {
-      try {
-        reply.request(
-            new ClientRequest.SetPreference(
-                RequestHeader.PLAIN, mark, Optional.of(Long.toString(range.first))),
-            OkPayload.class);
-      } catch (RejectedException e) {
-        reply.notice(
-            "Sending marks the earlier messages in %s as read. %s"
-                .formatted(conversation, e.getMessage()));
-      }
-    }
+  /// Returns the `seen` of a message to a conversation. It is empty unless there are unread messages
+  /// that the client has not received and never will.
+  Optional<Long> seen(String conversation) {
+    return Optional.ofNullable(unsent.get(conversation)).map(range -> range.first - 1);
+  }
+
+  /// Records that the user has sent a message. The unread mark now covers what was not received.
+  void onWritten(String conversation) {
     unsent.remove(conversation);
   }
 

@@ -114,6 +114,18 @@ final class RoomCommands {
   /// Joins a room, and creates it if it does not exist. If joining reports that the room does not
   /// exist, but creating it reports that the name is taken, the room is private.
   private void join(String room) {
+    if (!client.replay().awaitEnd()) {
+      reply.end("this server has had no primary for a minute; reconnect, or try another server");
+      return;
+    }
+    if (client.replay().removeLeft(room)) {
+      // This is taken for the automatic JOIN of a window that is still open.
+      reply.line(new ServerLine(client.source(), "PART", room));
+      reply.notice(
+          "You are no longer in %s. Repeat /join %<s to enter a room of that name, or to create one."
+              .formatted(room));
+      return;
+    }
     try {
       if (enter(new ClientRequest.JoinRoom(client.newWrite(), room), room)
           || enter(new ClientRequest.CreateRoom(client.newWrite(), room, "", false), room)

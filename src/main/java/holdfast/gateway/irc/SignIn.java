@@ -412,9 +412,8 @@ final class SignIn {
     client.setNick(own.username());
     client.markRegistered();
     ServerQueries.greet(reply);
-    boolean tracksOwnCursor = client.has(Capability.CHATHISTORY);
-    Optional<String> storedCursor =
-        tracksOwnCursor ? Optional.empty() : storedCursor(reply, own.device());
+    boolean loadsHistory = client.has(Capability.CHATHISTORY);
+    Optional<String> storedCursor = storedCursor(reply);
     List<OkPayload.Conversation> conversations = new ArrayList<>();
     History.conversations(reply, conversations::add);
     conversations.forEach(row -> client.markers().learn(row.conversation(), row.readSeq()));
@@ -429,12 +428,21 @@ final class SignIn {
       reply.line(EventLines.of(client).join(client.nick(), own.guest(), room));
       new RoomCommands(reply).topicAndNames(room);
     }
-    if (storedCursor.isEmpty()) {
+    if (loadsHistory || storedCursor.isEmpty()) {
       conversations.forEach(client.markers()::expect);
     }
-    if (!tracksOwnCursor && storedCursor.isEmpty()) {
-      conversations.stream().filter(row -> row.unread() > 0).forEach(row -> unread(reply, row));
+    ClientRequest list = new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), 1);
+    List<String> invited =
+        reply.request(list, OkPayload.Conversations.class).invited().orElse(List.of());
+    if (storedCursor.isPresent()) {
+      client.replay().expectInvitations(invited);
+    } else {
+      invited.forEach(room -> reply.line("INVITE", client.nick(), room));
+      if (!loadsHistory) {
+        conversations.stream().filter(row -> row.unread() > 0).forEach(row -> unread(reply, row));
+      }
       events.deviceCursor().onWritten(own.cursor()).ifPresent(reply::line);
+      client.replay().end();
     }
     // Log in a second time, because only a LOGIN can restart the event stream at a chosen cursor.
     // The client gets no duplicates, because `EventStream` has delivered no events to it yet.
@@ -445,7 +453,10 @@ final class SignIn {
             Optional.empty(),
             Optional.empty(),
             Optional.of(own.token()),
-            Optional.of(cursor)),
+            /* ticket= */ Optional.empty(),
+            Optional.of(cursor),
+            /* guest= */ false,
+            /* markEnd= */ storedCursor.isPresent()),
         () -> {
           reply.finish();
           events.open(own.cursor());
@@ -454,9 +465,9 @@ final class SignIn {
 
   /// Returns the cursor at which a device resumes. It has none if it has never connected, or if its
   /// cursor is from a lost timeline, or from before a restore.
-  private static Optional<String> storedCursor(Reply reply, String device)
+  private static Optional<String> storedCursor(Reply reply)
       throws RejectedException {
-    Optional<String> cursor = DeviceCursor.of(reply, device);
+    Optional<String> cursor = DeviceCursor.of(reply);
     if (cursor.isEmpty()) {
       return cursor;
     }
