@@ -91,54 +91,49 @@ test('a message that an earlier page has sent may still arrive when it is discar
   await deletion();
 });
 
-test('a discarded message is deleted if a stalled server passes it on after the search', async () => {
-  const { clock, cluster, alice, key, arrive, deletion } = await pending();
+test('a discarded message never arrives if a stalled server passes it on later', async () => {
+  const { clock, cluster, browsers, alice, key, arrive } = await pending();
   await alice.discard(key);
-  cluster.hasPrimary = true;
-  alice.reload();
-  await clock.advance(10_000);
-  arrive();
-  await deletion();
-});
-
-test('a discarded message is forgotten after a day, but not before there is a primary', async () => {
-  const { clock, cluster, browsers, alice, key } = await pending();
-  await alice.discard(key);
-  alice.end();
-  clock.sleep(25 * 3_600_000);
-  browsers.alice.open('http://s1');
-  await clock.advance(20_000);
-  assert.ok(outbox(browsers.alice).includes(key));
   cluster.hasPrimary = true;
   await clock.until(() => outbox(browsers.alice) === '', 'an empty outbox', 20_000);
+  arrive();
+  assert.deepEqual(textsInChat(cluster), []);
 });
 
-test('a discarded message is deleted although its event cannot be replayed', async () => {
-  const { clock, cluster, alice, key, arrive, deletion } = await pending();
+test('a discarded message is deleted after the servers have forgotten its request', async () => {
+  const { clock, cluster, browsers, alice, key, arrive, deletion } = await pending();
   await alice.discard(key);
-  cluster.hasPrimary = true;
-  await clock.advance(10_000);
-  cluster.resetsCursors = true;
-  cluster.servers.forEach(server => server.kill());
-  await clock.advance(100);
+  alice.end();
   arrive();
-  cluster.servers.forEach(server => server.start());
+  clock.sleep(3 * 24 * 3_600_000);
+  cluster.chat.forgottenBefore = cluster.chat.index + 1;
+  browsers.alice.open('http://s1');
   await deletion();
 });
 
-for (const [code, isReported] of [['FORBIDDEN', true], ['NO_SUCH_MESSAGE', false]]) {
+test('a message that release 1.4 has stored as discarded is deleted', async () => {
+  const { browsers, alice, arrive, deletion } = await pending();
+  alice.end();
+  const [name, stored] = [...browsers.alice.stored].find(([one]) => one.includes('outbox'));
+  const records = JSON.parse(stored).map(record => ({ ...record, payload: { to: ROOM }, isUnwanted: true }));
+  browsers.alice.stored.set(name, JSON.stringify(records));
+  arrive();
+  browsers.alice.open('http://s2');
+  await deletion();
+});
+
+for (const code of ['FORBIDDEN', 'FORGOTTEN', 'UNKNOWN_TYPE']) {
   for (const isReloaded of [false, true]) {
-    test(`a deletion that fails with ${code}${isReloaded ? ' after a reload' : ''} is ${isReported ? '' : 'not '}reported`, async () => {
-      const { clock, cluster, alice, key, arrive } = await pending();
+    test(`a withdrawal that fails with ${code}${isReloaded ? ' after a reload' : ''} is reported`, async () => {
+      const { clock, cluster, browsers, alice, key, arrive } = await pending();
       await alice.discard(key);
       alice.dismissNotice();
-      cluster.fail = type => (type === 'DELETE' ? TIMEOUT : undefined);
-      arrive();
-      await clock.until(() => cluster.requests.some(({ type }) => type === 'DELETE'), 'an attempt', 20_000);
       const page = isReloaded ? alice.reload() : alice;
-      cluster.fail = type => (type === 'DELETE' ? { code, message: '', retry: false } : undefined);
+      cluster.fail = type => (type === 'WITHDRAW' ? { code, message: '', retry: false } : undefined);
+      arrive();
       await clock.advance(10_000);
-      assert.equal(page.state.notice?.text.includes(ROOM) ?? false, isReported);
+      assert.ok(page.state.notice.text.includes(ROOM));
+      assert.equal(outbox(browsers.alice), '');
     });
   }
 }

@@ -38,6 +38,27 @@ test('a later edit replaces one that has failed or is about to fail', async () =
   assert.deepEqual(textsInChat(cluster), ['good']);
 });
 
+for (const isUpgrading of [false, true]) {
+  test(`queued edits build on each other${isUpgrading ? ' during an upgrade' : ''}`, async () => {
+    const { cluster, alice, within } = await withMessage();
+    cluster.chat.isUpgrading = isUpgrading;
+    alice.edit(ROOM, 1, 'second', 'first');
+    await within(alice.edit(ROOM, 1, 'third', 'second'));
+    assert.deepEqual([alice.state.edits, textsInChat(cluster)], [{}, ['third']]);
+  });
+}
+
+test('an edit that has waited does not replace a newer one, and keeps its text', async () => {
+  const { clock, cluster, browsers, alice } = await withMessage();
+  browsers.alice.goOffline();
+  alice.edit(ROOM, 1, 'from the laptop', 'first');
+  cluster.chat.write('alice', 'EDIT', { conversation: ROOM, seq: 1, text: 'from the phone' });
+  browsers.alice.goOnline();
+  await clock.until(() => alice.state.notice, 'the notice');
+  const { payload, error } = editOf(alice.state, ROOM, 1);
+  assert.deepEqual([payload.text, error.code, textsInChat(cluster)], ['from the laptop', 'CONFLICT', ['from the phone']]);
+});
+
 // 270,000 bytes in UTF-8, but fewer characters than a frame has bytes.
 const HUGE = '€'.repeat(90_000);
 

@@ -370,16 +370,36 @@ test('a new group notifies of its first message, until the user opts out', async
   assert.deepEqual([notified, alertCount(alice.state)], [['lunch?'], 0]);
 });
 
-test('a rejected setting is undone, and the user is told if unread messages could not be kept', async () => {
-  const { clock, cluster, alice, bob, within } = await twoPeople();
+test('a rejected setting is undone', async () => {
+  const { cluster, alice, within } = await twoPeople();
   cluster.fail = type => (type === 'SET_PREFERENCE' ? { code: 'LIMIT', message: 'you have 2000', retry: false } : undefined);
   await assert.rejects(within(alice.setPreference(`mute.${ROOM}`, 'on')), { code: 'LIMIT' });
   assert.deepEqual(alice.state.preferences, {});
-  bob.send('news');
-  await clock.advance(500);
-  alice.send('mine');
-  await clock.advance(500);
-  assert.match(alice.state.notice.text, /#town.*2000/);
+});
+
+for (const isShown of [true, false]) {
+  test(`a message that overtakes the user's own is ${isShown ? 'read if' : 'unread unless'} it was shown`, async () => {
+    const { clock, cluster, alice } = await twoPeople();
+    cluster.latency = 50;
+    alice.send('mine');
+    await clock.advance(1);
+    cluster.chat.write('bob', 'SEND', { to: ROOM, text: 'news' });
+    cluster.push();
+    await clock.until(() => alice.state.open.messages[0].seq === 1, 'the message', 1_000);
+    if (isShown) alice.markShown([1]);
+    await clock.advance(SETTLE_MS);
+    assert.equal(cluster.chat.accounts.get('alice').preferences[`unread.${ROOM}`], isShown ? undefined : '1');
+  });
+}
+
+test('ignoring a user keeps those that another device has ignored meanwhile', async () => {
+  const { clock, cluster, browsers, alice } = await twoPeople();
+  browsers.alice.goOffline();
+  alice.ignore('troll', true);
+  cluster.chat.write('alice', 'SET_PREFERENCE', { name: 'ignore', value: 'spammer' });
+  browsers.alice.goOnline();
+  await clock.advance(RECONNECT_MS);
+  assert.equal(alice.state.preferences.ignore, 'spammer troll');
 });
 
 test('jumping past unread messages does not mark them as read', async () => {
@@ -608,8 +628,8 @@ for (const [when, historyMs] of [['during', 0], ['after', 20]]) {
 // ---- the end of a replay
 
 // Kills alice's server, calls `miss`, and lets her reconnect to a server whose events she gets only through `deliver`.
-async function slowReplay(miss, scenario) {
-  const { clock, cluster, alice } = (scenario ??= await twoPeople());
+async function slowReplay(miss) {
+  const { clock, cluster, alice } = await twoPeople();
   const { chat } = cluster;
   const post = (to, count = 1) => Array.from({ length: count }, () => chat.write('bob', 'SEND', { to, text: 'news' }));
   const link = () => cluster.servers.flatMap(server => [...server.links]).find(one => one.account === 'alice');
@@ -627,10 +647,10 @@ async function slowReplay(miss, scenario) {
   };
   const cursor = chat.index;
   cluster.holdsEvents = true;
-  miss(post, chat);
-  events = chat.eventsFor('alice', cursor);
+  miss(post);
+  events = [...chat.eventsFor('alice', cursor), { type: 'CAUGHT_UP', payload: {} }];
   await reconnect();
-  return { clock, cluster, alice, post, reconnect, deliver };
+  return { clock, cluster, alice, deliver };
 }
 
 for (const [where, to, root] of [['the open room', ROOM], ['the open thread', ROOM, 1], ['another conversation', '@alice']]) {
@@ -656,82 +676,37 @@ for (const [where, to, root] of [['the open room', ROOM], ['the open thread', RO
   }
 }
 
-test('a replay ends with the last missed message, which is still unwatched', async () => {
-  for (const count of [1, 30]) {
-    const { alice, deliver } = await slowReplay(post => post(ROOM, count));
-    await deliver(count - 1);
-    assert.equal(alice.isWatched, false);
-    await deliver(1);
-    assert.deepEqual([alice.isWatched, alice.state.open.firstUnread], [true, 1]);
-  }
-});
-
-test('a replay ends at once if no message was missed', async () => {
-  const scenario = await twoPeople();
-  await scenario.within(scenario.bob.send('before'));
-  await scenario.clock.advance(SETTLE_MS);
-  const { alice } = await slowReplay(() => {}, scenario);
-  assert.equal(alice.isWatched, true);
-});
-
-for (const [pause, ms] of [['at once', 200], ['after the replay has timed out', 2_000]]) {
-  test(`a reloaded list does not end a replay that is interrupted ${pause}`, async () => {
-    const { clock, alice, reconnect, deliver } = await slowReplay(post => [post('@alice'), post(ROOM, 30)]);
-    // The message of a new conversation reloads the list.
-    await deliver(2);
-    await clock.advance(ms);
-    assert.equal(alice.state.conversations.find(one => one.name === ROOM).lastSeq, 30);
-    await reconnect();
-    await deliver(28);
-    assert.equal(alice.isWatched, false);
-    await deliver(1);
-    assert.equal(alice.isWatched, true);
-  });
-}
-
-test('the timers end a replay if the newest conversation is empty, or its message never arrives', async () => {
-  for (const last of [chat => chat.write('alice', 'CREATE_ROOM', { room: '#empty' }), chat => chat.write('bob', 'SEND', { to: ROOM, text: 'lost' })]) {
-    const { clock, alice, deliver } = await slowReplay((post, chat) => [post(ROOM, 30), last(chat)]);
-    await deliver(30);
-    assert.equal(alice.isWatched, false);
-    await clock.advance(SETTLE_MS);
-    assert.equal(alice.isWatched, true);
-  }
-});
-
-test('a new conversation with the name of an earlier one does not end a replay', async () => {
-  const scenario = await twoPeople();
-  for (let i = 0; i < 3; i++) await scenario.within(scenario.bob.send('before', { to: '@alice' }));
-  await scenario.clock.advance(SETTLE_MS);
-  const { alice } = await slowReplay((post, chat) => {
-    post(ROOM, 30);
-    chat.conversations.delete('alice bob');
-    post('@alice');
-  }, scenario);
-  assert.equal(alice.isWatched, false);
-});
-
-test('a lagging server does not end a replay before it has the missed messages', async () => {
-  const scenario = await twoPeople();
-  const { clock, cluster, bob, within } = scenario;
-  await within(bob.send('before'));
-  await clock.advance(SETTLE_MS);
-  cluster.staleResponses.CONVERSATIONS = cluster.chat.CONVERSATIONS('alice', { limit: 1 });
-  const { alice, deliver } = await slowReplay(post => post(ROOM, 30), scenario);
-  await deliver(29);
+test('a replay ends with its marker, however long it stalls', async () => {
+  const { clock, alice, deliver } = await slowReplay(post => post(ROOM, 30));
+  await deliver(5);
+  await clock.advance(SHORT_MS);
+  await deliver(25);
   assert.equal(alice.isWatched, false);
   await deliver(1);
+  assert.deepEqual([alice.isWatched, alice.state.open.firstUnread], [true, 1]);
+});
+
+test('signing in again during a replay does not lose its end', async () => {
+  const { clock, cluster, alice } = await slowReplay(post => post(ROOM, 30));
+  alice.reauthenticate('correct horse');
+  await clock.advance(SETTLE_MS);
+  cluster.holdsEvents = false;
+  cluster.push();
+  await clock.advance(SETTLE_MS);
   assert.equal(alice.isWatched, true);
 });
 
-test('a replay without a primary ends by its timers, and neither retries nor changes servers', async () => {
+test('with a server that does not mark the end, missed messages stay unread', async () => {
   const { clock, cluster, browsers, alice } = await twoPeople();
+  cluster.marksEnd = false;
+  cluster.chat.isUpgrading = true;
   browsers.alice.goOffline();
+  for (let i = 0; i < 80; i++) cluster.chat.write('bob', 'SEND', { to: ROOM, text: 'news' });
   await clock.advance(SHORT_MS);
-  const sent = type => cluster.requests.filter(each => each.type === type).length;
-  const [logins, lists] = [sent('LOGIN'), sent('CONVERSATIONS')];
-  cluster.fail = type => (type === 'CONVERSATIONS' ? { code: 'NO_PRIMARY', message: '', retry: true } : undefined);
+  const counts = new Set();
+  alice.subscribe(() => counts.add(alice.state.open.messages.length));
   browsers.alice.goOnline();
-  await clock.advance(SHORT_MS);
-  assert.deepEqual([alice.isWatched, sent('LOGIN') - logins, sent('CONVERSATIONS') - lists], [true, 1, 1]);
+  await clock.advance(RECONNECT_MS);
+  assert.deepEqual([alice.isWatched, alice.state.open.firstUnread, unreadOf(alice.state, ROOM).count], [true, 1, 80]);
+  assert.equal(counts.size, 2, 'the messages appear at once');
 });

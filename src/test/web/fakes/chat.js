@@ -2,6 +2,8 @@ const rejection = (code, message = code.toLowerCase()) => ({ error: { code, mess
 
 const isInMainView = (found, message) => !found.key.startsWith('#') || !message.root || message.broadcast;
 
+const ASSUMPTIONS = { SEND: ['seen'], EDIT: ['old_text'], SET_PREFERENCE: ['add', 'remove'] };
+
 // A minimal chat state machine that follows PROTOCOL.md: one state shared by all fake servers, and its event log.
 export class Chat {
   accounts = new Map();
@@ -24,21 +26,26 @@ export class Chat {
   // Requests before this log index are forgotten.
   forgottenBefore = 0;
 
+  // Whether the log is still at the command version of release 1.4.
+  isUpgrading = false;
+
   get index() {
     return this.events.length;
   }
 
   // Applies a write exactly once, even if it is retried.
   write(account, type, payload, requestId, since) {
-    const key = requestId && `${account ?? payload.username} ${requestId}`;
+    const key = requestId && `${account ?? payload.username} ${type === 'WITHDRAW' ? 'withdraw ' : ''}${requestId}`;
+    const plain = Object.fromEntries(Object.entries(payload).filter(([name]) => !ASSUMPTIONS[type]?.includes(name)));
+    if (this.isUpgrading && type === 'WITHDRAW') return rejection('UNKNOWN_TYPE');
     const known = this.outcomes.get(key);
     if (known && known.at >= this.forgottenBefore) {
-      return known.content === JSON.stringify(payload) ? known.outcome : rejection('BAD_REQUEST', 'another request had this id');
+      return known.content === JSON.stringify(plain) ? known.outcome : rejection('BAD_REQUEST', 'another request had this id');
     }
-    if (since != null && Number(since) < this.forgottenBefore) return rejection('FORGOTTEN');
-    const result = this[type](account, payload, requestId);
+    if (type !== 'WITHDRAW' && since != null && Number(since) < this.forgottenBefore) return rejection('FORGOTTEN');
+    const result = this[type](account, this.isUpgrading ? plain : payload, requestId);
     const outcome = result.error ? result : { payload: { ...result, index: String(this.index) } };
-    if (key) this.outcomes.set(key, { outcome, content: JSON.stringify(payload), at: this.index });
+    if (key) this.outcomes.set(key, { outcome, content: JSON.stringify(plain), at: this.index });
     return outcome;
   }
 
@@ -114,7 +121,8 @@ export class Chat {
     return {};
   }
 
-  SEND(account, { to, text, reply_to: replyTo = null, broadcast }, requestId) {
+  SEND(account, { to, text, reply_to: replyTo = null, broadcast, seen = Infinity }, requestId) {
+    if (this.outcomes.has(`${account} withdraw ${requestId}`)) return rejection('WITHDRAWN');
     const found = this.find(account, to);
     if (!found) return rejection('NO_SUCH_ROOM');
     if (!found.members.includes(account)) return rejection('NOT_A_MEMBER');
@@ -126,6 +134,10 @@ export class Chat {
     const follows = name => answered.includes(name) && !this.mutedThreads.has(`${name} ${to} ${root}`);
     const isNotified = name => name !== account && (follows(name) || new RegExp(`(^|\\W)@${name}\\b`).test(text));
     Object.assign(message, { root, notifies: to.startsWith('#') ? found.members.filter(isNotified) : [] });
+    const name = `unread.${to}`;
+    const mark = Number(this.accounts.get(account).preferences[name] ?? Infinity);
+    const unseen = found.messages.slice(Math.max(seen, found.read[account] ?? 0)).find(each => !each.deleted && isInMainView(found, each));
+    if (unseen?.seq < mark) this.SET_PREFERENCE(account, { name, value: String(unseen.seq) });
     found.messages.push(message);
     found.time = this.index;
     found.read[account] = seq;
@@ -133,10 +145,19 @@ export class Chat {
     return { conversation: to, seq, time: message.time };
   }
 
-  EDIT(account, { conversation, seq, text }) {
+  WITHDRAW(account, _, requestId) {
+    for (const found of this.conversations.values()) {
+      const message = found.messages.find(each => each.sender === account && each.requestId === requestId);
+      if (message) this.DELETE(account, { conversation: found.nameFor(account), seq: message.seq });
+    }
+    return {};
+  }
+
+  EDIT(account, { conversation, seq, text, old_text: oldText }) {
     const found = this.find(account, conversation);
     const message = found.messages[seq - 1];
     if (message.deleted) return rejection('NO_SUCH_MESSAGE');
+    if (oldText !== undefined && ![oldText, text].includes(message.text)) return rejection('CONFLICT');
     Object.assign(message, { text, edited: this.index });
     this.#event('MESSAGE_EDITED', found.members, reader =>
       ({ conversation: found.nameFor(reader), seq, text: message.text, edited: message.edited }));
@@ -182,8 +203,11 @@ export class Chat {
     return {};
   }
 
-  SET_PREFERENCE(account, { name, value }) {
-    this.accounts.get(account).preferences[name] = value;
+  SET_PREFERENCE(account, { name, value: given, add, remove }) {
+    const { preferences } = this.accounts.get(account);
+    const words = new Set([...(preferences[name]?.split(' ') ?? []), add].filter(word => word && word !== remove));
+    const value = add || remove ? [...words].join(' ') || undefined : given;
+    preferences[name] = value;
     this.#event('PREFERENCE', [account], () => ({ name, value }));
     return {};
   }

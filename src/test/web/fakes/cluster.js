@@ -19,8 +19,8 @@ export class Cluster {
   // If true, servers respond to requests but send no events, as in a slow replay.
   holdsEvents = false;
 
-  // The responses of a lagging server, by request type. Linearizable reads do not get them.
-  staleResponses = {};
+  // If false, servers ignore `mark_end`, as release 1.4 does.
+  marksEnd = true;
 
   chat = new Chat();
   hasPrimary = true;
@@ -131,6 +131,7 @@ class Link {
   #token;
   #place = 0;
   #loggedInAt = 0;
+  #isEndDue = false;
 
   #writes = [];
 
@@ -165,6 +166,10 @@ class Link {
         !BEST_EFFORT.has(type) || Number(payload.cursor) > this.#loggedInAt);
       this.#place = chat.index;
       events.forEach(event => this.emit(event));
+      if (this.#isEndDue && this.server.hasPrimary) {
+        this.#isEndDue = false;
+        this.emit({ type: 'CAUGHT_UP', payload: {} });
+      }
     });
   }
 
@@ -184,7 +189,6 @@ class Link {
     if (type === 'TYPING') return respond({ payload: {} });
     if (read === 'linearizable' && !this.server.hasPrimary)
       return cluster.clock.setTimeout(() => respond({ error: NO_PRIMARY }), HOLD_MS);
-    if (read !== 'linearizable' && cluster.staleResponses[type]) return respond({ payload: cluster.staleResponses[type] });
     if (READS.has(type)) return this.#read(type, payload, injected, respond);
     this.#write({ type, payload, requestId, since }, injected, respond);
   }
@@ -205,7 +209,8 @@ class Link {
     this.#token = credentials.token ?? chat.newToken(account);
     const isReset = credentials.cursor != null && (this.cluster.resetsCursors || Number(credentials.cursor) > chat.index);
     this.#place = credentials.cursor != null && !isReset ? Number(credentials.cursor) : chat.index;
-    respond({ payload: { username: account, token: this.#token, cursor: String(this.#place), reset: isReset } });
+    this.#isEndDue = this.cluster.marksEnd && credentials.mark_end === true;
+    respond({ payload: { username: account, token: this.#token, cursor: String(this.#place), reset: isReset, mark_end: this.#isEndDue } });
     this.push();
   }
 

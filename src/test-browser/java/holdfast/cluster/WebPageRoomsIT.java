@@ -88,6 +88,7 @@ final class WebPageRoomsIT {
         typingAfterAnEditReachesTheSameBox();
         aFailedEditIsOfferedAgain();
         anUntouchedEditKeepsANewerText();
+        aStaleEditShowsTheNewerTextFirst();
         anEditThatExceedsAFrameIsOfferedAgain();
         aDiscardedMessageIsDeletedByTheNextPage();
       }
@@ -539,6 +540,21 @@ final class WebPageRoomsIT {
     assertThat(text("waiting to be saved")).hasCount(0);
   }
 
+  private void aStaleEditShowsTheNewerTextFirst() throws IOException {
+    press("ArrowUp");
+    type(" or 9");
+    String seq = ann.log().locator(".message:has(.edit-box)").getAttribute("data-seq");
+    try (RawClient phone = RawClient.connect(clientPort)) {
+      phone.ok("LOGIN", "{'username':'ann','password':'%s'}".formatted(ChatPage.PASSWORD));
+      phone.ok("EDIT", "{'conversation':'@bob','seq':%s,'text':'at 10'}".formatted(seq));
+    }
+    type("\n");
+    assertThat(ann.log().locator(".edit-box")).containsText("at 10");
+    assertThat(ann.textbox("Edited text")).hasValue("at 8:30 or 9");
+    ann.textbox("Edited text").press("Enter");
+    assertThat(ann.log().getByText("at 8:30 or 9 edited")).hasCount(1);
+  }
+
   private void anEditThatExceedsAFrameIsOfferedAgain() {
     Locator edit = ann.textbox("Edited text");
     String huge = "a log line ".repeat(26_000) + "ends";
@@ -557,6 +573,7 @@ final class WebPageRoomsIT {
     type("the door code\n");
     Locator pending = ann.log().locator(".sending");
     String requestId = pending.getAttribute("data-key");
+    hold("WITHDRAW");
     ann.button("Discard").click();
     text("may still arrive").waitFor();
     String address = ann.page().url();

@@ -1,9 +1,7 @@
 package holdfast.gateway.irc;
 
-import holdfast.api.OkPayload.HistoryMessage;
-import java.util.function.Consumer;
-import java.util.Set;
 import holdfast.api.EventCursor;
+import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.api.ServerEvent;
 import holdfast.api.service.SharedEvent;
 import holdfast.gateway.irc.Reply.RejectedException;
@@ -12,13 +10,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /// Decides which events an IRC client sees, and formats them as lines. A client that reconnects
-/// gets the messages, edits, deletions and invitations that it missed, and a PART for each room that
-/// it is no longer in. Other missed events are skipped, because the client is sent the current state
-/// of its rooms at sign-in.
+/// gets the messages, edits, deletions and invitations that it missed, and a PART for each room
+/// that it is no longer in. Other missed events are skipped, because the client is sent the current
+/// state of its rooms at sign-in.
 final class EventStream {
   /// The notice about a deleted message gives the message's age in minutes if the age is less than
   /// this many minutes, and in hours otherwise.
@@ -81,7 +81,8 @@ final class EventStream {
     }
     return switch (event.event()) {
       case ServerEvent.Message message -> message(event, message);
-      case ServerEvent.Room room -> isMissed(room.cursor()) ? missedRoom(event, room) : room(event, room);
+      case ServerEvent.Room room ->
+          isMissed(room.cursor()) ? missedRoom(event, room) : room(event, room);
       case ServerEvent.Presence presence -> presence(event, presence);
       case ServerEvent.Announcement announcement -> {
         client.sendUnsolicited(
@@ -90,11 +91,14 @@ final class EventStream {
         yield NOTHING;
       }
       case ServerEvent.MessageEdited edited ->
-          withPing(edited.cursor(), isMissed(edited.cursor()) ? missedEdit(edited) : edited(edited));
+          withPing(
+              edited.cursor(), isMissed(edited.cursor()) ? missedEdit(edited) : edited(edited));
       case ServerEvent.MessageDeleted deleted ->
           withPing(
               deleted.cursor(),
-              isMissed(deleted.cursor()) ? missedDeletion(deleted) : show(deleted.cursor(), deleted(deleted)));
+              isMissed(deleted.cursor())
+                  ? missedDeletion(deleted)
+                  : show(deleted.cursor(), deleted(deleted)));
       case ServerEvent.Reaction reaction ->
           isMissed(reaction.cursor()) ? NOTHING : show(reaction.cursor(), reaction(reaction));
       case ServerEvent.Read read -> read(read);
@@ -115,10 +119,7 @@ final class EventStream {
         client.replay().end();
         yield NOTHING;
       }
-      case ServerEvent.FilesRemoved _,
-          ServerEvent.Seen _,
-          ServerEvent.Preference _ ->
-          NOTHING;
+      case ServerEvent.FilesRemoved _, ServerEvent.Seen _, ServerEvent.Preference _ -> NOTHING;
     };
   }
 
@@ -329,7 +330,8 @@ final class EventStream {
   }
 
   /// Returns an edit as a NOTICE that refers to the message, because IRC has no edits.
-  private List<ServerLine> edit(String conversation, MessageId.Shown message, String text, long time) {
+  private List<ServerLine> edit(
+      String conversation, MessageId.Shown message, String text, long time) {
     Map<String, String> tags =
         Map.of("time", ServerLine.time(time), "+draft/reply", message.id().toString());
     return EventLines.of(client)
@@ -348,7 +350,11 @@ final class EventStream {
             readMessage(reply, conversation, seq)
                 .filter(message -> !message.deleted() && message.edited().isPresent())
                 .map(message ->
-                    edit(conversation, shown(conversation, message), message.text(), message.edited().get()))
+                    edit(
+                        conversation,
+                        shown(conversation, message),
+                        message.text(),
+                        message.edited().get()))
                 .ifPresent(lines -> lines.forEach(reply::line));
     if (client.replay().isKnown(conversation, seq)) {
       client.replay().addChange(conversation, seq, report);
@@ -363,7 +369,8 @@ final class EventStream {
         event.seqs().stream().filter(seq -> client.replay().isKnown(conversation, seq)).toList();
     if (!seqs.isEmpty()) {
       var known =
-          new ServerEvent.MessageDeleted(conversation, seqs, event.by(), event.reason(), event.cursor());
+          new ServerEvent.MessageDeleted(
+              conversation, seqs, event.by(), event.reason(), event.cursor());
       client
           .replay()
           .addChange(conversation, seqs.getLast(), reply -> deleted(known).forEach(reply::line));

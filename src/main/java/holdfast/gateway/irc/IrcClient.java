@@ -145,7 +145,12 @@ final class IrcClient {
   /// Charges the state that a client can enlarge to the connection's memory budget, or releases it
   /// if the connection is closed. Call this after that state has changed. Thread-safe.
   void chargeState() {
-    long entries = (long) rooms.size() + partWarnings.size() + monitored.size() + markers.size() + replay.size();
+    long entries =
+        (long) rooms.size()
+            + partWarnings.size()
+            + monitored.size()
+            + markers.size()
+            + replay.size();
     long bytes = channel.isClosed() ? 0 : entries * ENTRY_BYTES + multiline.bytes();
     channel.memory().add(bytes - chargedBytes.getAndSet(bytes));
     if (bytes > 0 && channel.isClosed()) {

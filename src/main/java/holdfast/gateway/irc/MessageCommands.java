@@ -99,7 +99,8 @@ final class MessageCommands {
       throws RejectedException {
     try {
       reply.request(
-          new ClientRequest.Send(client.newWrite(), to, text, repliedTo, isNotice).withSeen(client.markers().seen(to)),
+          new ClientRequest.Send(client.newWrite(), to, text, repliedTo, isNotice)
+              .withSeen(client.markers().seen(to)),
           OkPayload.class);
       client.markers().onWritten(to);
     } catch (RejectedException e) {

@@ -1,10 +1,7 @@
 package holdfast.gateway.irc;
 
-import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
-import holdfast.api.RequestHeader;
-import holdfast.chat.model.Preferences;
 import holdfast.gateway.irc.Reply.RejectedException;
 import java.util.List;
 import java.util.Map;
@@ -60,8 +57,8 @@ final class ReadMarkers {
     unsent.computeIfPresent(conversation, (_, range) -> range.without(from, to).orElse(null));
   }
 
-  /// Returns the `seen` of a message to a conversation. It is empty unless there are unread messages
-  /// that the client has not received and never will.
+  /// Returns the `seen` of a message to a conversation. It is empty unless there are unread
+  /// messages that the client has not received and never will.
   Optional<Long> seen(String conversation) {
     return Optional.ofNullable(unsent.get(conversation)).map(range -> range.first - 1);
   }

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// What a connection learns from the events that its device has missed: the changes to messages that
-/// it still has to report, and the rooms that its user has left elsewhere. Thread-safe.
+/// What a connection learns from the events that its device has missed: the changes to messages
+/// that it still has to report, and the rooms that its user has left elsewhere. Thread-safe.
 final class Replay {
   /// Maximum number of edits and deletions that wait to be reported. The oldest are dropped.
   private static final int CHANGES_MAX = 1_000;
@@ -64,7 +64,8 @@ final class Replay {
     ended.complete(true);
   }
 
-  /// Waits for the end of the missed events. Returns false if the cluster cannot confirm it in time.
+  /// Waits for the end of the missed events. Returns false if the cluster cannot confirm it in
+  /// time.
   boolean awaitEnd() {
     return client.await(result -> {
       var _ = ended.thenAccept(result::complete);

@@ -465,8 +465,7 @@ final class SignIn {
 
   /// Returns the cursor at which a device resumes. It has none if it has never connected, or if its
   /// cursor is from a lost timeline, or from before a restore.
-  private static Optional<String> storedCursor(Reply reply)
-      throws RejectedException {
+  private static Optional<String> storedCursor(Reply reply) throws RejectedException {
     Optional<String> cursor = DeviceCursor.of(reply);
     if (cursor.isEmpty()) {
       return cursor;

@@ -21,7 +21,7 @@ import { Sync } from './sync.js';
 import { Thread } from './thread.js';
 import { MainView } from './main-view.js';
 import { Timers } from './timers.js';
-import { firstUnreadSeq, markedUnread, positionAfter, unreadMentions } from './unread.js';
+import { firstUnreadSeq, markedUnread, positionAfter, unreadMentions, unreadOf } from './unread.js';
 import { Writes } from './writes.js';
 
 const READ_TIMEOUT_MS = 15_000;
@@ -207,7 +207,7 @@ class Client {
   async reauthenticate(password) {
     const { token } = await this.#requests.add({
       type: 'LOGIN',
-      payload: { username: this.state.me, password, cursor: this.#session.cursor },
+      payload: { username: this.state.me, password, cursor: this.#session.cursor, mark_end: true },
       timeoutMs: READ_TIMEOUT_MS,
       backoffMaxMs: LOGIN_BACKOFF_MAX_MS,
     });
@@ -370,7 +370,8 @@ class Client {
     this.#store.change({ connection: { ...this.state.connection, allowsGuests, sso, isSsoRequired, webUrl } });
     this.#showRejection(null);
     this.#showPrimary(connection.hasPrimary);
-    const isResumed = this.#session.cursor && !login?.reset;
+    // Unless the server marks the end of the missed events, they cannot be told from new ones.
+    const isResumed = this.#session.cursor && !login?.reset && login?.mark_end === true;
     // At the first login nothing can be outdated: the account's first reads are still in flight.
     const isFirst = !this.#hasLoggedIn && !login?.reset;
     if (login && !isFirst && !isResumed) this.#store.set(outdated(this.state));
@@ -390,11 +391,8 @@ class Client {
     this.#hasLoggedIn = true;
     if (isFirst) return;
     this.#profiles.refresh();
-    if (!isResumed) {
-      this.#writes.onEventsMissed();
-      return this.#reload(login.reset);
-    }
-    this.#sync.beginReplay();
+    this.#store.change({ isReplaying: Boolean(isResumed) });
+    if (!isResumed) return this.#reload(login.reset);
     this.#sync.refreshPresence();
     this.#refreshBestEffortState();
     this.#mentions.refresh();
@@ -459,8 +457,7 @@ class Client {
     if (type === 'PROFILE') return this.#profiles.refresh([event.username]);
     // An unconfirmed change is newer than the value in the event.
     if (type === 'PREFERENCE' && this.#preferenceWrites.has(event.name)) return;
-    // Other messages may have arrived while the user's own was on its way, or was waiting for a connection.
-    if (type === 'MESSAGE' && this.#writes.onMessage(event)) this.#keepUnread(event.conversation);
+    if (type === 'MESSAGE') this.#correctUnreadMark(event.conversation, this.#writes.onMessage(event));
     this.#sync.onEvent(type, event);
     this.#mentions.onEvent(type, event);
     this.#alerts.onEvent(type, event);
@@ -636,8 +633,7 @@ class Client {
     // A user who writes while catching up stays in place.
     const isCatchingUp = firstUnreadSeq(this.state, to) !== null;
     const keepsPlace = isCatchingUp || !isInMainView(to, { replyTo, isBroadcast });
-    if (isCatchingUp) this.#keepUnread(to);
-    else if (replyTo === null) this.clearUnreadMark(to);
+    if (!isCatchingUp && replyTo === null) this.clearUnreadMark(to);
     this.#writes.send(to, text, { replyTo, isBroadcast, attachments });
     this.#typedAt = -Infinity;
     if (to !== this.state.open?.name) return;
@@ -645,11 +641,14 @@ class Client {
     else if (!keepsPlace) await this.#mainView.showNewest();
   }
 
-  // Keeps the main view's unread messages unread when the user writes. Every SEND moves the sender's read position to
-  // the end of the conversation, so this method sets the unread mark on the first of them.
-  #keepUnread(name) {
-    const from = firstUnreadSeq(this.state, name);
-    if (from !== null && from < (markedUnread(this.state.preferences, name) ?? Infinity)) this.#holdUnread(name, from);
+  // Advances the unread mark that this tab's message has set after `seen`, if the user read on while it was in flight.
+  #correctUnreadMark(name, seen = Infinity) {
+    const mark = markedUnread(this.state.preferences, name);
+    const read = this.#readMarks.get(name) ?? 0;
+    if (mark === null || mark <= seen || mark > read) return;
+    const next = unreadOf(this.state, name).mainView.find(seq => seq > read);
+    if (next) this.#holdUnread(name, next);
+    else this.clearUnreadMark(name);
   }
 
   // Sets an unread mark that the user has not asked for, and tells the user if the servers reject it.
@@ -659,10 +658,11 @@ class Client {
     );
   }
 
-  #onWriteFailed({ type, payload }, error) {
+  #onWriteFailed({ type, payload, to }, error) {
     if (FAILED[type]) this.#warn(FAILED[type], error);
+    else if (type === 'WITHDRAW') this.#warn(`A message that you discarded may still be in ${to}.`, error);
     else if (type === 'DELETE' && error.code !== 'NO_SUCH_MESSAGE')
-      this.#warn(`A message that you discarded or deleted is still in ${payload.conversation}.`, error);
+      this.#warn(`A message that you deleted is still in ${payload.conversation}.`, error);
   }
 
   #warn(text, error) {
@@ -680,9 +680,12 @@ class Client {
   }
 
   // Edits a message. The edit is in `state.edits` until a server confirms it. If it fails, it stays there with its error.
-  async edit(conversation, seq, text) {
+  // It fails with CONFLICT if the message no longer has `oldText`.
+  async edit(conversation, seq, text, oldText = undefined) {
     this.dismissEdit(conversation, seq);
-    await this.#writes.write('EDIT', { conversation, seq, text }).catch(error => this.#warn(FAILED.EDIT, error));
+    await this.#writes
+      .write('EDIT', { conversation, seq, text, old_text: oldText })
+      .catch(error => this.#warn(FAILED.EDIT, error));
   }
 
   dismissEdit(conversation, seq) {
@@ -745,7 +748,7 @@ class Client {
 
   // Sets a preference. The value is applied locally at once. It is applied again after the server confirms it, because
   // the response to a concurrent read may have restored the old value. A rejected change is undone.
-  async setPreference(name, value) {
+  async setPreference(name, value, listChange = {}) {
     const show = shown => this.#sync.showPreference(name, shown);
     const count = step => {
       const writes = (this.#preferenceWrites.get(name) ?? 0) + step;
@@ -757,13 +760,21 @@ class Client {
     count(1);
     let outcome = before.preferences[name];
     try {
-      await this.#writes.write('SET_PREFERENCE', { name, value: value ?? undefined });
+      await this.#writes.write('SET_PREFERENCE', { name, value: value ?? undefined, ...listChange });
       outcome = value;
     } finally {
       count(-1);
       if (!this.#preferenceWrites.has(name) && this.state.me === before.me) show(outcome);
     }
     this.#sync.onPreferencesChanged(before, withPreference(before, name, value).preferences);
+  }
+
+  // Adds an account to the ignore list, or removes it. Other devices may have changed the rest of the list.
+  async ignore(username, on) {
+    const others = (this.state.preferences.ignore ?? '').split(' ').filter(one => one && one !== username);
+    const expected = (on ? [...others, username] : others).join(' ');
+    await this.setPreference('ignore', expected, on ? { add: username } : { remove: username });
+    await this.#sync.loadPreferences();
   }
 
   // Sets `name`, `face` (the avatar) or both. An empty string removes the value.

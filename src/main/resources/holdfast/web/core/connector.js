@@ -200,8 +200,9 @@ export class Connector {
     if (this.#env.now() - (this.connection?.lastFrameAt ?? this.#lastFrameAt) > RESUME_MAX_MS)
       this.#session.cursor = null;
     const { token, username, cursor, index, passwords } = this.#session;
+    const resume = { cursor, mark_end: Boolean(cursor) };
     const send = credentials =>
-      connection.call('LOGIN', { ...credentials, cursor }, { min_index: index }, LOGIN_TIMEOUT_MS);
+      connection.call('LOGIN', { ...credentials, ...resume }, { min_index: index }, LOGIN_TIMEOUT_MS);
     let response = await send({ token });
     for (const password of passwords) {
       if (response?.error?.code === 'BAD_CREDENTIALS') response = await send({ username, password });

@@ -55,9 +55,9 @@ export class Requests {
 
   // Queues a request and resolves with the payload of its response. A request has `type`, `payload`, and optionally:
   // - requestId and since, for writes. `since` is an `index` known before the first attempt, or null.
+  // - currentPayload(), which replaces `payload` and is called for each attempt.
   // - onFirstAttempt(since), called before a write is first sent.
   // - time, which orders writes taken over from another page ahead of newer ones.
-  // - isReady(): while it returns false, this write and all later ones wait. Call `sendDue` when that may have changed.
   // - isQuery: the request only reads the account's state, so `readAhead` may send it.
   // - read: 'linearizable' for a read that must see every acknowledged write.
   // - timeoutMs, after which the request fails.
@@ -130,14 +130,12 @@ export class Requests {
   // Sends the requests that need not wait.
   sendDue() {
     const connection = this.#connection ?? this.#candidate;
-    let mustWritesWait = this.#areWritesPaused;
     const isDue = request =>
       this.#connection
-        ? request.state === 'waiting' && !(request.requestId && mustWritesWait)
+        ? request.state === 'waiting' && !(request.requestId && this.#areWritesPaused)
         : request.isQuery && request.sentOn !== connection;
     for (const request of [...this.#queue]) {
       if (!connection || this.#isPaused || connection.inFlight >= IN_FLIGHT_MAX) return;
-      mustWritesWait ||= request.isReady?.() === false;
       if (isDue(request)) this.#attempt(request, connection);
     }
   }
@@ -153,7 +151,7 @@ export class Requests {
       if (attempt === 1) request.onFirstAttempt?.(request.since);
       header = { request_id: request.requestId, since: request.since ?? undefined };
     }
-    connection.send(request.type, request.payload, header, response => {
+    connection.send(request.type, request.currentPayload?.() ?? request.payload, header, response => {
       if (!response || !this.#queue.includes(request)) return;
       // An error before the connection is in use may only mean that its LOGIN has failed.
       if (response.error && connection === this.#candidate) return void (request.state = 'waiting');

@@ -22,11 +22,6 @@ const PRESENCE_DELAY_MS = 1_000;
 const PRESENCE_REQUESTS_MAX = 20;
 const TYPING_SHOWN_MS = 6_000;
 
-// Servers do not mark the end of the missed events. A replay ends with the account's newest message. In case that never
-// arrives, it also ends after this pause, or at the latest after the maximum.
-const REPLAY_PAUSE_MS = 500;
-const REPLAY_MAX_MS = 5_000;
-
 const MEMBER_CHANGES = new Set(['created', 'joined', 'invited', 'left', 'kicked', 'closed']);
 
 // Keeps the local state in sync with the servers, using reads and events.
@@ -46,11 +41,6 @@ export class Sync {
   // For the response of each read in flight, the events received since that read was sent. The events are applied again
   // after the response, because the response may have been computed before they happened.
   #journals = new Map();
-
-  // The latest replay until events have reached its newest message, even if it has timed out; otherwise null. `seqs`
-  // has the seq that events have reached in each conversation. The state's `lastSeq` can be ahead of that, because
-  // responses overtake events. `newest` is the account's newest conversation, once a server has named it.
-  #replay = null;
 
   constructor({ env, store, requests, timers, drafts }) {
     this.#env = env;
@@ -80,10 +70,9 @@ export class Sync {
     return Promise.allSettled(this.#journals.keys());
   }
 
-  // Abandons the running load of the conversation list, and stops counting replayed messages.
+  // Abandons the running load of the conversation list.
   clear() {
     this.#listing = null;
-    this.#replay = null;
   }
 
   async load() {
@@ -130,7 +119,7 @@ export class Sync {
   }
 
   // Resolves once the unread messages of a conversation are known, at least up to `seq`. Responses can overtake missed
-  // events, and nothing marks the last of those. So if any may be outstanding, the conversation is listed again.
+  // events. So if any may be outstanding, the conversation is listed again.
   async whenListed(name, seq = 0) {
     const { state } = this.#store;
     if (isListed(state, name) && (state.isReplaying || (conversationOf(state, name)?.lastSeq ?? 0) < seq))
@@ -246,48 +235,13 @@ export class Sync {
     return this.#env.attention.isPresent && !this.#store.state.isReplaying;
   }
 
-  // Expects the events that were missed since the cursor.
-  beginReplay() {
-    this.#store.change({ isReplaying: true });
-    this.#endReplayAfter('replay', REPLAY_MAX_MS);
-    this.#endReplayAfter('replay pause', REPLAY_PAUSE_MS);
-    const before = this.#store.state;
-    const seqs = this.#replay?.seqs ?? new Map(before.conversations.map(each => [each.name, each.lastSeq]));
-    const replay = (this.#replay = { seqs, newest: null });
-    const onResponse = ({ conversations: [newest] }) => {
-      // An empty room does not tell which messages were missed, nor do the seqs of an earlier owner of the name.
-      if (!newest?.last || isNameReused(conversationOf(before, newest.conversation), newest.last)) return;
-      replay.newest = newest;
-      this.#endReplayIfComplete();
-    };
-    // A lagging server would name a message from before the missed ones. A failure is left to the timers.
-    this.#requests
-      .add({ type: 'CONVERSATIONS', payload: { limit: 1 }, read: 'linearizable', backoffMaxMs: 0 })
-      .then(onResponse, () => {});
-  }
-
-  #endReplayIfComplete() {
-    const { seqs, newest } = this.#replay ?? {};
-    if (!newest || (seqs.get(newest.conversation) ?? 0) < newest.last_seq) return;
-    this.#replay = null;
-    this.#store.change({ isReplaying: false });
-  }
-
-  #endReplayAfter(timer, ms) {
-    this.#timers.debounce(timer, ms, () => this.#store.change({ isReplaying: false }));
-  }
-
   onEvent(type, event) {
     if (type === 'TYPING') return this.#onTyping(event);
-    if (this.#store.state.isReplaying) this.#endReplayAfter('replay pause', REPLAY_PAUSE_MS);
+    if (type === 'CAUGHT_UP') return this.#store.change({ isReplaying: false });
     this.#journals.forEach(journal => journal.push([type, event]));
     const { me } = this.#store.state;
     if (this.#isListStale(type, event, me)) this.#refreshSoon();
     this.#store.set(onEvent(this.#store.state, type, event, this.isWatched));
-    if (type === 'MESSAGE') {
-      this.#replay?.seqs.set(event.conversation, event.seq);
-      this.#endReplayIfComplete();
-    }
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
       this.#announceInvitation(event);
     }

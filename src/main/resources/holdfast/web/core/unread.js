@@ -89,6 +89,17 @@ export function firstUnreadSeq(state, name) {
     : (mainView[0] ?? null);
 }
 
+/**
+ * Returns the seq up to which nothing in a conversation's main view is unread.
+ *
+ * @param {State} state
+ * @param {string} name
+ */
+export function seenUpTo(state, name) {
+  const first = firstUnreadSeq(state, name);
+  return first === null ? (state.conversations.find(one => one.name === name)?.lastSeq ?? 0) : first - 1;
+}
+
 // Returns the seqs of a thread's unread replies, ascending.
 /** @param {State} state */
 export const unreadReplies = (state, name, root) =>

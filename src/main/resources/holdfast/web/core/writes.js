@@ -1,22 +1,18 @@
 import { namesOf } from './files.js';
 import { fromOutbox, fromServer, isInMainView, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
-import { conversationOf, editOf, inMessages, isListed, loadedOf, withReply } from './state.js';
+import { conversationOf, editOf, inMessages, withReply } from './state.js';
+import { seenUpTo } from './unread.js';
 
 const UNSENT_MAX = 500;
 const UNREACHED_MAX = 20; // Messages.
 const SEARCH_PAGE = 200;
 const SEARCH_PAGES_MAX = 25;
 
-// How long a discarded message is looked for. A stalled server can pass it on at any time, but servers reject a write
-// that is older than this with FORGOTTEN.
-const UNWANTED_KEPT_MS = 24 * 3_600_000;
-
 // Sends the user's messages and other small writes. Each stays in the outbox and is retried until a server reports its
 // outcome.
 //
-// Two flags of an outbox record concern discarding. `isUntried`: no page has sent this message yet. `isUnwanted`: the
-// record stands for a discarded message that may still arrive. It has no text, and is never sent.
+// The outbox record of a message has `isUntried` until a page has sent it.
 export class Writes {
   #env;
   #store;
@@ -26,8 +22,8 @@ export class Writes {
   #files;
   #onFailed;
 
-  // The request ids of this tab's messages whose MESSAGE event has not arrived yet.
-  #awaited = new Set();
+  // The first `seen` of this tab's messages whose MESSAGE event has not arrived yet, by request id.
+  #awaited = new Map();
 
   // `onFailed(record, error)` is called if a write that nothing waits for is rejected.
   constructor(env, store, outbox, requests, read, files, onFailed) {
@@ -38,7 +34,6 @@ export class Writes {
     this.#read = read;
     this.#files = files;
     this.#onFailed = onFailed;
-    store.subscribe(() => requests.sendDue()); // Whether a message may be sent depends on the state.
   }
 
   unsentOf(name) {
@@ -48,18 +43,18 @@ export class Writes {
   }
 
   get #unsent() {
-    return this.#outbox.records.filter(record => record.type === 'SEND' && !record.isUnwanted);
+    return this.#outbox.records.filter(record => record.type === 'SEND');
   }
 
-  // Handles a MESSAGE event. Returns whether it is the first for a message that this tab has sent.
-  onMessage(event) {
-    const unwanted = this.#outbox.records.find(record => record.isUnwanted && record.requestId === event.request_id);
-    if (unwanted) this.#deleteUnwanted(unwanted, event.seq);
-    return this.#awaited.delete(event.request_id);
+  // Handles a MESSAGE event. If it is the first for a message that this tab has sent, returns that message's `seen`.
+  onMessage({ request_id: requestId }) {
+    const seen = this.#awaited.get(requestId);
+    this.#awaited.delete(requestId);
+    return seen;
   }
 
   send(name, text, { replyTo, isBroadcast, attachments }) {
-    if (this.#outbox.records.filter(record => !record.isUnwanted).length >= UNSENT_MAX) {
+    if (this.#outbox.records.length >= UNSENT_MAX) {
       throw new RequestError({
         code: 'LIMIT',
         message: `${UNSENT_MAX} messages are already waiting for a connection.`,
@@ -96,41 +91,20 @@ export class Writes {
     if (edit?.error) this.discard(edit.key);
   }
 
-  // Discards an unsent message. Returns true if it may still arrive. This page or a later one then deletes it.
+  // Discards an unsent message or a failed edit. Returns true if a server may have the message, which is then withdrawn.
   discard(key) {
     const record = this.#outbox.records.find(each => each.key === key);
     if (!record) return false;
-    const { requestId, payload, afterSeq, error, isUntried } = record;
-    const mayArrive = !error && !isUntried;
-    this.#end(record);
+    const { type, requestId, since, payload, error, isUntried } = record;
+    const mayArrive = type === 'SEND' && (error ? error.code === 'FORGOTTEN' : !isUntried);
     this.#requests.withdraw(requestId);
     if (mayArrive) {
-      const unwanted = { ...this.#record('SEND', { to: payload.to }, afterSeq), requestId, isUnwanted: true };
-      this.#findUnwanted(this.#outbox.add(unwanted)).catch(() => {});
+      const withdrawal = { ...this.#record('WITHDRAW', {}), requestId, since, to: payload.to };
+      this.#submit(withdrawal).catch(failure => this.#onFailed(withdrawal, failure));
     }
+    this.#end(record);
     this.show();
     return mayArrive;
-  }
-
-  // Searches for the discarded messages again, because their events may have been missed.
-  onEventsMissed() {
-    for (const record of this.#outbox.records.filter(one => one.isUnwanted)) this.#findUnwanted(record).catch(() => {});
-  }
-
-  // Deletes a discarded message if it has arrived. Otherwise its record stays, for `onMessage` and for the next page.
-  async #findUnwanted(record) {
-    const found = await this.#find(record).catch(error => {
-      if (error.code === 'NOT_LOGGED_IN') throw error;
-    });
-    if (!this.#has(record.key)) return;
-    if (found) this.#deleteUnwanted(record, found.seq);
-    else if (this.#env.now() - record.time > UNWANTED_KEPT_MS) this.#end(record);
-  }
-
-  #deleteUnwanted(record, seq) {
-    const deletion = this.#record('DELETE', { conversation: record.payload.to, seq, for: 'everyone' });
-    this.#submit(deletion).catch(error => this.#onFailed(deletion, error));
-    this.#end(record);
   }
 
   #end({ key, payload }) {
@@ -142,9 +116,12 @@ export class Writes {
 
   // Resends the writes left behind by a reload or by another tab.
   resume(records) {
-    for (const record of records.filter(one => !one.error)) {
-      const attempt = record.isUnwanted ? this.#findUnwanted(record) : this.#attempt(record);
-      attempt.catch(error => this.#onFailed(record, error));
+    for (const stored of records.filter(one => !one.error)) {
+      // Release 1.4 stored a withdrawal as a SEND with this flag.
+      const changes = stored.isUnwanted && { type: 'WITHDRAW', payload: {}, to: stored.payload.to, isUnwanted: false };
+      if (changes) this.#outbox.change(stored.key, changes);
+      const record = { ...stored, ...changes };
+      this.#attempt(record).catch(error => this.#onFailed(record, error));
     }
     this.show();
   }
@@ -188,14 +165,15 @@ export class Writes {
     const { key, type, payload, requestId, since, time, isUntried } = record;
     const onFirstAttempt = sent =>
       (isUntried || sent !== since) && this.#outbox.change(key, { since: sent, isUntried: false });
-    // A message moves its sender's read position, so it waits until the client knows what must be kept unread.
-    const isReady = () => {
-      const { state } = this.#store;
-      return type !== 'SEND' || (isListed(state, payload.to) && loadedOf(state, payload.to)?.status !== 'loading');
+    // The user may read on while a message waits, so each attempt says anew what has been seen.
+    const currentPayload = () => {
+      if (type !== 'SEND') return payload;
+      const seen = seenUpTo(this.#store.state, payload.to);
+      if (!this.#awaited.has(requestId)) this.#awaited.set(requestId, seen);
+      return { ...payload, seen };
     };
-    if (type === 'SEND') this.#awaited.add(requestId);
     try {
-      const request = () => this.#requests.add({ type, payload, requestId, since, time, onFirstAttempt, isReady });
+      const request = () => this.#requests.add({ type, currentPayload, requestId, since, time, onFirstAttempt });
       const response = await (payload.files ? this.#afterUpload(record, request) : request());
       if (type === 'SEND') this.#onSent(record, response);
       else this.#outbox.remove(key);
@@ -203,7 +181,7 @@ export class Writes {
       return response;
     } catch (error) {
       this.#awaited.delete(requestId);
-      if (error.code === 'FORGOTTEN') return this.#onForgotten(record, error);
+      if (error.code === 'FORGOTTEN' && type !== 'WITHDRAW') return this.#onForgotten(record, error);
       this.#onRejected(record, error);
       throw error;
     }
@@ -264,13 +242,14 @@ export class Writes {
   }
 
   // Handles a rejected write. If the error is NOT_LOGGED_IN, the write stays in the outbox and is resent after the next
-  // sign-in. The user's text is kept with the error, unless a later edit has replaced it.
+  // sign-in. The user's text is kept with the error, unless it was withdrawn, or a later edit has replaced it.
   #onRejected(record, error) {
     const { key, type, payload } = record;
     if (error.code === 'NOT_LOGGED_IN') return;
     const { code, message } = error;
     const isLatestEdit = editOf(this.#store.state, payload.conversation, payload.seq)?.key === key;
-    if (type === 'SEND' || isLatestEdit) this.#outbox.change(key, { error: { code, message } });
+    if ((type === 'SEND' && code !== 'WITHDRAWN') || isLatestEdit)
+      this.#outbox.change(key, { error: { code, message } });
     else this.#end(record);
     this.show();
   }

@@ -211,13 +211,7 @@ function AboutPerson({ name }) {
   const [found, , reload] = useRequest('USERS', { pattern: person, limit: 1 });
   const user = found?.users[0];
   if (person === me) return html`<${Mute} name=${name} /><p class="hint">This conversation is for your own notes.</p>`;
-  const ignore = on =>
-    attempt(
-      client.setPreference(
-        'ignore',
-        (on ? [...ignored, person] : ignored.filter(one => one !== person)).join(' ') || undefined,
-      ),
-    );
+  const ignore = on => attempt(client.ignore(person, on));
   const block = on => attempt(client.block(person, on).then(reload));
   return html`
     ${user && html`<p class="hint">${user.online ? 'Online now.' : `Last seen ${relativeTime(user.last_seen)}.`}</p>`}

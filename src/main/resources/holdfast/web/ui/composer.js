@@ -21,7 +21,7 @@ const LENGTH_MAX = 8192; // Characters per message.
 const COMMAND = /^\/(?!me\s)[a-z]+(?=\s|$)/i; // A slash command, as in the console, IRC or Slack.
 const LENGTH_SHOWN = 7500; // From this length on, the number of remaining characters is shown.
 
-/** @type {Map<string, { seq: number, text: string }>} Unfinished edits, by account and conversation or thread. */
+/** @type {Map<string, { seq: number, text: string, oldText?: string }>} Unfinished edits, by account and conversation or thread. */
 const edits = new Map();
 // Like drafts, they outlast a session that the servers have ended.
 onSessionEnd(() => client.state.notice || edits.clear());
@@ -50,11 +50,11 @@ export function useWriting(messages, box, name, place = name) {
       },
       edit: message => setEditing(message.seq),
       editBox: `${box}-edit`,
-      keepEdit: (seq, text) => {
-        edits.set(key, { seq, text });
+      keepEdit: (seq, text, oldText) => {
+        edits.set(key, { seq, text, oldText });
         setEditing(seq);
       },
-      keptEdit: seq => (edits.get(key)?.seq === seq ? edits.get(key).text : null),
+      keptEdit: seq => (edits.get(key)?.seq === seq ? edits.get(key) : null),
       endEdit: seq => {
         if (edits.get(key)?.seq === seq) edits.delete(key);
         client.dismissEdit(name, seq);

@@ -381,7 +381,11 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
  * @param {{ conversation: string, message: MessageData, failed: any, actions: any }} props
  */
 function EditBox({ conversation, message, failed, actions: { editBox, endEdit, keepEdit, keptEdit } }) {
-  const [kept] = useState(keptEdit(message.seq) ?? failed?.payload.text ?? null);
+  const [kept] = useState(keptEdit(message.seq)?.text ?? failed?.payload.text ?? null);
+  const [begunFrom] = useState(keptEdit(message.seq)?.oldText ?? message.text);
+  // After a conflict, the newer text is displayed below the box, and saving replaces it.
+  const isConflict = failed?.error.code === 'CONFLICT';
+  const oldText = (isConflict ? message.text : (failed?.payload.old_text ?? begunFrom)) ?? undefined;
   const box = useRef();
   const initial = useRef();
   const end = () => endEdit(message.seq);
@@ -398,14 +402,14 @@ function EditBox({ conversation, message, failed, actions: { editBox, endEdit, k
     // Another device may have edited the message since the box opened.
     const isUntouched = kept === null && !failed && text === initial.current;
     const wanted = withEmoji(text) || uncaptioned;
-    if (wanted && wanted !== message.text && !isUntouched) client.edit(conversation, message.seq, wanted);
+    if (wanted && wanted !== message.text && !isUntouched) client.edit(conversation, message.seq, wanted, oldText);
     end();
     // A message cannot be empty.
     if (!wanted && message.text !== null) askToRemove(conversation, message, 'everyone', { isDefault: false });
   };
   const onInput = ({ target }) => {
     autoResize(target);
-    keepEdit(message.seq, target.value);
+    keepEdit(message.seq, target.value, oldText);
     if (hasEmojiName(target.value)) loadEmoji();
   };
   const onKeyDown = event => {
@@ -419,6 +423,7 @@ function EditBox({ conversation, message, failed, actions: { editBox, endEdit, k
       <textarea ref=${box} id=${editBox} class="input" aria-label="Edited text" dir="auto" rows="1" onInput=${onInput}
         onKeyDown=${onKeyDown} />
       ${failed && html`<p class="failure">Not saved. ${errorMessage(failed.error)}</p>`}
+      ${isConflict && oldText && html`<p class="hint">It now reads: <bdi>${oldText}</bdi></p>`}
       <div class="buttons"><button class="button primary">Save</button><button type="button" class="button quiet"
         onClick=${end}>Cancel</button></div>
     </form>`;
