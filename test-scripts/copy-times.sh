@@ -29,7 +29,7 @@ wait_seconds=900
 work_dir=$(mktemp -d "${TMPDIR:-/tmp}/holdfast-copy-XXXXXX")
 data=${data:-$work_dir/generated}
 server=$work_dir/data/server-1
-printf '%s\n' server.1=127.0.0.1:28191:28181 http.address=off web.address=off > "$work_dir/servers.properties"
+printf '%s\n' server.1=127.0.0.1:28191:28181 http.address=off web.address=off backup.dir=off > "$work_dir/servers.properties"
 
 holdfast() { "$program" "$@" --config "$work_dir/servers.properties"; }
 quietly() { "$@" >> "$work_dir/output.txt" 2>&1; }

@@ -95,7 +95,7 @@ groups:
           runbook: docs/REFERENCE.md#databases-differ
 
       - alert: HoldfastBackupOld
-        # Applies only if `backup.dir` is set. One server makes the backup for the whole cluster, and may be down now.
+        # Applies unless `backup.dir` is off. One server makes the backup for the whole cluster, and may be down now.
         expr: time() - max by (job) (max_over_time(holdfast_backup_timestamp_seconds[26h])) > 26 * 3600
         for: 1h
         labels:

@@ -54,7 +54,7 @@ import picocli.CommandLine.Parameters;
       "The copy is throttled while users are writing, and is verified after the download. It contains "
           + "password hashes: protect it as you do the servers. Use restore to create a new cluster from it.",
       "With --last, the cluster becomes read-only before the backup, so that no write is missed when you move it.",
-      "Exit status: 0 the file is complete and on disk, 1 failed, 4 rejected, for example if it is unclear which cluster to copy.",
+      "Exit status: 0 the file is complete and on disk, 1 failed, or the copy may lack acknowledged writes (except with --server), 4 rejected, for example if it is unclear which cluster to copy.",
       "Examples: backup monday.backup        backup --server 3 monday.backup"
     },
     mixinStandardHelpOptions = true)
@@ -62,6 +62,11 @@ final class BackupCommand extends ConfiguredCommand {
   /// Timeout for downloading one part of the backup. It is long because the server may have to
   /// finish a table check first.
   private static final Duration PART_TIMEOUT = Duration.ofMinutes(2);
+
+  /// The attempts outlast an election, which is no reason to fail.
+  private static final int CATCH_UP_ATTEMPTS = 3;
+
+  private static final Duration CATCH_UP_INTERVAL = Duration.ofSeconds(1);
 
   private static final int PERCENT = 100;
 
@@ -124,10 +129,13 @@ final class BackupCommand extends ConfiguredCommand {
           "not done: no server answers. To back up a stopped server, copy its data directory");
       return ExitStatus.FAILED;
     }
+    boolean isCurrent;
     try (DirectClient link = OperatorClient.connect(config, sources.getFirst(), status.choice())) {
       if (last) {
         stopWrites(link);
       }
+      // With --last, the source has applied a write after all others.
+      isCurrent = last || catchesUp(link);
       printLine("copying the database of server " + sources.getFirst().id());
       StateFile copy =
           downloadDatabase(
@@ -147,10 +155,9 @@ final class BackupCommand extends ConfiguredCommand {
               .formatted(sources.getFirst().id()));
       return ExitStatus.FAILED;
     }
-    // With --last, the source has applied a write after all others.
-    if (!last && status.of(sources.getFirst()).flatMap(one -> one.status().primary()).isEmpty()) {
+    if (!isCurrent) {
       printError(
-          "warning: server %s reported no primary, so acknowledged writes may be missing from this backup. Keep the earlier backups, and make another once there is a primary"
+          "warning: server %s has no primary, or lags behind it, so acknowledged writes may be missing from this backup. Keep the earlier backups, and make another once it is up to date"
               .formatted(sources.getFirst().id()));
     }
     ClusterAdvice.otherCluster(status.choice()).ifPresent(this::printError);
@@ -161,7 +168,23 @@ final class BackupCommand extends ConfiguredCommand {
       FileOwner.inherit(file);
       FileOwner.inherit(BackupChecksum.fileOf(file));
     }
-    return downloadFiles(config, sources, file);
+    int exitStatus = downloadFiles(config, sources, file);
+    return isCurrent || server.isPresent() ? exitStatus : ExitStatus.FAILED;
+  }
+
+  /// Returns true once the server has applied every acknowledged write, which it does before it
+  /// lists accounts. Returns false if it cannot confirm that.
+  private static boolean catchesUp(DirectClient link) throws IOException, InterruptedException {
+    UserAdmin request = new UserAdmin.Accounts(RequestHeader.PLAIN, "*", Optional.empty(), 1);
+    for (int attempt = 0; attempt < CATCH_UP_ATTEMPTS; attempt++) {
+      try {
+        link.ask(request, OkPayload.Accounts.class, PART_TIMEOUT);
+        return true;
+      } catch (ChatException.Rejected e) {
+        Thread.sleep(CATCH_UP_INTERVAL);
+      }
+    }
+    return false;
   }
 
   /// Rejects `--files` if it points to the directory where the daily backups keep their attached

@@ -146,7 +146,7 @@ class JoinCommand extends SetupCommand {
       printLine("server %s is already a member".formatted(id));
     }
     printLine("data.dir is " + config.dataDir());
-    printLine("backup.dir is " + config.backups().map(to -> "" + to.directory()).orElse("not set"));
+    printLine("backup.dir is " + config.backups().map(to -> "" + to.directory()).orElse("off"));
     return isSecretInPlace ? start(id, file, before) : ExitStatus.REJECTED;
   }
 

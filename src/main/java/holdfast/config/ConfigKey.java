@@ -13,7 +13,7 @@ enum ConfigKey {
   TLS_CERTIFICATE("tls.certificate", Kind.FILE, "", 1, 4096),
   TLS_KEY("tls.key", Kind.FILE, "", 1, 4096),
   DATA_DIR("data.dir", Kind.FILE, "data", 1, 4096),
-  BACKUP_DIR("backup.dir", Kind.FILE, "", 1, 4096),
+  BACKUP_DIR("backup.dir", Kind.FILE_OR_OFF, "", 1, 4096),
   BACKUP_HOUR("backup.hour", Kind.COUNT, "3", 0, 23),
   BACKUP_KEEP("backup.keep", Kind.COUNT, "7", 1, 1_000),
   HTTP_ADDRESS("http.address", Kind.ADDRESS_OR_OFF, "127.0.0.1", 0, 65_535),
@@ -56,6 +56,7 @@ enum ConfigKey {
     NAME,
     TEXT,
     FILE,
+    FILE_OR_OFF,
     /// yes or no.
     SWITCH,
     /// A host, with or without a port; or `off`.
@@ -128,6 +129,7 @@ enum ConfigKey {
       case NAME -> min + " to " + max + " letters, digits, '.', '_' or '-'";
       case TEXT -> min + " to " + max + " characters";
       case FILE -> "a path, relative to the directory of this file";
+      case FILE_OR_OFF -> "off, or a path, relative to the directory of this file";
       case SWITCH -> "yes or no";
       case ADDRESS_OR_OFF -> "off, HOST or HOST:PORT";
       case LISTEN_ADDRESS -> "HOST or HOST:CLIENT_PORT:PEER_PORT, like 10.0.0.3, 0.0.0.0 or [::]";

@@ -364,9 +364,14 @@ public record ServerConfig(
       ConfigValue directory = valueOf(ConfigKey.BACKUP_DIR);
       int hour = count(ConfigKey.BACKUP_HOUR);
       int keep = count(ConfigKey.BACKUP_KEEP);
-      return all.containsKey(directory.key())
-          ? Optional.of(new BackupConfig(path(directory), hour, keep))
-          : Optional.empty();
+      if (directory.value().equals("off")) {
+        return Optional.empty();
+      }
+      Path path =
+          all.containsKey(directory.key())
+              ? path(directory)
+              : path(valueOf(ConfigKey.DATA_DIR)).resolve("backups");
+      return Optional.of(new BackupConfig(path, hour, keep));
     }
 
     private Optional<HttpAddress> address(ConfigKey setting, int portOffset)

@@ -62,7 +62,7 @@ public final class LocalCluster implements AutoCloseable {
     Path directory = Files.createTempDirectory(Files.createDirectories(parent), "holdfast-");
     List<Integer> ports = freePorts(2 * servers);
     // The default HTTP and web ports could collide with another server's ports.
-    StringBuilder text = new StringBuilder("http.address=off\nweb.address=off\n");
+    StringBuilder text = new StringBuilder("http.address=off\nweb.address=off\nbackup.dir=off\n");
     for (int i = 0; i < servers; i++) {
       text.append(
           "server.%d=%s:%d:%d\n".formatted(i + 1, HOST, ports.get(2 * i), ports.get(2 * i + 1)));

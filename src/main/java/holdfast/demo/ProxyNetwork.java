@@ -42,7 +42,8 @@ public final class ProxyNetwork implements AutoCloseable {
     Iterator<String> webAddress = webAddresses.iterator();
     for (Member from : cluster.members()) {
       StringBuilder text =
-          new StringBuilder("http.address=off\nweb.address=" + webAddress.next() + "\n");
+          new StringBuilder(
+              "backup.dir=off\nhttp.address=off\nweb.address=" + webAddress.next() + "\n");
       for (Member to : cluster.members()) {
         if (!to.id().equals(from.id())) {
           network.proxies.put(List.of(from.id(), to.id()), FaultProxy.to(to.peerPort()));

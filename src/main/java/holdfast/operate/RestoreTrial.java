@@ -64,7 +64,7 @@ public final class RestoreTrial {
       Path file =
           Files.writeString(
               directory.resolve("servers.properties"),
-              "server.1=127.0.0.1:%d:%d%nhttp.address=off%n"
+              "server.1=127.0.0.1:%d:%d%nhttp.address=off%nbackup.dir=off%n"
                   .formatted(client.getLocalPort(), peer.getLocalPort()));
       return ServerConfig.load(file, Map.of(), List.of());
     }

@@ -5,12 +5,11 @@ import static java.util.concurrent.TimeUnit.MICROSECONDS;
 import holdfast.util.LogThrottle;
 import holdfast.util.MonotonicClock;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// The [Quota] of each account and address on one server. A quota exists only while it is in use,
 /// so look it up for each use instead of keeping it. Thread-safe.
 public final class Quotas {
-  /// Maximum number of owners that `throttled` and the log keep track of.
+  /// Maximum number of owners that the log keeps track of.
   private static final int REPORTED_MAX = 100;
 
   /// Minimum interval between two log lines about the same owner.
@@ -45,11 +44,8 @@ public final class Quotas {
 
   private final LogThrottle throttledLog = new LogThrottle(LOG_INTERVAL, 1, REPORTED_MAX);
 
-  /// In access order. Guarded by its own lock.
-  private final LinkedHashMap<Owner, Long> throttled = new LinkedHashMap<>(16, 0.75f, true);
-
-  /// The counts that were evicted from `throttled`. Guarded by the same lock.
-  private long throttledEarlier;
+  private final LongAdder throttledAccounts = new LongAdder();
+  private final LongAdder throttledAddresses = new LongAdder();
 
   /// The owner of a quota. At most one of the components is not empty.
   public record Owner(String account, String address) {}
@@ -113,23 +109,18 @@ public final class Quotas {
     return tables.stream().mapToInt(Map::size).sum();
   }
 
-  /// Returns how often each of the most recently throttled owners has had to wait. The entry
-  /// without a name has the sum for all earlier owners.
-  public Map<Owner, Long> throttled() {
-    synchronized (throttled) {
-      Map<Owner, Long> counts = new HashMap<>(throttled);
-      counts.put(new Owner("", ""), throttledEarlier);
-      return counts;
-    }
+  /// Returns how often an account has had to wait. Only the log names it.
+  public long throttledAccounts() {
+    return throttledAccounts.sum();
+  }
+
+  /// Returns how often an address has had to wait.
+  public long throttledAddresses() {
+    return throttledAddresses.sum();
   }
 
   void onThrottled(Owner owner) {
-    synchronized (throttled) {
-      throttled.merge(owner, 1L, Long::sum);
-      if (throttled.size() > REPORTED_MAX) {
-        throttledEarlier += throttled.pollFirstEntry().getValue();
-      }
-    }
+    (owner.account().isEmpty() ? throttledAddresses : throttledAccounts).increment();
     String name =
         owner.account().isEmpty() ? "address " + owner.address() : "account " + owner.account();
     if (throttledLog.next(name, clock.nanos()).isPresent()) {

@@ -136,11 +136,10 @@ public final class ServerProcesses implements AutoCloseable {
           "server.%d=127.0.0.1:%d:%d\n"
               .formatted(other, clientPorts.get(other - 1), peerPorts.get(other - 1)));
     }
-    if (Arrays.stream(own).noneMatch(line -> line.startsWith("http.address="))) {
-      text.append("http.address=off\n");
-    }
-    if (Arrays.stream(own).noneMatch(line -> line.startsWith("web.address="))) {
-      text.append("web.address=off\n");
+    for (String key : List.of("http.address=", "web.address=", "backup.dir=")) {
+      if (Arrays.stream(own).noneMatch(line -> line.startsWith(key))) {
+        text.append(key).append("off\n");
+      }
     }
     for (String line : own) {
       text.append(line).append('\n');

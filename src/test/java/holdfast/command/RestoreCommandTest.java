@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -272,8 +273,9 @@ final class RestoreCommandTest {
     }
   }
 
+  @Tag("slow")
   @Test
-  void backupOfAServerWithoutAPrimaryIsWrittenWithAWarning() throws Exception {
+  void backupOfAServerWithoutAPrimaryIsWrittenButFailsUnlessThatServerWasChosen() throws Exception {
     try (TestServers servers = TestServers.start(directory, 2)) {
       servers.newUser("alice");
       assertEquals(0, run(directory, "backup", directory + "/good.backup"), printed::toString);
@@ -288,9 +290,10 @@ final class RestoreCommandTest {
                   .filter(one -> one.status().primary().isEmpty())
                   .isPresent());
       Path stale = directory.resolve("stale.backup");
-      assertEquals(0, run(directory, "backup", stale.toString()), printed::toString);
+      assertEquals(1, run(directory, "backup", stale.toString()), printed::toString);
       Facts.assertMentions(printed.toString(), "warning", "server 1", "primary");
       assertTrue(Files.exists(stale));
+      assertEquals(0, run(directory, "backup", stale + "2", "--server=1"), printed::toString);
     }
   }
 

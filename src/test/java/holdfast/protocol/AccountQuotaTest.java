@@ -31,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests the quota of processing time through the protocols, on servers that allow very little.
 @Tag("slow")
 final class AccountQuotaTest {
+  /// The only label of the series, because the metrics must not name users.
+  private static final String ACCOUNTS = "{owner=\"account\"}";
+
   private static final int BATCH = 200;
 
   private static TestServers servers;
@@ -54,7 +57,7 @@ final class AccountQuotaTest {
     servers.close();
   }
 
-  /// Returns how often server `number` has throttled the owner with this label.
+  /// Returns how often server `number` has throttled the owners with this label.
   private static long throttled(TestServers in, int number, String label) throws IOException {
     try (InputStream metrics = in.server(number).metrics().orElseThrow().toURL().openStream()) {
       return new String(metrics.readAllBytes(), UTF_8)
@@ -65,11 +68,7 @@ final class AccountQuotaTest {
     }
   }
 
-  private static String label(TestUser user) {
-    return "account=\"%s\"".formatted(user.name());
-  }
-
-  /// Repeats `load` until server `number` throttles the owner with this label.
+  /// Repeats `load` until server `number` throttles the owners with this label.
   private static void awaitThrottled(int number, String label, Callable<?> load) throws Exception {
     long before = throttled(servers, number, label);
     await(label + " is throttled")
@@ -99,18 +98,18 @@ final class AccountQuotaTest {
   void accountOverItsQuotaIsSlowedDownOnEveryProtocolAndNeverRejected() throws Exception {
     TestUser json = servers.newUser("json");
     try (RawClient client = servers.as(json, 1)) {
-      awaitThrottled(1, label(json), () -> pipeline(client, BATCH, "ROOMS", "{}"));
+      awaitThrottled(1, ACCOUNTS, () -> pipeline(client, BATCH, "ROOMS", "{}"));
     }
     TestUser web = servers.newUser("web");
     try (RawClient client = RawClient.connectByWeb(servers.server(1).web().orElseThrow(), 0)) {
       client.ok("LOGIN", "{'token':'%s'}".formatted(web.token()));
-      awaitThrottled(1, label(web), () -> pipeline(client, BATCH, "STATUS", "{}"));
+      awaitThrottled(1, ACCOUNTS, () -> pipeline(client, BATCH, "STATUS", "{}"));
     }
     TestUser chatter = servers.newUser("irc");
     try (IrcSocket client = IrcSocket.signIn(irc, chatter.name(), "")) {
       awaitThrottled(
           1,
-          label(chatter),
+          ACCOUNTS,
           () -> {
             client.send("VERSION\r\n".repeat(10 * BATCH));
             return client.all();
@@ -128,7 +127,7 @@ final class AccountQuotaTest {
       writer.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
       awaitThrottled(
           3,
-          label(user),
+          ACCOUNTS,
           () -> {
             pipeline(writer, BATCH, "SEND", message);
             return pipeline(idle, 1, "PING", "{}");
@@ -152,7 +151,7 @@ final class AccountQuotaTest {
     try (RawClient operator = servers.operator(1)) {
       awaitThrottled(
           1,
-          label(creator),
+          ACCOUNTS,
           () -> {
             for (String post : posts) {
               pipeline(operator, 1, "POST_WEBHOOK", post);
@@ -164,7 +163,7 @@ final class AccountQuotaTest {
 
   @Test
   void addressHasTheQuotaBeforeSignInExceptForTheFirstRequestsOfAConnection() throws Exception {
-    String label = "address=\"127.0.0.1\"";
+    String label = "{owner=\"address\"}";
     TestUser user = servers.newUser("behind-the-proxy");
     try (RawClient flooder = servers.client(2)) {
       awaitThrottled(2, label, () -> pipeline(flooder, BATCH, "STATUS", "{}"));
@@ -252,11 +251,11 @@ final class AccountQuotaTest {
     TestUser user = servers.newUser("operator-too");
     try (RawClient operator = servers.operator(3)) {
       operator.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
-      long before = throttled(servers, 3, label(user));
+      long before = throttled(servers, 3, ACCOUNTS);
       for (int i = 0; i < 10; i++) {
         pipeline(operator, BATCH, "ROOMS", "{}");
       }
-      assertEquals(before, throttled(servers, 3, label(user)));
+      assertEquals(before, throttled(servers, 3, ACCOUNTS));
     }
   }
 
@@ -279,10 +278,10 @@ final class AccountQuotaTest {
           client.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
           String large = "{'text':'%s'}".formatted("x".repeat(500));
           // Use up the burst first: on a fast machine, it covers all the requests below.
-          while (throttled(alone, 1, label(user)) == 0) {
+          while (throttled(alone, 1, ACCOUNTS) == 0) {
             client.ok("QR_CODE", large);
           }
-          var before = throttled(alone, 1, label(user));
+          var before = throttled(alone, 1, ACCOUNTS);
           // Work is charged afterwards, so concurrent large QR codes cause waits of many seconds.
           for (int i = 0; i < 8; i++) {
             client.send("QR_CODE", large);
@@ -291,7 +290,7 @@ final class AccountQuotaTest {
           await()
               .during(Duration.ofSeconds(6))
               .until(() -> RawClient.isOk(client.ask("PING", "{}")));
-          assertTrue(throttled(alone, 1, label(user)) > before);
+          assertTrue(throttled(alone, 1, ACCOUNTS) > before);
         }
       }
     }

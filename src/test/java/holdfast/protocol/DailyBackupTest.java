@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.command.HoldfastCommand;
+import holdfast.config.ServerConfig;
 import holdfast.operate.RestoreTrial;
+import holdfast.replication.log.ServerId;
+import holdfast.server.Server;
 import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.storage.snapshot.StateFile;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -72,6 +76,20 @@ final class DailyBackupTest {
     assertEquals(List.of(), RestoreTrial.run(backup, backups).faults());
     assertEquals(made, files(backups));
     assertFalse(BackupChecksum.compare(made.getFirst()).failed());
+  }
+
+  @Test
+  void backupsAreInTheDataDirectoryUnlessTheyAreOff() throws Exception {
+    TestServers.start(tempDir, 1).close();
+    Path file = tempDir.resolve("servers.properties");
+    assertEquals(
+        Optional.empty(), ServerConfig.load(file, Map.of(), List.of("backup.dir=off")).backups());
+    ServerConfig config =
+        ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off"));
+    try (Server _ = Server.start(config, new ServerId(1))) {
+      Path backups = tempDir.resolve("data/backups");
+      await().until(() -> Files.exists(backups) && dailyBackups(backups).size() == 1);
+    }
   }
 
   @Test

@@ -243,6 +243,7 @@ public final class TestServers implements AutoCloseable {
     prepare.accept(file);
     List<String> all =
         new ArrayList<>(List.of(LONG_ELECTION_TIMEOUT, "http.address=off", "web.address=off"));
+    all.add("backup.dir=off");
     all.add("quota.bytes=256MiB"); // Many tests fill a log or a queue from one account.
     all.addAll(Arrays.asList(settings));
     cluster.settings = all;

@@ -44,7 +44,7 @@ final class QuotaTest {
     quotas.onApplied(1, LONG_COMMAND_NANOS, 0);
     FutureTask<Boolean> input = waiting(() -> quota.awaitInput(connection, CLOSING, 0));
     assertTrue(quotas.ofAccount(2).awaitInput(connection, CLOSING, 0));
-    await().until(() -> quotas.throttled().containsKey(new Quotas.Owner("user1", "")));
+    await().until(() -> quotas.throttledAccounts() > 0);
     FutureTask<Boolean> request = waiting(() -> quota.awaitTime(connection));
     connection.advanceTo(CLOSING);
     assertFalse(request.get());
@@ -62,7 +62,7 @@ final class QuotaTest {
         assertTrue(exempt.beginWrite(connection, 0).isPresent());
       }
     }
-    assertEquals(List.of(0L), List.copyOf(quotas.throttled().values()));
+    assertEquals(0, quotas.throttledAccounts() + quotas.throttledAddresses());
   }
 
   @Test
@@ -132,22 +132,22 @@ final class QuotaTest {
   void writesWaitUntilTheAppliedBytesArePaidOffAndAreNotRejected() throws Exception {
     quotas.onApplied(1, 0, MIB / 4);
     quota.beginWrite(connection, 0).orElseThrow().close();
-    assertEquals(List.of(0L), List.copyOf(quotas.throttled().values()));
+    assertEquals(0, quotas.throttledAccounts() + quotas.throttledAddresses());
     quotas.onApplied(1, 0, 10 * MIB);
     FutureTask<Optional<Quota.Scope>> write = waiting(() -> quota.beginWrite(connection, 0));
     assertTrue(quotas.ofAccount(2).beginWrite(new LifeCycle(), 0).isPresent());
     assertTrue(quota.awaitInput(connection, CLOSING, 0), "only writes wait");
-    assertEquals(1, quotas.throttled().get(new Quotas.Owner("user1", "")));
+    assertEquals(1, quotas.throttledAccounts());
     connection.advanceTo(CLOSING);
     assertTrue(write.get().isEmpty());
 
     // 10.25 MiB are paid off after as many seconds, of which the burst covers a half.
     now.addAndGet(TimeUnit.MILLISECONDS.toNanos(9_700));
     assertTrue(quota.beginWrite(new LifeCycle(), 0).isPresent());
-    assertEquals(2, quotas.throttled().get(new Quotas.Owner("user1", "")));
+    assertEquals(2, quotas.throttledAccounts());
     now.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
     assertTrue(quota.beginWrite(new LifeCycle(), 0).isPresent());
-    assertEquals(2, quotas.throttled().get(new Quotas.Owner("user1", "")));
+    assertEquals(2, quotas.throttledAccounts());
   }
 
   @Test

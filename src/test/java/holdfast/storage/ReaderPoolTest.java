@@ -179,7 +179,7 @@ final class ReaderPoolTest {
     turnsEnd.complete(null);
     assertTrue(open.get() && waiting(2).get());
     assertFalse(delayed.isDone());
-    assertEquals(1, quotas.throttled().get(new Quotas.Owner("user1", "")));
+    assertEquals(1, quotas.throttledAccounts());
   }
 
   @Test

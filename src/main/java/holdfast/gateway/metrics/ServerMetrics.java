@@ -223,12 +223,12 @@ public final class ServerMetrics {
         to,
         "holdfast_throttled_total",
         "Times that an account, or an address before sign-in, has had to wait for its quota",
-        value ->
-            from.quotas()
-                .throttled()
-                .forEach((owner, count) -> value.add(count, owner.account(), owner.address())),
-        "account",
-        "address");
+        value -> {
+          // The port is unauthenticated, so no label may name a user.
+          value.add(from.quotas().throttledAccounts(), "account");
+          value.add(from.quotas().throttledAddresses(), "address");
+        },
+        "owner");
     gauge(
         to,
         "holdfast_certificate_expiry_timestamp_seconds",
@@ -261,7 +261,7 @@ public final class ServerMetrics {
     gauge(
         to,
         "holdfast_backup_timestamp_seconds",
-        "Start time of this server's newest complete daily backup, or 0 if there is none yet. Absent unless backup.dir is set",
+        "Start time of this server's newest complete daily backup, or 0 if there is none yet. Absent if backup.dir is off",
         value ->
             from.stats()
                 .flatMap(ServerStats::lastBackup)
