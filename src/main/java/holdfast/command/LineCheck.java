@@ -83,7 +83,8 @@ record LineCheck(Optional<String> index, long term, Optional<String> objection, 
   }
 
   /// Returns true if a restore gave `directory` a later timeline than the running cluster has. That
-  /// cluster is then the replaced one, unless an even older backup has been restored since.
+  /// cluster is then the replaced one, unless an older backup has been restored since on a machine
+  /// without data.
   boolean precedes(Path directory) throws IOException {
     long stored = LogFiles.inspect(directory, _ -> Optional.empty()).hardState().term();
     long timeline = EntryId.timelineOfTerm(stored);

@@ -11,11 +11,13 @@ import holdfast.operate.LocalServers;
 import holdfast.operate.NewCluster;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.Recovery;
+import holdfast.operate.RunningPredecessor;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.Timeline;
 import holdfast.server.LeftoverDirectories;
+import holdfast.server.RetirementMarker;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.log.LogFiles;
@@ -44,6 +46,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /// The `restore` command: creates a new cluster from a backup, or from the surviving data
@@ -58,12 +61,13 @@ import picocli.CommandLine.Parameters;
           + "restored data. The command prints a join command for each other machine, whose server copies the data from here.",
       "On a new machine, run init afterwards, and add the other servers as when going live.",
       "The command shows what would be lost before it changes anything. Existing data is renamed, never deleted. The new "
-          + "cluster has a new ID: servers of the old cluster cannot join it, and users must sign in again.",
+          + "cluster has a new ID, and users must sign in again. Servers of the old cluster that find a restored one in a member's place retire, unless they have a primary.",
+      "Accounts that this machine's data shows as disabled or deleted since the backup are restored as disabled.",
       "If FILE is a corrupt database, the readable rows are salvaged, and the missing ones are listed before you confirm.",
       "If a majority of the disks is lost, pass the data directories of all surviving servers, "
           + "copied from other machines if necessary. The most up-to-date one is used.",
       "Exit status: 0 ready to start, 1 cancelled or failed, 2 the directories are not from the same cluster, "
-          + "3 a server is running, 4 the backup or a directory is unusable.",
+          + "3 a server here or the old majority is running, 4 the backup or a directory is unusable.",
       "Examples: restore monday.backup        restore data/server-1 /tmp/server-4"
     },
     mixinStandardHelpOptions = true)
@@ -74,7 +78,7 @@ final class RestoreCommand extends ConfiguredCommand {
 
   @Parameters(
       paramLabel = "FILE|DIR",
-      arity = "1..*",
+      arity = "0..*",
       description = "A backup, a corrupt database, or the surviving data directories (server-N).")
   private List<Path> sources = new ArrayList<>();
 
@@ -102,14 +106,48 @@ final class RestoreCommand extends ConfiguredCommand {
   @Option(names = "--yes", description = "Do not ask for confirmation.")
   private boolean yes;
 
+  @Option(
+      names = "--revive",
+      description =
+          "Restore nothing, but let this machine's retired servers run their old cluster again.")
+  private boolean revive;
+
+  /// The lines about access that were printed before the confirmation.
+  private List<String> accessShown = List.of();
+
   @Override
   public Integer call() throws Exception {
+    if (revive != sources.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "specify either FILE|DIR or --revive");
+    }
     ServerConfig config = options.load();
     try (OperatorLock _ = OperatorLock.take(config.dataDir())) {
+      if (revive) {
+        return revive(config);
+      }
       return sources.size() == 1 && !Files.isDirectory(sources.getFirst())
           ? fromFile(config, sources.getFirst())
           : fromDirectories(config);
     }
+  }
+
+  private int revive(ServerConfig config) throws ConfigException, IOException {
+    List<Member> revived = new ArrayList<>();
+    for (Member member : LocalAddresses.localServers(config, List.of())) {
+      if (RetirementMarker.revive(config.directory(member.id()))) {
+        revived.add(member);
+      }
+    }
+    if (revived.isEmpty()) {
+      printLine("no server on this machine is retired");
+      return ExitStatus.FAILED;
+    }
+    printLine(
+        "%s may run again. Stop the restored cluster, or users will write to both. Then start: %s"
+            .formatted(
+                serverList(revived),
+                Systemd.startCommand(config, revived.stream().map(Member::id).toList())));
+    return 0;
   }
 
   /// Restores a backup, or the readable part of a corrupt database.
@@ -172,9 +210,11 @@ final class RestoreCommand extends ConfiguredCommand {
         checksum.failed()
             ? "restore a backup that does not match its checksum"
             : "replace this data";
-    if ((printLosses(config, here, backup) || isSalvaged || checksum.failed())
-        && !yes
-        && !isConfirmed(purpose)) {
+    RunningPredecessor.check(config, servers);
+    boolean isUsed = printLosses(config, here, backup);
+    accessShown = AccessReport.lines(NewCluster.accessChanges(config, backup, Instant.now()));
+    accessShown.forEach(this::printLine);
+    if ((isUsed || isSalvaged || checksum.failed()) && !yes && !isConfirmed(purpose)) {
       return ExitStatus.FAILED;
     }
     LocalServers.stop(config, here, this::printLine);
@@ -283,6 +323,7 @@ final class RestoreCommand extends ConfiguredCommand {
     }
     printPossibleLosses(recovery, config.survivorTakeover().isPresent());
     List<Member> servers = printServers(config);
+    RunningPredecessor.check(config, servers);
     if (!yes && !isConfirmed("create a new cluster")) {
       return ExitStatus.FAILED;
     }
@@ -334,6 +375,10 @@ final class RestoreCommand extends ConfiguredCommand {
   private void report(ServerConfig config, NewCluster.Created created)
       throws IOException, ConfigException {
     created.renamed().forEach(renamed -> printLine("renamed: " + renamed));
+    // A server may have been running until after the confirmation.
+    AccessReport.lines(created.access()).stream()
+        .filter(line -> !accessShown.contains(line))
+        .forEach(this::printLine);
     restoreFiles(config, created);
     Set<Path> left = new LinkedHashSet<>(created.renamed());
     sources.stream().filter(Files::isDirectory).forEach(left::add);
@@ -353,7 +398,7 @@ final class RestoreCommand extends ConfiguredCommand {
                 Systemd.startCommand(config, created.seeded().stream().map(Member::id).toList())));
     if (!created.elsewhere().isEmpty()) {
       printLine(
-          "Then start %s with empty data directories: on each machine, run its command below, which renames the old one. A machine that has this config file and secret, and no data, can just start its server. The commands contain the cluster secret, so keep them private. A server that still has data from the old cluster is rejected, and `status` shows how much data that server has"
+          "Then start %s with empty data directories: on each machine, run its command below, which renames the old one. A machine that has this config file and secret, and no data, can just start its server. The commands contain the cluster secret, so keep them private. A server that starts with data of the old cluster retires"
               .formatted(serverList(created.elsewhere())));
     }
     for (Member other : created.elsewhere()) {

@@ -230,13 +230,13 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
 
   @Override
   public void onNoLink(int peer, NoLink why) {
-    post(() -> driver.peerConditions().onNoLink(new ServerId(peer), why));
+    post(() -> driver.onNoLink(new ServerId(peer), why));
   }
 
   @Override
   public void onRejected(int peer, PeerLinks.Rejection rejection, Optional<PeerIdentity> by) {
     ServerId id = new ServerId(peer);
-    by.ifPresent(other -> post(() -> driver.bootstrap().onRejected(id, other, rejection)));
+    by.ifPresent(other -> post(() -> driver.onRejected(id, other, rejection)));
     switch (rejection.code()) {
       // These rejections mean that this server may have to stop. The peer repeats them on every
       // connection attempt, and MembershipManager decides when to stop.

@@ -1,5 +1,6 @@
 package holdfast.node;
 
+import holdfast.api.NoLink;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
 import holdfast.node.host.Host;
@@ -13,6 +14,7 @@ import holdfast.node.members.CommandVersions;
 import holdfast.node.members.DedupFreezePolicy;
 import holdfast.node.members.MembershipManager;
 import holdfast.node.members.PrimaryTransfers;
+import holdfast.node.members.Retirement;
 import holdfast.node.pending.PendingWrites;
 import holdfast.node.pending.PrimaryRoute;
 import holdfast.node.pending.ReadIndexWaiters;
@@ -36,6 +38,7 @@ import holdfast.replication.member.MemberChange;
 import holdfast.session.AppliedEntry;
 import holdfast.session.LocalClients;
 import holdfast.storage.Store;
+import holdfast.transport.PeerLinks;
 import holdfast.util.MonotonicClock;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
@@ -78,6 +81,7 @@ public final class ReplicaDriver {
   private final SnapshotManager snapshots;
   private final MembershipManager members;
   private final ClusterBootstrap bootstrap;
+  private final Retirement retirement;
   private final SurvivorTakeover takeover;
   private final PrimaryRoute route;
   private final RequestRouter requests;
@@ -131,12 +135,19 @@ public final class ReplicaDriver {
     snapshots = new SnapshotManager(settings, replica, store, applier, peers, host, statusTable);
     members = newMembershipManager();
     bootstrap = newBootstrap();
+    retirement =
+        new Retirement(
+            replica,
+            () -> views.current().clusterId(),
+            host::isRevivedAfter,
+            host::retire,
+            monotonic.nanos());
     takeover =
         new SurvivorTakeover(
             self,
             replica,
             settings.survivorTakeover(),
-            members::isRejected,
+            () -> members.isRejected() || !retirement.mayBecomePrimary(),
             clock::stamp,
             monotonic);
     route =
@@ -324,6 +335,10 @@ public final class ReplicaDriver {
     return members;
   }
 
+  Retirement retirement() {
+    return retirement;
+  }
+
   SurvivorTakeover takeover() {
     return takeover;
   }
@@ -361,7 +376,10 @@ public final class ReplicaDriver {
   ///
   /// @param listened how many of those ticks the replica thread spent waiting for input
   void onTick(int elapsed, int listened) {
-    events.add(new Event.Tick(elapsed, listened, bootstrap.mayStartElection()));
+    // A single voter needs no vote, so it must not even start an election. For other servers,
+    // `onFrame` drops the votes, which leaves their election timers alone.
+    boolean mustWait = !retirement.mayBecomePrimary() && replica.membership().voters().size() == 1;
+    events.add(new Event.Tick(elapsed, listened, !mustWait && bootstrap.mayStartElection()));
     periodTicks -= elapsed;
   }
 
@@ -495,6 +513,7 @@ public final class ReplicaDriver {
     requests.onTime(now);
     clients.onTime(now, requests::propose, replica.roundTripTicks() * settings.tickNanos());
     bootstrap.onTime(now);
+    retirement.onTime(now);
     members.dial(statusTable.reportedMembers(), views.current().clusterId());
     events.addAll(members.onTime(now, bootstrap.isJoining()));
     takeover.onTime(now).ifPresent(events::add);
@@ -533,7 +552,9 @@ public final class ReplicaDriver {
     }
     peerConditions().onFrame(from);
     switch (frame) {
-      case PeerFrame.Core(PeerMessage.RequestVote vote) when bootstrap.ignores(vote) -> {}
+      case PeerFrame.Core(PeerMessage.RequestVote vote)
+          when bootstrap.ignores(vote) || !retirement.mayVote() -> {}
+      case PeerFrame.VoteResponse _ when !retirement.mayBecomePrimary() -> {}
       case PeerFrame.Core(PeerMessage.Replicate replicate) when diskFull -> {}
       case PeerFrame.Core(PeerMessage message) -> {
         electionLog.onMessage(from, message);
@@ -601,6 +622,8 @@ public final class ReplicaDriver {
   /// Called when an authenticated link to `peer` has opened.
   void onLinkUp(ServerId peer, PeerIdentity identity) {
     members.onHandshake(peer, identity);
+    retirement.onAnswer(peer, identity, monotonic.nanos());
+    retirement.onDialled(peer);
     if (identity.content().databaseLost()) {
       databaseLost.add(peer);
     } else {
@@ -615,6 +638,17 @@ public final class ReplicaDriver {
     // when the previous link closed.
     sendDiskState(peer);
     requests.onLinkUp(peer);
+  }
+
+  /// Called when this server has dialled `peer`, and a server of some cluster has rejected it.
+  void onRejected(ServerId peer, PeerIdentity by, PeerLinks.Rejection rejection) {
+    bootstrap.onRejected(peer, by, rejection);
+    retirement.onAnswer(peer, by, monotonic.nanos());
+  }
+
+  void onNoLink(ServerId peer, NoLink why) {
+    peerConditions().onNoLink(peer, why);
+    retirement.onDialled(peer);
   }
 
   void onLinkDown(ServerId peer) {

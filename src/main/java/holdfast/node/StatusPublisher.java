@@ -121,6 +121,7 @@ final class StatusPublisher {
       }
     }
     warnings.addAll(driver.members().warnings(now));
+    warnings.addAll(driver.retirement().warnings());
     warnings.addAll(driver.takeover().warnings());
     warnings.addAll(driver.snapshots().warnings());
     warnings.addAll(driver.rescue().warnings(self));

@@ -104,7 +104,7 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
     return responses.flatMap(one -> one.cluster().stream()).distinct().toList();
   }
 
-  private static boolean runsHere(ServerConfig config, Member server) {
+  static boolean runsHere(ServerConfig config, Member server) {
     try {
       return DataDirectory.isLocked(config.directory(server.id()));
     } catch (IOException e) {

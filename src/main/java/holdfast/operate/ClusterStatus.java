@@ -295,7 +295,15 @@ public record ClusterStatus(
   /// cluster. This is for commands that run while this machine changes its cluster.
   public static ClusterStatus queryAll(ServerConfig config, Duration timeout)
       throws InterruptedException {
-    return discover(config, config.servers(), timeout, UnaryOperator.identity());
+    return queryAll(config, List.of(), timeout);
+  }
+
+  /// Like [#queryAll(ServerConfig, Duration)], and also queries `more`.
+  static ClusterStatus queryAll(ServerConfig config, List<Member> more, Duration timeout)
+      throws InterruptedException {
+    List<Member> members = new ArrayList<>(config.servers());
+    more.stream().filter(one -> !one.isIn(config.servers())).forEach(members::add);
+    return discover(config, members, timeout, UnaryOperator.identity());
   }
 
   /// Queries `members`, and then any members that the cluster reports at other addresses. The

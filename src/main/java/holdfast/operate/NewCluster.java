@@ -3,8 +3,11 @@ package holdfast.operate;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
+import holdfast.server.LeftoverDirectories;
+import holdfast.storage.snapshot.AccessChanges;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.NewDirectories;
+import holdfast.storage.snapshot.ReplacedData;
 import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.SpareSpace;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Creates a new cluster from a copy of a database, in the data directories of this machine's
 /// servers. Servers of the original cluster can never join it. See `NewDirectories` for what
@@ -34,8 +38,13 @@ public final class NewCluster {
   /// @param seeded the servers whose directories contain the state
   /// @param elsewhere the servers on other machines, which start empty and receive a snapshot
   /// @param renamed the new paths of the old data directories
+  /// @param access how the state differs from the replaced data in whom it admits
   public record Created(
-      String clusterId, List<Member> seeded, List<Member> elsewhere, List<Path> renamed) {
+      String clusterId,
+      List<Member> seeded,
+      List<Member> elsewhere,
+      List<Path> renamed,
+      AccessChanges access) {
     public Created {
       seeded = List.copyOf(seeded);
       elsewhere = List.copyOf(elsewhere);
@@ -72,9 +81,14 @@ public final class NewCluster {
   public Created create(StateSource state, Instant now)
       throws IOException, InterruptedException, StoreException {
     NewDirectories directories = NewDirectories.begin(config.dataDir());
-    DirectorySeeder.NewCluster cluster = DirectorySeeder.NewCluster.random(now);
+    DirectorySeeder.NewCluster cluster;
+    AccessChanges access;
     try {
       StateFile stateFile = state.create(directories.work());
+      access = accessChanges(config, stateFile, now);
+      cluster =
+          DirectorySeeder.NewCluster.random(now)
+              .replacing(ReplacedData.of(replaced(config), access));
       requireSpace(Files.size(stateFile.file()) * onThisMachine.size());
       for (Member member : onThisMachine) {
         directories.add(config.directory(member.id()), stateFile, cluster);
@@ -88,7 +102,29 @@ public final class NewCluster {
     }
     List<Member> elsewhere =
         config.servers().stream().filter(member -> !onThisMachine.contains(member)).toList();
-    return new Created(cluster.clusterId(), onThisMachine, elsewhere, install(now));
+    return new Created(cluster.clusterId(), onThisMachine, elsewhere, install(now), access);
+  }
+
+  /// Compares `state` with the data on this machine. That includes the data that earlier restores
+  /// have renamed, because the first choice of a backup may have been too old.
+  public static AccessChanges accessChanges(ServerConfig config, StateFile state, Instant now)
+      throws IOException, StoreException {
+    List<Path> directories = new ArrayList<>();
+    for (Path directory : replaced(config)) {
+      directories.add(directory);
+      directories.addAll(NewDirectories.renamed(directory));
+    }
+    return AccessChanges.since(state, directories, now.toEpochMilli());
+  }
+
+  /// Returns the data directories on this machine, including those of servers that the new cluster
+  /// does not have.
+  private static List<Path> replaced(ServerConfig config) throws IOException {
+    return Stream.concat(
+            LeftoverDirectories.directories(config.dataDir()).stream(),
+            LocalAddresses.localServers(config).stream().map(one -> config.directory(one.id())))
+        .distinct()
+        .toList();
   }
 
   private void requireSpace(long bytes) throws StoreException {

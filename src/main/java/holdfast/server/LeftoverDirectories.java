@@ -8,6 +8,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.StoreException;
@@ -21,8 +22,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -35,9 +34,6 @@ import org.slf4j.LoggerFactory;
 /// every machine. That cluster's directory is a *leftover* if it has no accounts and the cluster
 /// never had another member. Leftovers are never deleted.
 public final class LeftoverDirectories {
-  private static final DateTimeFormatter STAMP =
-      DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss").withZone(ZoneOffset.UTC);
-
   private static final Logger log = LoggerFactory.getLogger(LeftoverDirectories.class);
 
   private LeftoverDirectories() {}
@@ -163,12 +159,7 @@ public final class LeftoverDirectories {
   }
 
   private static Path newName(Path directory, String label) {
-    String name = directory.getFileName() + label + STAMP.format(Instant.now());
-    Path free = directory.resolveSibling(name);
-    for (int number = 2; Files.exists(free); number++) {
-      free = directory.resolveSibling(name + "-" + number);
-    }
-    return free;
+    return NewDirectories.freeName(directory, label, Instant.now());
   }
 
   /// Returns the latest membership in the log of `directory`. Returns empty for a leftover, and if

@@ -4,10 +4,12 @@ import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.Member;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.snapshot.Predecessors;
 import holdfast.wire.peer.DirectoryContent;
 import holdfast.wire.peer.PeerIdentity;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -18,6 +20,7 @@ final class LocalIdentity implements Supplier<PeerIdentity> {
   private final PeerIdentity.Address address;
   private final String memberKey;
   private final boolean databaseLost;
+  private final List<String> replaces;
   private final String bootId;
   private final Optional<String> oldData;
   private final ClusterViews views;
@@ -26,13 +29,19 @@ final class LocalIdentity implements Supplier<PeerIdentity> {
   /// @param oldData describes quarantined data or an unfinished restore next to this server's
   ///   directory, if there is any (see `DirectoryContent`)
   LocalIdentity(Member own, SqliteStore store, Optional<String> oldData, ClusterViews views) {
-    this.address = new PeerIdentity.Address(own.host(), own.clientPort(), own.peerPort());
+    this.address = addressOf(own);
     this.memberKey = store.memberKey();
     this.databaseLost = !store.hasState();
+    this.replaces =
+        Predecessors.ofPreference(store.chat().preference(0, Predecessors.PREFERENCE)).ids();
     this.bootId = newBootId();
     this.oldData = oldData;
     this.views = views;
     this.accounts = new CachedAccountCount(store.reads()::accounts);
+  }
+
+  private static PeerIdentity.Address addressOf(Member own) {
+    return new PeerIdentity.Address(own.host(), own.clientPort(), own.peerPort());
   }
 
   static String newBootId() {
@@ -42,13 +51,19 @@ final class LocalIdentity implements Supplier<PeerIdentity> {
   }
 
   /// Returns the identity of a server that is not running yet.
-  static PeerIdentity stored(DirectorySummary summary, String bootId) {
+  static PeerIdentity stored(Member own, DirectorySummary summary, String bootId) {
     return new PeerIdentity(
-        Optional.of(summary.clusterId()),
-        summary.memberKey(),
-        bootId,
-        PeerIdentity.ALL_COMMANDS,
-        new DirectoryContent(summary.logEntries(), summary.accounts(), Optional.empty()));
+            Optional.of(summary.clusterId()),
+            summary.memberKey(),
+            bootId,
+            PeerIdentity.ALL_COMMANDS,
+            new DirectoryContent(
+                summary.logEntries(),
+                summary.accounts(),
+                Optional.empty(),
+                false,
+                summary.replaces().ids()))
+        .at(Optional.of(addressOf(own)));
   }
 
   @Override
@@ -58,7 +73,8 @@ final class LocalIdentity implements Supplier<PeerIdentity> {
             memberKey,
             bootId,
             views.commandVersions(),
-            new DirectoryContent(views.lastIndex(), accounts.last(), oldData, databaseLost))
+            new DirectoryContent(
+                views.lastIndex(), accounts.last(), oldData, databaseLost, replaces))
         .at(Optional.of(address));
   }
 }

@@ -12,6 +12,7 @@ import holdfast.session.ClientConnections;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;
 import holdfast.util.MonotonicClock;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
@@ -140,6 +141,25 @@ final class ProcessHost implements Host {
           config.backups().map(schedule -> " in " + schedule.directory()).orElse(""),
           config.directory(self));
     }
+  }
+
+  @Override
+  public boolean isRevivedAfter(String successor) {
+    return RetirementMarker.isRevived(config.directory(self), successor);
+  }
+
+  @Override
+  public void retire(String successor) {
+    if (exit.isDone()) {
+      return;
+    }
+    try {
+      RetirementMarker.write(config.directory(self), successor);
+    } catch (IOException e) {
+      log.warn("cannot mark this server as retired ({}); do not restart it", e.toString());
+    }
+    log.error("this server must stop: {}", RetirementMarker.message(successor));
+    exit.complete(Server.REMOVED);
   }
 
   @Override

@@ -474,7 +474,7 @@ public final class Server implements AutoCloseable {
   /// Waits for the exit status, which is 0 after `stop`. If the status is `RESTART` or `REMOVED`,
   /// the server is still running, and the caller must close it. `RESTART` asks the caller to start
   /// it again, for example to install a snapshot. `REMOVED` means that it must stay down, because
-  /// the cluster rejects it or no member has a database.
+  /// the cluster rejects it or was replaced, or no member has a database.
   public int awaitExit() throws InterruptedException {
     return host.awaitExit();
   }

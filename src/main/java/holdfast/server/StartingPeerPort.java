@@ -50,7 +50,7 @@ final class StartingPeerPort implements AutoCloseable {
         return Optional.empty();
       }
       Member own = config.server(self);
-      PeerIdentity identity = LocalIdentity.stored(summary.get(), LocalIdentity.newBootId());
+      PeerIdentity identity = LocalIdentity.stored(own, summary.get(), LocalIdentity.newBootId());
       ServerKeys keys =
           new ServerKeys(
               secret,

@@ -56,7 +56,7 @@ final class StoreOpener {
       throw new StartException(
           StartException.FAILED, "an interrupted restore cannot be completed: " + e.getMessage());
     }
-    checkNotRemoved(config, self);
+    checkMayStart(config, self);
     Optional<StartingPeerPort> peerPort = StartingPeerPort.open(config, self, secret, clock);
     try {
       SqliteStore store = open(config, self, clock, sizes);
@@ -104,7 +104,7 @@ final class StoreOpener {
     }
   }
 
-  private static void checkNotRemoved(ServerConfig config, ServerId self) throws StartException {
+  private static void checkMayStart(ServerConfig config, ServerId self) throws StartException {
     Path directory = config.directory(self);
     try {
       Optional<String> removal = RemovalMarker.read(directory);
@@ -113,6 +113,13 @@ final class StoreOpener {
             StartException.REJECTED,
             "data directory %s: %s. %s"
                 .formatted(directory, removal.get(), RemovalMarker.advice(config, self)));
+      }
+      Optional<String> successor = RetirementMarker.read(directory);
+      if (successor.isPresent()) {
+        throw new StartException(
+            StartException.REJECTED,
+            "server %s is not started: %s"
+                .formatted(self, RetirementMarker.message(successor.get())));
       }
     } catch (IOException e) {
       throw new StartException(StartException.FAILED, FileOwner.describe(e));

@@ -228,6 +228,9 @@ final class PeerDialer {
   }
 
   private void onHandshakeFailed(HandshakeException e) {
+    e.rejected()
+        .ifPresent(
+            rejected -> handler.onRejected(address.id(), rejected.rejection(), rejected.by()));
     boolean mayBeStarting = e.kind() == HandshakeException.Kind.POSSIBLY_STARTING;
     if (mayBeStarting && e.rejected().isPresent()) {
       report(Level.INFO, e.getMessage(), new NoLink(NoLink.Cause.STARTING, "is starting"));
@@ -240,9 +243,6 @@ final class PeerDialer {
       report(Level.WARN, e.getMessage(), new NoLink(NoLink.Cause.MISCONFIGURED, state));
     }
     failures++;
-    e.rejected()
-        .ifPresent(
-            rejected -> handler.onRejected(address.id(), rejected.rejection(), rejected.by()));
   }
 
   /// Waits briefly until all frames on the peer's inbound link have been delivered.

@@ -194,7 +194,7 @@ public final class PeerLinks implements AutoCloseable {
     /// Called when the link that `peer` dialed has ended, before a newer one is reported.
     default void onInboundDown(int peer) {}
 
-    /// Called after each failed connection attempt.
+    /// Called after each failed connection attempt, and after `onRejected` if that applies.
     default void onNoLink(int peer, NoLink why) {}
 
     /// Called when an authenticated peer rejects this server.

@@ -459,6 +459,16 @@ final class ServerProcess implements Peers, LocalClients, Host {
   }
 
   @Override
+  public boolean isRevivedAfter(String successor) {
+    return false;
+  }
+
+  @Override
+  public void retire(String successor) {
+    ViolationException.unless(false, "server %s retires although nothing was restored", id());
+  }
+
+  @Override
   public void onRejected(PeerLinks.Rejection refusal) {
     later(() -> world.leaves(server));
   }

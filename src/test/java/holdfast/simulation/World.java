@@ -1,5 +1,6 @@
 package holdfast.simulation;
 
+import holdfast.api.NoLink;
 import holdfast.replication.Role;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.Member;
@@ -448,10 +449,15 @@ final class World {
                     target.id().value(),
                     new PeerLinks.Rejection("STARTING", "it is starting"),
                     Optional.of(identity(target)));
+            process.links().onNoLink(target.id().value(), NoLink.DOWN);
             scheduler.after(random.nextLong(REDIAL_US_MAX), () -> link(dialer, target));
             return;
           }
-          if (!process.dials(target.id()) || other.isEmpty() || !connected(dialer, target)) {
+          if (!process.dials(target.id())) {
+            return;
+          }
+          if (other.isEmpty() || !connected(dialer, target)) {
+            process.links().onNoLink(target.id().value(), NoLink.DOWN);
             return;
           }
           process.onLinkDown(target.id());
@@ -465,6 +471,7 @@ final class World {
                       Optional.of(identity(target)).filter(by -> by.clusterId().isPresent())));
           rejection = rejection.or(() -> admits(process, target));
           if (rejection.isPresent()) {
+            process.links().onNoLink(target.id().value(), NoLink.DOWN);
             trace.line(scheduler.now(), "%s->%s no link: %s", dialer.id(), target.id(), rejection);
             scheduler.after(random.nextLong(REDIAL_US_MAX), () -> link(dialer, target));
           } else {
@@ -490,7 +497,8 @@ final class World {
                 disk.lastIndex(),
                 disk.chat().hasPasswords() ? 1 : 0,
                 Optional.empty(),
-                !disk.hasState()))
+                !disk.hasState(),
+                List.of()))
         .at(Optional.of(new PeerIdentity.Address(own.host(), own.clientPort(), own.peerPort())));
   }
 

@@ -23,6 +23,12 @@ public interface Host extends StatusSource, Workers {
   /// snapshot.
   void onDatabaseLost();
 
+  /// Returns whether an operator has revived this server after cluster `successor` retired it.
+  boolean isRevivedAfter(String successor);
+
+  /// Stops this server permanently, because a restore has replaced its cluster by `successor`.
+  void retire(String successor);
+
   /// Stops this server, because the cluster rejects it.
   void onRejected(PeerLinks.Rejection rejection);
 }

@@ -101,7 +101,7 @@ public sealed interface Condition {
       case OldDataPresent _ -> ConditionCode.OLD_DATA_PRESENT;
       case ClusterExists one ->
           one.rejection().isEmpty() ? ConditionCode.AWAITING_DATA : ConditionCode.NOT_ADMITTED;
-      case OtherCluster _ -> ConditionCode.OTHER_CLUSTER;
+      case OtherCluster _, Replaced _ -> ConditionCode.OTHER_CLUSTER;
       case RejectedByPeer _ -> ConditionCode.REJECTED_BY_PEER;
       case NoPrimary one -> one.reason().code();
     };
@@ -797,6 +797,15 @@ public sealed interface Condition {
     public String text() {
       return "server %s belongs to %s, but server %s belongs to %s. Keep both data directories; see `status`, and \"Two clusters\" in REFERENCE.md"
           .formatted(server, identity.clusterText(), self, own.clusterText());
+    }
+  }
+
+  /// A cluster that was restored to replace this one answers at the address of `server`.
+  record Replaced(ServerId server, String successor) implements Condition {
+    @Override
+    public String text() {
+      return "server %s runs %s, which a restore created to replace this cluster. It will lack what this cluster accepts, and this cluster's servers retire once they have no primary. Stop the one that you do not want; see \"Two clusters\" in REFERENCE.md"
+          .formatted(server, PeerIdentity.nameOf(successor));
     }
   }
 

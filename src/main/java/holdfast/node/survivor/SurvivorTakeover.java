@@ -41,8 +41,8 @@ public final class SurvivorTakeover {
 
   /// @param takeover the value of `survivor.takeover`, or empty if this server never continues
   ///   alone
-  /// @param rejected whether a peer says that this server is no longer a member, which prevents an
-  ///   automatic take-over
+  /// @param rejected whether this server may have been removed, or its cluster replaced, which
+  ///   prevents an automatic take-over
   /// @param stamp supplies the timestamp of the next entry
   public SurvivorTakeover(
       ServerId self,

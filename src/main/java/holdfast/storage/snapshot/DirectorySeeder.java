@@ -1,6 +1,7 @@
 package holdfast.storage.snapshot;
 
 import holdfast.chat.Command;
+import holdfast.chat.model.Account;
 import holdfast.chat.model.EntryId;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
@@ -17,14 +18,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
 /// Creates the data directories of a new cluster from a copy of an old cluster's state. Each server
 /// gets that copy as its database, with the new cluster's id and token key. It also gets a log that
-/// starts after the copy's last applied command, with a new member key and the first term of the
-/// next timeline. The log contains no membership entry, so the configured membership applies until
-/// the first primary logs it.
+/// starts after the copy's last applied command, with a new member key and the first term of a
+/// timeline after those of the copy and of the replaced data. The log contains no membership entry,
+/// so the configured membership applies until the first primary logs it.
 public final class DirectorySeeder {
   private static final int CACHE_KIB = 8 * 1024;
 
@@ -62,7 +64,8 @@ public final class DirectorySeeder {
   /// @param createdAt when the new cluster was created, in ms since the epoch. If the old cluster's
   ///   clocks were fast, the copied state may contain later timestamps. Those are reset to this
   ///   time
-  public record NewCluster(String clusterId, byte[] tokenKey, long createdAt) {
+  public record NewCluster(
+      String clusterId, byte[] tokenKey, long createdAt, ReplacedData replaced) {
     private static final int ID_BYTES = 16;
     private static final int TOKEN_KEY_BYTES = 32;
 
@@ -73,7 +76,13 @@ public final class DirectorySeeder {
       byte[] key = new byte[TOKEN_KEY_BYTES];
       random.nextBytes(id);
       random.nextBytes(key);
-      return new NewCluster(HexFormat.of().formatHex(id), key, now.toEpochMilli());
+      return new NewCluster(
+          HexFormat.of().formatHex(id), key, now.toEpochMilli(), ReplacedData.NONE);
+    }
+
+    /// Returns this cluster as the successor of `data`.
+    public NewCluster replacing(ReplacedData data) {
+      return new NewCluster(clusterId, tokenKey, createdAt, data);
     }
   }
 
@@ -107,7 +116,7 @@ public final class DirectorySeeder {
           directory,
           LogFiles.Settings.OFFLINE,
           new LogFiles.Cluster(cluster.clusterId(), keySalt),
-          EntryId.firstTermAfter(stateFile.position().term()),
+          EntryId.firstTermAfter(Math.max(stateFile.position().term(), cluster.replaced().term())),
           stateFile.position());
     } catch (DiskFullException | DiskFailedException e) {
       throw StoreException.disk("cannot write " + database, e);
@@ -118,6 +127,11 @@ public final class DirectorySeeder {
   ///
   /// @param time the time of the last applied command
   private static void assignCluster(Sqlite sqlite, long time, NewCluster cluster) {
+    List<String> replaced = new ArrayList<>(List.of(SnapshotState.of(sqlite).clusterId()));
+    replaced.addAll(cluster.replaced().clusters());
+    replaced.addAll(Predecessors.of(sqlite).ids());
+    new Predecessors(replaced).storeIn(sqlite);
+    cluster.replaced().disabled().forEach(lockout -> disable(sqlite, lockout));
     sqlite
         .prepare("UPDATE state SET cluster_id = ?, token_key = ?")
         .set(1, cluster.clusterId())
@@ -133,6 +147,25 @@ public final class DirectorySeeder {
     // again, and then run any migrations that the copy lacks.
     sqlite.run("UPDATE state SET command_version = " + Schema.MAIN.commandVersionNeeded(sqlite));
     correctTimes(sqlite, time - cluster.createdAt(), cluster.createdAt());
+  }
+
+  /// Disables an account, and revokes the credentials that it has issued, as `CredentialRules`
+  /// would. That is no command, because users can sign in before the new cluster has a primary.
+  private static void disable(Sqlite sqlite, AccessChanges.Lockout lockout) {
+    long account = lockout.account();
+    sqlite
+        .query("UPDATE account SET disabled = ? WHERE id = ?")
+        .with(lockout.time(), account)
+        .update();
+    sqlite.query("DELETE FROM invite_code WHERE by = ?").with(account).update();
+    sqlite.query("UPDATE webhook SET low = 0 WHERE by = ?").with(account).update();
+    sqlite
+        .query(
+            "UPDATE account SET reset = ?1 WHERE reset > 0 AND ?2 IN (id, (SELECT by"
+                + " FROM admin_action a WHERE a.account = account.id"
+                + " AND kind IN ('CREATE_ACCOUNT', 'RESET_PASSWORD') ORDER BY a.id DESC LIMIT 1))")
+        .with(Account.RESET_REVOKED, account)
+        .update();
   }
 
   /// Corrects the stored times if the old cluster's clock was ahead. Timestamps later than `now`

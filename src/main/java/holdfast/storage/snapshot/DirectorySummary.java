@@ -23,7 +23,8 @@ public record DirectorySummary(
     String memberKey,
     long logEntries,
     long applied,
-    long accounts) {
+    long accounts,
+    Predecessors replaces) {
   private static final int CACHE_KIB = 1024;
 
   /// Returns whether `directory` contains the data of a cluster, or an unreadable database.
@@ -93,7 +94,8 @@ public record DirectorySummary(
             log.memberKey(),
             log.last().index(),
             state.position().index(),
-            sqlite.number("SELECT count(*) FROM account")));
+            sqlite.number("SELECT count(*) FROM account"),
+            Predecessors.of(sqlite)));
   }
 
   private static LogFiles logIn(Path directory) throws IOException {

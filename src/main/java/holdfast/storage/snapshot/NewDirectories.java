@@ -115,9 +115,7 @@ public final class NewDirectories {
       // data.
       boolean isUntouched = LogFiles.existsIn(seeded);
       if (isUntouched && isUsed(directory)) {
-        renamed =
-            Optional.of(
-                directory.resolveSibling(directory.getFileName() + OLD + STAMP.format(now)));
+        renamed = Optional.of(freeName(directory, OLD, now));
         Files.move(directory, renamed.get());
         DurableFiles.sync(ready.getParent());
       }
@@ -141,10 +139,32 @@ public final class NewDirectories {
     return renamed;
   }
 
+  /// Returns an unused path for `directory`: its name, followed by `label` and the time.
+  public static Path freeName(Path directory, String label, Instant now) {
+    String name = directory.getFileName() + label + STAMP.format(now);
+    Path free = directory.resolveSibling(name);
+    for (int number = 2; Files.exists(free); number++) {
+      free = directory.resolveSibling(name + "-" + number);
+    }
+    return free;
+  }
+
   private static boolean isUsed(Path directory) {
     return Stream.of(DataDirectory.LOG, DataDirectory.MAIN, DataDirectory.MAIN + "-wal")
         .map(directory::resolve)
         .anyMatch(Files::exists);
+  }
+
+  /// Returns the earlier contents of `directory` that were renamed, the oldest first.
+  public static List<Path> renamed(Path directory) throws IOException {
+    Path parent = directory.toAbsolutePath().getParent();
+    if (!Files.isDirectory(parent)) {
+      return List.of();
+    }
+    return Directories.list(parent).stream()
+        .filter(one -> one.getFileName().toString().startsWith(directory.getFileName() + OLD))
+        .sorted()
+        .toList();
   }
 
   /// Looks for signs that `directory` is empty by mistake: an unfinished restore next to it, or an
@@ -156,16 +176,7 @@ public final class NewDirectories {
           "an interrupted `restore` in %s: run it again"
               .formatted(directory.resolveSibling(UNFINISHED)));
     }
-    Path parent = directory.toAbsolutePath().getParent();
-    if (!Files.isDirectory(parent)) {
-      return Optional.empty();
-    }
-    List<Path> old =
-        Directories.list(parent).stream()
-            .filter(one -> one.getFileName().toString().startsWith(directory.getFileName() + OLD))
-            .filter(DirectorySummary::hasData)
-            .sorted()
-            .toList();
+    List<Path> old = renamed(directory).stream().filter(DirectorySummary::hasData).toList();
     return old.isEmpty()
         ? Optional.empty()
         : Optional.of(

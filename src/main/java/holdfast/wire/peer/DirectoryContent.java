@@ -1,8 +1,10 @@
 package holdfast.wire.peer;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -13,15 +15,21 @@ import java.util.Optional;
 /// @param putAside describes any quarantined data or unfinished restore that was found next to the
 ///   data directory. Present only if the data directory itself is empty
 /// @param databaseLost see `StoredLog.hasState`
+/// @param replaces the ids of the clusters that a restore has replaced by this one
 public record DirectoryContent(
     @JsonInclude(NON_DEFAULT) long logEntries,
     @JsonInclude(NON_DEFAULT) long accounts,
     Optional<String> putAside,
-    @JsonInclude(NON_DEFAULT) boolean databaseLost) {
+    @JsonInclude(NON_DEFAULT) boolean databaseLost,
+    @JsonInclude(NON_EMPTY) List<String> replaces) {
   public static final DirectoryContent EMPTY = new DirectoryContent(0, 0, Optional.empty());
 
+  public DirectoryContent {
+    replaces = List.copyOf(replaces);
+  }
+
   public DirectoryContent(long logEntries, long accounts, Optional<String> putAside) {
-    this(logEntries, accounts, putAside, false);
+    this(logEntries, accounts, putAside, false, List.of());
   }
 
   /// Formats the counts, for example as `51,204 log entries and 12 accounts`.

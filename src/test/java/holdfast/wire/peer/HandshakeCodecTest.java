@@ -35,6 +35,16 @@ public class HandshakeCodecTest {
         new HandshakeFrame.Proof("abcd", Optional.empty()),
         new HandshakeFrame.Proof("abcd", Optional.of("ef01")),
         new HandshakeFrame.Identity(IDENTITY),
+        new HandshakeFrame.Rejected(
+            "OTHER_CLUSTER",
+            "why, in a sentence",
+            Optional.of(
+                new PeerIdentity(
+                    Optional.of("restored"),
+                    "key",
+                    "boot",
+                    new HandshakeFrame.Versions(4, 5),
+                    new DirectoryContent(41, 12, Optional.empty(), false, List.of("c2", "c1"))))),
         new HandshakeFrame.Identity(ofVersion110(Optional.empty())),
         new HandshakeFrame.Rejected("OTHER_KEY", "why, in a sentence", Optional.empty()),
         new HandshakeFrame.Join(IDENTITY, "2001:db8::6", 8096, 8086),

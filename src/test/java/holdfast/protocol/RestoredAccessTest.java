@@ -1,0 +1,180 @@
+package holdfast.protocol;
+
+import static holdfast.protocol.TestServers.credentials;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import holdfast.chat.model.EntryId;
+import holdfast.chat.model.InviteCode;
+import holdfast.command.HoldfastCommand;
+import holdfast.util.Facts;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/// Tests who gets in after a restore, and what `restore` says about it.
+@Tag("slow")
+final class RestoredAccessTest {
+  private static final String CODE = "code-of-the-owner-0123456789";
+  private static final String SECRET = "secret-of-the-webhook-0123456789abcdef";
+  private static final String POST = "{'secret':'%s','text':'alert'}".formatted(SECRET);
+
+  @TempDir private Path tempDir;
+
+  private TestServers servers;
+
+  @BeforeEach
+  void start() throws Exception {
+    servers = TestServers.start(tempDir, 1);
+  }
+
+  @AfterEach
+  void stop() {
+    servers.close();
+  }
+
+  /// Runs a command that must succeed, and returns its output.
+  private String run(String... arguments) {
+    StringWriter printed = new StringWriter();
+    CommandLine line = HoldfastCommand.commandLine();
+    line.setOut(new PrintWriter(printed, true));
+    line.setErr(new PrintWriter(printed, true));
+    List<String> all = new ArrayList<>(List.of(arguments));
+    all.add("--config=" + servers.config().file());
+    assertEquals(0, line.execute(all.toArray(String[]::new)), printed::toString);
+    return printed.toString();
+  }
+
+  private String backUp(String name) {
+    String file = tempDir.resolve(name).toString();
+    run("backup", file);
+    return file;
+  }
+
+  private String restore(String source) throws Exception {
+    servers.closeAll();
+    String printed = run("restore", source, "--yes");
+    servers.restart(1);
+    servers.awaitPrimary();
+    return printed;
+  }
+
+  private static String line(String printed, String word) {
+    return printed.lines().filter(line -> line.contains(word)).findFirst().orElse("");
+  }
+
+  private boolean signsIn(String name) throws Exception {
+    try (RawClient client = servers.client(1)) {
+      return RawClient.isOk(client.ask("LOGIN", credentials(name)));
+    }
+  }
+
+  /// Returns a connection of a new account that owns `#ops`, with an invite code and a webhook.
+  private RawClient owner(String name) throws Exception {
+    RawClient owner = servers.as(servers.register(name), 1);
+    owner.ok("CREATE_ROOM", "{'room':'#ops','private':true}");
+    owner.ok("SET_INVITE_CODE", "{'room':'#ops','invite_code':'%s','uses':9}".formatted(CODE));
+    owner.ok("CREATE_WEBHOOK", "{'room':'#ops','secret':'%s','name':'pager'}".formatted(SECRET));
+    return owner;
+  }
+
+  @Test
+  void accountsThatWereDisabledOrDeletedStayOutWithTheirCredentials() throws Exception {
+    owner("leaver").close();
+    servers.register("stayer");
+    String backup;
+    try (RawClient quitter = servers.as(servers.register("quitter"), 1)) {
+      backup = backUp("monday");
+      quitter.ok("DELETE_ACCOUNT", TestServers.PASSWORD_ONLY);
+    }
+    run("user", "disable", "leaver");
+
+    String printed = restore(backup);
+
+    assertTrue(line(printed, "user enable").endsWith(": leaver, quitter"), printed);
+    assertFalse(printed.contains("valid again"), printed);
+    assertFalse(signsIn("leaver") || signsIn("quitter"));
+    assertTrue(signsIn("stayer"));
+    run("user", "enable", "leaver");
+    assertTrue(signsIn("leaver"));
+    try (RawClient client = servers.client(1)) {
+      client.error("BAD_CREDENTIALS", "POST_WEBHOOK", POST);
+      client.error("INVITE_CODE_NEEDED", "INVITATION", "{'invite_code':'%s'}".formatted(CODE));
+    }
+  }
+
+  @Test
+  void accessThatReturnsIsListed() throws Exception {
+    String backup;
+    try (RawClient anna = owner("anna");
+        RawClient bob = servers.as(servers.register("bob"), 1)) {
+      bob.ok("USE_INVITE_CODE", "{'invite_code':'%s'}".formatted(CODE));
+      run("user", "admin", "bob");
+      backup = backUp("monday");
+      run("user", "admin", "bob", "--remove");
+      anna.ok("BAN", "{'room':'#ops','username':'bob'}");
+      String id = anna.ok("WEBHOOKS", "{'room':'#ops'}").at("/webhooks/0/id").asString();
+      anna.ok("END_WEBHOOK", "{'room':'#ops','webhook':'%s'}".formatted(id));
+    }
+    run("user", "invite", "--end", CODE);
+    run("user", "reset", "anna");
+    run("registration", "closed");
+
+    String printed = restore(backup);
+
+    assertTrue(line(printed, "earlier passwords").endsWith(": anna"), printed);
+    Facts.assertMentions(
+        line(printed, "invite codes that"), InviteCode.idOf(InviteCode.digest(CODE).high()));
+    Facts.assertMentions(line(printed, "webhooks that"), "pager", "#ops");
+    Facts.assertMentions(line(printed, "administrators"), "bob");
+    Facts.assertMentions(line(printed, "private rooms"), "bob", "#ops");
+    Facts.assertMentions(line(printed, "bans that"), "bob", "#ops");
+    Facts.assertMentions(line(printed, "settings"), "open", "closed");
+  }
+
+  @Test
+  void secondRestoreKnowsWhatTheFirstReplacedAndStartsALaterTimeline() throws Exception {
+    servers.register("early");
+    String monday = backUp("monday");
+    servers.register("late");
+    String tuesday = backUp("tuesday");
+    run("user", "disable", "early");
+    run("user", "disable", "late");
+    restore(monday);
+    long first = timeline();
+    run("user", "enable", "early");
+
+    restore(tuesday);
+
+    assertTrue(signsIn("early"));
+    assertFalse(signsIn("late"));
+    assertTrue(timeline() > first);
+  }
+
+  private long timeline() throws Exception {
+    try (RawClient client = servers.client(1)) {
+      return EntryId.timelineOfTerm(client.ok("STATUS", "{}").path("term").asLong());
+    }
+  }
+
+  @Test
+  void unreadableDataIsReportedAsNotCompared() throws Exception {
+    servers.register("leaver");
+    String backup = backUp("monday");
+    run("user", "disable", "leaver");
+    servers.closeAll();
+    Files.writeString(tempDir.resolve("data/server-1/holdfast.db"), "garbage ".repeat(1_000));
+
+    Facts.assertMentions(line(restore(backup), "Repeat"), "no readable", "disabled", "passwords");
+  }
+}
