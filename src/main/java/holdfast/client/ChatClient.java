@@ -72,6 +72,12 @@ public final class ChatClient implements AutoCloseable {
     return loop.connectedServer();
   }
 
+  /// Changes to the cluster of the last [Notice.OtherCluster]. Returns false if there was none, or
+  /// if the client's own cluster has had a primary since.
+  public boolean switchCluster() {
+    return loop.acceptOtherCluster();
+  }
+
   /// Returns whether the client can write. A response to STATUS updates this.
   public Availability availability() {
     return loop.availability;

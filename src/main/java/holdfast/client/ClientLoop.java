@@ -130,6 +130,13 @@ final class ClientLoop {
     return applied;
   }
 
+  /// See `ChatClient.switchCluster`. Thread-safe.
+  boolean acceptOtherCluster() {
+    boolean isOffered = preferred.isOtherReported();
+    post(new Event.ClusterAccepted());
+    return isOffered;
+  }
+
   // ---- the thread
 
   void start() {
@@ -217,6 +224,7 @@ final class ClientLoop {
       case Event.Submitted(var request) -> request.expire("the client is closed").complete();
       case Event.Connected(var link) -> link.close();
       case Event.Cancelled _,
+          Event.ClusterAccepted _,
           Event.ConnectFailed _,
           Event.FrameReceived _,
           Event.Disconnected _,
@@ -246,9 +254,19 @@ final class ClientLoop {
           finder.drop(link, now);
         }
       }
+      case Event.ClusterAccepted() -> switchCluster(now);
       case Event.Closed() -> {}
     }
     afterSearching(now);
+  }
+
+  private void switchCluster(long now) {
+    if (preferred.acceptOther()) {
+      finder.onClusterChanged();
+      current.ifPresentOrElse(
+          link -> onConnectionLost(link, "the client changes clusters", now),
+          () -> finder.begin(ServerFinder.Reason.UNCONNECTED, now));
+    }
   }
 
   private void onFrame(ServerConnection link, ServerFrame frame, long now) {
@@ -518,6 +536,7 @@ final class ClientLoop {
   /// a client that only reads would get no error.
   private void onPrimary(boolean isKnown, long now) {
     if (isKnown) {
+      preferred.withdrawOffer();
       primaryPollAt = OptionalLong.empty();
       if (finder.searchingBecause(ServerFinder.Reason.NO_PRIMARY)) {
         finder.end();
@@ -821,6 +840,9 @@ final class ClientLoop {
     record FrameReceived(ServerConnection link, ServerFrame frame) implements Event {}
 
     record Disconnected(ServerConnection link, String why) implements Event {}
+
+    /// The caller wants to use the other cluster that was reported.
+    record ClusterAccepted() implements Event {}
 
     record Closed() implements Event {}
   }

@@ -14,9 +14,12 @@ public sealed interface Notice {
   /// key, or no key at all.
   record Untrusted(String why) implements Notice {}
 
-  /// The client is about to use a server of another cluster than that of its last sign-in, because
-  /// no server of that cluster has reported a primary. This is normal after a restore.
-  record OtherCluster(ServerAddress server) implements Notice {}
+  /// A server belongs to another cluster than that of the last sign-in, which has not reported a
+  /// primary. This is normal after a restore. The client uses the other cluster only after
+  /// [ChatClient#switchCluster].
+  ///
+  /// @param hasReplaced whether the other cluster responds at most of the configured addresses
+  record OtherCluster(ServerAddress server, boolean hasReplaced) implements Notice {}
 
   /// This server is now in use.
   record Connected(ServerAddress server) implements Notice {}

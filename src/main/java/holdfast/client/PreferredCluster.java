@@ -8,6 +8,9 @@ import holdfast.util.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +18,7 @@ import java.util.Optional;
 
 /// The cluster of the last sign-in. A restored backup is another cluster with the same name and
 /// key, and it may run at an address that the client still knows. Clusters are told apart by the
-/// tag in their indexes and cursors, which servers of all releases send. Owned by the client's
+/// tag in their indexes and cursors. Only `acceptOther` changes the cluster. Owned by the client's
 /// loop.
 final class PreferredCluster {
   /// The name of the file, which is next to `serversFile`. Each line has a configured address and
@@ -30,14 +33,22 @@ final class PreferredCluster {
   private final Optional<Path> file;
   private Optional<String> tag;
 
-  /// Whether the use of another cluster was reported since the last sign-in.
-  private boolean isOtherReported;
+  /// The tag of each address that has last responded for another cluster.
+  private final Map<String, String> others = new HashMap<>();
+
+  /// The other cluster that was reported, unless this one has had a primary since.
+  private volatile Optional<Offer> offer = Optional.empty();
+
+  private record Offer(String tag, boolean hasReplaced) {}
 
   PreferredCluster(ClientSettings settings) {
     addresses = settings.servers().stream().map(HostPort::toString).toList();
     file = settings.serversFile().map(learned -> learned.resolveSibling(FILE));
     Map<String, String> saved = file.map(PreferredCluster::read).orElse(Map.of());
-    tag = saved.keySet().stream().filter(addresses::contains).findFirst().map(saved::get);
+    // Most addresses decide, so that one sign-in at a test copy's address changes nothing.
+    List<String> tags =
+        saved.keySet().stream().filter(addresses::contains).map(saved::get).toList();
+    tag = tags.stream().max(Comparator.comparingInt(one -> Collections.frequency(tags, one)));
   }
 
   boolean isKnown() {
@@ -46,19 +57,53 @@ final class PreferredCluster {
 
   /// Returns true if the server is known to belong to another cluster.
   boolean isOther(ServerConnection link) {
-    Optional<String> other = link.applied().flatMap(IndexToken::clusterTag);
-    return tag.isPresent() && other.isPresent() && !other.equals(tag);
+    return tag.isPresent() && tagOf(link).isPresent() && !tagOf(link).equals(tag);
   }
 
-  /// Records the use of another cluster. Returns true the first time since the last sign-in.
-  boolean onOtherUsed() {
-    boolean isFirst = !isOtherReported;
-    isOtherReported = true;
-    return isFirst;
+  private static Optional<String> tagOf(ServerConnection link) {
+    return link.applied().flatMap(IndexToken::clusterTag);
+  }
+
+  void onHello(ServerConnection link) {
+    String address = link.target().address().toString();
+    if (isOther(link) && addresses.contains(address)) {
+      others.put(address, tagOf(link).orElseThrow());
+    } else {
+      others.remove(address);
+    }
+  }
+
+  /// Thread-safe.
+  boolean isOtherReported() {
+    return offer.isPresent();
+  }
+
+  /// Offers the cluster of `link`. Returns the notice, unless it would repeat the last one.
+  Optional<Notice> offer(ServerConnection link) {
+    String other = tagOf(link).orElseThrow();
+    Offer next =
+        new Offer(other, 2 * Collections.frequency(others.values(), other) > addresses.size());
+    if (offer.filter(last -> last.hasReplaced() || !next.hasReplaced()).isPresent()) {
+      return Optional.empty();
+    }
+    offer = Optional.of(next);
+    return Optional.of(new Notice.OtherCluster(link.server(), next.hasReplaced()));
+  }
+
+  /// Changes to the cluster that was offered. Returns false if there is none.
+  boolean acceptOther() {
+    Optional<String> other = offer.map(Offer::tag);
+    tag = other.or(() -> tag);
+    withdrawOffer();
+    return other.isPresent();
+  }
+
+  void withdrawOffer() {
+    offer = Optional.empty();
+    others.clear();
   }
 
   void onLoggedIn(OkPayload.LoggedIn reply) {
-    isOtherReported = false;
     tag = EventCursor.clusterTag(reply.cursor());
     file.ifPresent(to -> tag.ifPresent(known -> save(to, known)));
   }

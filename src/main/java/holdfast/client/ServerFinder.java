@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /// Searches for a server to use. It connects to several servers in parallel and sends HELLO to
 /// each. It then signs in to the first one that responds and knows the primary, and keeps the other
 /// connections open in case that login fails. Failed addresses are retried after a back-off. A
-/// server of another cluster than the [PreferredCluster] is a last resort. Owned by the client's
-/// loop.
+/// server of another cluster than the [PreferredCluster] is reported, but not used. Owned by the
+/// client's loop.
 final class ServerFinder {
   private static final String NOT_VALID =
       "this sign-in is no longer valid; the servers may have been restored from a backup";
@@ -301,8 +301,14 @@ final class ServerFinder {
             .findFirst()
             .orElseGet(() -> new ServerAddress(hello.serverId(), address.host(), address.port()));
     link.onHello(itself, hello);
+    preferred.onHello(link);
     if (!preferred.isOther(link)) {
-      learn(hello, now);
+      cluster = Optional.of(hello.cluster());
+      knownServers.learn(hello.servers(), now);
+    } else if (preferred.isOtherReported()) {
+      preferred.offer(link).ifPresent(dispatcher::deliver);
+      drop(link, now);
+      return;
     }
     if (searchingBecause(Reason.NO_PRIMARY) && !link.knowsPrimary()) {
       drop(link, now);
@@ -317,9 +323,10 @@ final class ServerFinder {
     choose(now);
   }
 
-  private void learn(OkPayload.Hello hello, long now) {
-    cluster = Optional.of(hello.cluster());
-    knownServers.learn(hello.servers(), now);
+  /// Ends the search, and forgets the cluster's name, because the client changes clusters.
+  void onClusterChanged() {
+    cluster = Optional.empty();
+    end();
   }
 
   /// Starts a LOGIN on the best candidate server, unless an earlier LOGIN is in progress and is not
@@ -334,7 +341,11 @@ final class ServerFinder {
             Comparator.comparing((ServerConnection link) -> !link.knowsPrimary())
                 .thenComparing(preferred::isOther));
     boolean isIdeal = best.knowsPrimary() && !preferred.isOther(best);
-    if (isIdeal || now - candidateSince >= grace().toNanos()) {
+    boolean isDue = now - candidateSince >= grace().toNanos();
+    if (isDue && preferred.isOther(best)) {
+      preferred.offer(best).ifPresent(dispatcher::deliver);
+      candidates.stream().filter(preferred::isOther).toList().forEach(link -> drop(link, now));
+    } else if (isIdeal || isDue) {
       logIn(best, now);
     } else if (best.knowsPrimary()) {
       // The preferred cluster may be electing a primary, so its servers are asked again.
@@ -373,12 +384,6 @@ final class ServerFinder {
 
   private void logIn(ServerConnection link, long now) {
     candidates.remove(link);
-    if (preferred.isOther(link)) {
-      if (preferred.onOtherUsed()) {
-        dispatcher.deliver(new Notice.OtherCluster(link.server()));
-      }
-      link.hello().ifPresent(hello -> learn(hello, now));
-    }
     if (session.login().isEmpty()) {
       found = Optional.of(link);
       return;

@@ -86,6 +86,14 @@ record AccountCommands(
     requests.list(new ClientRequest.Status(PLAIN), OkPayload.Status.class, TextTable::status);
   }
 
+  void switchCluster() {
+    if (!requests.client().switchCluster()) {
+      throw new Arguments.BadLineException(
+          "There is no other cluster to change to. /room #ROOM or /query NAME opens a conversation.");
+    }
+    ui.info("Changing to the other cluster.");
+  }
+
   void server() {
     Optional<String> id = requests.client().server().map(ServerAddress::serverId);
     ui.info(id.map(one -> "Connected to server " + one + ".").orElse("Not connected."));

@@ -221,6 +221,7 @@ record Commands(
               matching("end NUMBER", "end\\s+\\d{1,15}").optional()),
           entry("status", (to, _) -> to.accounts.status()),
           entry("server", (to, _) -> to.accounts.server()),
+          entry("switch", (to, _) -> to.accounts.switchCluster()),
           entry(
                   "help",
                   (to, a) -> to.out.rows(CommandHelp.help(a.get(0))),
@@ -244,7 +245,7 @@ record Commands(
               "rooms create join leave topic private members invite code codes accept kick ban unban bans role pin unpin pins"),
           new Group("people", "users whois block unblock ignore unignore"),
           new Group("notifications", "mute dnd highlight unhighlight"),
-          new Group("cluster", "status server"),
+          new Group("cluster", "status server switch"),
           new Group("account", "realname sessions logout quit help"));
 
   private static Entry entry(String name, Action action, Parameter... parameters) {

@@ -86,7 +86,7 @@ public final class Console {
     Optional<Integer> status = Optional.empty();
     while (status.isEmpty()) {
       // Each sign-in gets a new client, so that no state leaks from one account to the next.
-      try (Events events = new Events(output)) {
+      try (Events events = new Events(output, screen.echoes())) {
         status = runLogin(events.open(settings), events, name, given);
       }
       name = "";
@@ -99,7 +99,7 @@ public final class Console {
   /// shown again.
   private Optional<Integer> runLogin(
       ChatClient client, Events events, String name, Optional<String> password) {
-    Optional<ServerAddress> server = events.firstServer(connectTimeout);
+    Optional<ServerAddress> server = events.firstServer(connectTimeout, this::confirmsOtherCluster);
     if (server.isEmpty()) {
       output.error(noServer(settings, events));
       return Optional.of(NOT_CONNECTED);
@@ -126,6 +126,14 @@ public final class Console {
         yield runSession(client, events, login, isNew);
       }
     };
+  }
+
+  private boolean confirmsOtherCluster() {
+    output.info("Type /switch to use it from now on. Anything else waits for your own cluster.");
+    return screen
+        .readLine("> ")
+        .filter(line -> line.strip().equalsIgnoreCase("/switch"))
+        .isPresent();
   }
 
   /// Signs in with a saved token. Returns empty if that fails.

@@ -70,7 +70,7 @@ public final class ConsoleTexts {
               ? Optional.empty()
               : Optional.of("no server has answered for " + seconds(searching) + "; retrying");
       case Notice.Untrusted(var why) -> Optional.of(why);
-      case Notice.OtherCluster(var server) ->
+      case Notice.OtherCluster(var server, _) ->
           Optional.of(
               server(server)
                   + " belongs to another cluster than last time, as after a restore or a move");

@@ -47,9 +47,10 @@ record Script(
   /// @param to if present, the input is not executed, but sent to this conversation as it is
   int run(String user, String password, Optional<String> to) {
     Screen errors = new Screen.Plain(in, err, Optional.empty());
-    try (Events events = new Events(new Output.Lines(errors, LineRenderer.unwrapped()))) {
+    try (Events events =
+        new Events(new Output.Lines(errors, LineRenderer.unwrapped()), /* canAsk= */ false)) {
       ChatClient client = events.open(settings);
-      if (events.firstServer(connectTimeout).isEmpty()) {
+      if (events.firstServer(connectTimeout, () -> false).isEmpty()) {
         err.println(Console.noServer(settings, events));
         return Console.NOT_CONNECTED;
       }

@@ -1,6 +1,8 @@
 package holdfast.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
 import holdfast.util.Backoff;
@@ -9,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,14 +100,19 @@ final class OtherClusterTest extends ClientFixture {
   }
 
   @Test
-  void otherClusterIsReportedAndUsedIfOnlyItHasAPrimaryAndIsThenPreferred() {
+  void otherClusterIsUsedOnlyOnRequestAndIsThenPreferred() {
     first.knowsNoPrimary();
     second.kill();
     respondAfterSpare();
     try (ChatClient client = ChatClient.open(settings(LONG_TIMEOUTS, spare, first), recorded)) {
-      assertEquals(spare.member(), recorded.next(Notice.OtherCluster.class).server());
+      assertEquals(
+          new Notice.OtherCluster(spare.member(), false), recorded.next(Notice.OtherCluster.class));
       get(client.login("alice", "correct horse"));
+      assertEquals(List.of(), spare.all(ClientRequest.Login.class));
+      assertTrue(client.switchCluster());
+      get(client.send("#plans", "one"));
     }
+    assertEquals(List.of("one"), restored.texts());
     first.hasPrimary(true);
     try (ChatClient client = ChatClient.open(settings(LONG_GRACE, spare, first))) {
       get(client.login("alice", "correct horse"));
@@ -113,13 +121,33 @@ final class OtherClusterTest extends ClientFixture {
   }
 
   @Test
-  void runningClientContinuesAfterARestore() {
+  void messageWaitsForItsOwnCluster() {
     try (ChatClient client = ChatClient.open(settings(LONG_TIMEOUTS, spare, first), recorded)) {
       get(client.login("alice", "correct horse"));
-      cluster.close();
+      List.of(first, second).forEach(server -> server.hasPrimary(false));
+      var sent = client.send("#plans", "one");
       recorded.next(Notice.OtherCluster.class);
+      List.of(first, second).forEach(server -> server.hasPrimary(true));
+      get(sent);
+      Awaitility.await().until(() -> client.availability() == Availability.AVAILABLE);
+      assertFalse(client.switchCluster());
+    }
+    assertEquals(List.of("one"), cluster.texts());
+    assertEquals(List.of(), spare.all(ClientRequest.Login.class));
+  }
+
+  @Test
+  void signInAtTheCopysOwnAddressDoesNotChangeThePreference() {
+    for (ClientSettings some :
+        List.of(settings(LONG_TIMEOUTS, first, second), settings(LONG_TIMEOUTS, spare))) {
+      try (ChatClient client = ChatClient.open(some)) {
+        get(client.login("alice", "correct horse"));
+      }
+    }
+    try (ChatClient client = ChatClient.open(settings(LONG_GRACE, spare, first, second))) {
+      get(client.login("alice", "correct horse"));
       get(client.send("#plans", "one"));
     }
-    assertEquals(List.of("one"), restored.texts());
+    assertEquals(List.of("one"), cluster.texts());
   }
 }

@@ -575,7 +575,7 @@ class ConsoleTest {
     Screen screen =
         new Screen.Plain(
             new BufferedReader(new StringReader("")), new PrintWriter(out), Optional.empty());
-    try (Events events = new Events(new Output.Lines(screen, LineRenderer.unwrapped()))) {
+    try (Events events = new Events(new Output.Lines(screen, LineRenderer.unwrapped()), true)) {
       events.open(settings);
       Awaitility.await().until(() -> out.toString().contains("the test says"));
       assertFalse(Console.noServer(settings, events).contains("running"));

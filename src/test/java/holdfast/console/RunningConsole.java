@@ -46,6 +46,20 @@ final class RunningConsole implements AutoCloseable {
   }
 
   RunningConsole(int port, String user, Mode mode, Duration requestTimeout) throws IOException {
+    this(
+        new ClientSettings(
+                List.of(new HostPort("127.0.0.1", port)),
+                "test",
+                ClientFixture.LONG_TIMEOUTS.withRequestTimeout(requestTimeout))
+            .trusting(ServerTrust.unencrypted()),
+        user,
+        mode,
+        user.isEmpty() ? "name: " : "Welcome");
+  }
+
+  /// @param awaited the output that ends the start
+  RunningConsole(ClientSettings settings, String user, Mode mode, String awaited)
+      throws IOException {
     Pipe pipe = Pipe.open();
     keys = new PrintWriter(Channels.newWriter(pipe.sink(), StandardCharsets.UTF_8), true);
     if (mode == Mode.TERMINAL) {
@@ -67,12 +81,6 @@ final class RunningConsole implements AutoCloseable {
                   ? Optional.empty()
                   : Optional.of(_ -> Optional.of(TestServers.PASSWORD)));
     }
-    ClientSettings settings =
-        new ClientSettings(
-                List.of(new HostPort("127.0.0.1", port)),
-                "test",
-                ClientFixture.LONG_TIMEOUTS.withRequestTimeout(requestTimeout))
-            .trusting(ServerTrust.unencrypted());
     Console console =
         new Console(
             screen,
@@ -84,7 +92,7 @@ final class RunningConsole implements AutoCloseable {
     status =
         CompletableFuture.supplyAsync(
             () -> console.run(user, Optional.of(TestServers.PASSWORD)), Thread::startVirtualThread);
-    await(user.isEmpty() ? "name: " : "Welcome");
+    await(awaited);
   }
 
   void type(String... lines) {
