@@ -367,6 +367,8 @@ public sealed interface OkPayload {
   /// @param oneTimePassword whether the user still has to replace a password that an operator set
   /// @param exempt whether the account may use a password while single sign-on is required
   /// @param suspended whether the account must be linked to the provider before it can be used
+  /// @param webhooks the webhooks that disabling the account would revoke; listed only if the
+  ///   request's pattern is the account's name
   record AccountState(
       String username,
       long created,
@@ -380,7 +382,13 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean sso,
       Optional<String> name,
       @JsonInclude(NON_DEFAULT) boolean exempt,
-      @JsonInclude(NON_DEFAULT) boolean suspended) {}
+      @JsonInclude(NON_DEFAULT) boolean suspended,
+      Optional<List<AccountWebhook>> webhooks) {}
+
+  /// A webhook that an account has created.
+  ///
+  /// @param room empty if the room is private, and hidden from the administrator who asks
+  record AccountWebhook(String sender, Optional<String> room) {}
 
   /// A page of the caller's conversations. `invited` lists the rooms that the caller is invited to.
   record Conversations(

@@ -57,8 +57,8 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
-  /// Creates an account with a one-time password, as in [ResetPassword]. It joins `#general`,
-  /// unless it is a `bot`.
+  /// Creates an account with a one-time password, as in [ResetPassword]. It joins `#general`. A
+  /// `bot` joins no room, and its password is permanent.
   record CreateAccount(
       RequestHeader header,
       String username,

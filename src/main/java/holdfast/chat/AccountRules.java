@@ -314,14 +314,17 @@ final class AccountRules {
     return change.done();
   }
 
-  /// Creates an account with a one-time password on behalf of an operator, even if registration is
-  /// closed.
+  /// Creates an account on behalf of an operator, even if registration is closed.
   Outcome create(ChatChange change, Command.CreateAccount create) {
     Optional<Outcome> rejection = checkNameFree(change, create.username());
     if (rejection.isPresent()) {
       return rejection.get();
     }
-    addWithOneTimePassword(change, create.username(), create.passwordHash());
+    if (create.bot() && state.commandVersion() >= Command.VERSION_1_5) {
+      add(change, create.username(), create.passwordHash(), false);
+    } else {
+      addWithOneTimePassword(change, create.username(), create.passwordHash());
+    }
     if (!create.bot() && state.commandVersion() >= Command.VERSION_1_3) {
       rooms.enterGeneral(change, change.id(), false);
     }

@@ -214,7 +214,7 @@ public sealed interface Command {
       implements OperatorWrite {}
 
   /// Creates an account with a one-time password. From command version 4 on, the account joins
-  /// `#general`, unless it is a `bot`.
+  /// `#general`, unless it is a `bot`. From command version 5 on, a bot's password is permanent.
   record CreateAccount(
       long time,
       RequestKey request,

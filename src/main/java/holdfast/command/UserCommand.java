@@ -180,27 +180,64 @@ final class UserCommand extends ConfiguredCommand {
       description = "Create an account, even if sign-up is closed, and print its password.")
   int create(
       @Parameters(paramLabel = "NAME") String name,
-      @Option(names = "--bot", description = "Do not add it to #general.") boolean bot)
+      @Option(
+              names = "--bot",
+              description = "For a program: its password is permanent, and it joins no room.")
+          boolean bot)
       throws Exception {
     String password = SpokenSecret.random();
     UserAdmin.CreateAccount request =
         new UserAdmin.CreateAccount(header(), account(name), password, bot);
-    return change(
-        request,
-        "%s was created with the one-time password %s%n%s"
-            .formatted(request.username(), password, ONE_TIME));
+    String username = request.username();
+    if (!bot) {
+      return change(
+          request,
+          "%s was created with the one-time password %s%n%s"
+              .formatted(username, password, ONE_TIME));
+    }
+    change(request, "%s was created with the password %s".formatted(username, password));
+    Optional<OkPayload.AccountState> created = find(username);
+    // During an upgrade, a bot still gets a one-time password.
+    if (created.filter(OkPayload.AccountState::oneTimePassword).isPresent()) {
+      printLine(ONE_TIME);
+    }
+    if (created.filter(OkPayload.AccountState::suspended).isPresent()) {
+      printLine("single sign-on is required: `user exempt %s` lets it sign in".formatted(username));
+    }
+    return 0;
+  }
+
+  private Optional<OkPayload.AccountState> find(String username) throws Exception {
+    UserAdmin.Accounts request = new UserAdmin.Accounts(header(), username, Optional.empty(), 1);
+    return ask(request, OkPayload.Accounts.class).accounts().stream().findFirst();
   }
 
   @Command(
       description = {
         "Sign an account out, and prevent it from signing in.",
-        "Its messages are kept, and others can still write to it. Rooms in which it is the only owner get a new owner."
+        "Its messages are kept, and others can still write to it. Rooms in which it is the only owner get a new owner. "
+            + "Its webhooks are revoked for good: they are listed first, and at a terminal you are asked."
       })
-  int disable(@Parameters(paramLabel = "NAME") String name) throws Exception {
+  int disable(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--yes", description = "Do not ask for confirmation.") boolean yes)
+      throws Exception {
     UserAdmin.DisableAccount request = new UserAdmin.DisableAccount(header(), account(name));
+    String username = request.username();
+    List<OkPayload.AccountWebhook> webhooks =
+        find(username).flatMap(OkPayload.AccountState::webhooks).orElse(List.of());
+    if (!webhooks.isEmpty()) {
+      printLine(
+          "Disabling %s revokes these webhooks for good. An owner of the room can create new ones."
+              .formatted(username));
+      webhooks.forEach(one -> printLine("  " + one.sender() + " in " + one.room().orElseThrow()));
+      // A script is not asked, because an account that stays enabled is the greater risk.
+      if (!yes && StandardOutput.isTerminal() && !isConfirmed("disable " + username)) {
+        return ExitStatus.FAILED;
+      }
+    }
     return change(
-        request,
-        "%1$s is disabled; `user enable %1$s` enables it again".formatted(request.username()));
+        request, "%1$s is disabled; `user enable %1$s` enables it again".formatted(username));
   }
 
   @Command(

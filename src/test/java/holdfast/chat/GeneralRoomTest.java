@@ -85,6 +85,16 @@ final class GeneralRoomTest {
     assertEquals(joins, role(chat.apply(create).outcome().id()).isPresent());
   }
 
+  @ParameterizedTest
+  @CsvSource({"4, true, true", "5, true, false", "5, false, true"})
+  void passwordOfACreatedBotIsPermanentFromVersion5On(int version, boolean bot, boolean isOneTime) {
+    raiseVersion(version);
+    Command create =
+        new Command.CreateAccount(chat.now(), chat.own(appoint("anna")), "new", "hash", bot);
+    long created = chat.apply(create).outcome().id();
+    assertEquals(isOneTime, chat.state.account(created).orElseThrow().isReset());
+  }
+
   @Test
   void onceThereIsAnAdministratorNoOtherUserCreatesTheRoom() {
     raiseVersion(Command.VERSION_1_3);

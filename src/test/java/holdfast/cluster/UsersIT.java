@@ -11,6 +11,7 @@ import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
+import holdfast.protocol.RawClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +37,28 @@ final class UsersIT {
     return Assertions.assertThrows(
             ChatException.Rejected.class, () -> ChatClient.await(client.login(name, password)))
         .code();
+  }
+
+  @Test
+  void botWorksAtOnceAndDisablingItListsItsWebhooksFirst() throws Exception {
+    try (ServerProcesses servers = ServerProcesses.create(1)) {
+      servers.startAll();
+      servers.awaitPrimary();
+      Commands.ok(servers, "registration", "team");
+      String created = Commands.ok(servers, "user", "create", "robot", "--bot").strip();
+      String password = created.substring(created.lastIndexOf(' ') + 1);
+      try (RawClient bot = RawClient.connect(servers.clientPort(1))) {
+        bot.ok("LOGIN", "{'username':'robot','password':'%s'}".formatted(password));
+        bot.ok("CREATE_ROOM", "{'room':'#alerts'}");
+        bot.ok(
+            "CREATE_WEBHOOK",
+            "{'room':'#alerts','secret':'%s','name':'monitor'}".formatted("s".repeat(32)));
+      }
+      String output = Commands.ok(servers, "user", "disable", "robot");
+      assertTrue(output.matches("(?s).*monitor\\[bot] in #alerts.*is disabled.*"), output);
+      assertEquals(4, Commands.run(servers, "user", "disable", "nobody-here").status());
+      servers.passed();
+    }
   }
 
   @Test

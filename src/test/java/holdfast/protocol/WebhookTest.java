@@ -230,6 +230,30 @@ final class WebhookTest {
   }
 
   @Test
+  void accountListsItsWorkingWebhooksButHidesPrivateRoomsFromAdministrators() throws Exception {
+    String secretRoom = "#" + TestServers.freshName("board");
+    String named = "{'pattern':'%s'}".formatted(owner.name());
+    TestUser chief = servers.newUser("chief");
+    try (RawClient creator = servers.as(owner, 1);
+        RawClient administrator = servers.as(chief, 1);
+        RawClient operator = servers.operator(1)) {
+      creator.ok("CREATE_ROOM", "{'room':'%s','private':true}".formatted(secretRoom));
+      creator.ok(
+          "CREATE_WEBHOOK",
+          "{'room':'%s','secret':'%s','name':'ci'}".formatted(secretRoom, UUID.randomUUID()));
+      operator.ok("SET_ADMINISTRATOR", "{'username':'%s'}".formatted(chief.name()));
+      JsonNode all = operator.ok("ACCOUNTS", named).at("/accounts/0/webhooks");
+      assertEquals(List.of(room, secretRoom), all.findValuesAsString("room"));
+      JsonNode masked = administrator.ok("ACCOUNTS", named).at("/accounts/0/webhooks");
+      assertEquals(List.of("ci[bot]", "ci[bot]"), masked.findValuesAsString("sender"));
+      assertEquals(List.of(room), masked.findValuesAsString("room"));
+      operator.ok("DISABLE_ACCOUNT", "{'username':'%s'}".formatted(owner.name()));
+      operator.ok("ENABLE_ACCOUNT", "{'username':'%s'}".formatted(owner.name()));
+      assertFalse(operator.ok("ACCOUNTS", named).at("/accounts/0").has("webhooks"));
+    }
+  }
+
+  @Test
   void webhookStopsPermanentlyWhenItsCreatorIsDemotedAndAnOwnerCanDeleteIt() throws Exception {
     TestUser next = servers.newUser("next");
     try (RawClient creator = servers.as(owner, 1);

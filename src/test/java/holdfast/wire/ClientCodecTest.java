@@ -226,8 +226,20 @@ class ClientCodecTest {
         new OkPayload.Accounts(
             List.of(
                 new OkPayload.AccountState(
-                    "bob", 4, 5, true, true, false, false, false, false, false, none(), false,
-                    false)),
+                    "bob",
+                    4,
+                    5,
+                    true,
+                    true,
+                    false,
+                    false,
+                    false,
+                    false,
+                    false,
+                    none(),
+                    false,
+                    false,
+                    Optional.empty())),
             false),
         new OkPayload.Existence(true),
         new OkPayload.PasswordSet("h1.t", INDEX, OptionalInt.of(3)),
@@ -554,8 +566,20 @@ class ClientCodecTest {
         new OkPayload.Accounts(
             List.of(
                 new OkPayload.AccountState(
-                    "anna", 4, 5, false, false, false, true, true, false, false, none(), false,
-                    false)),
+                    "anna",
+                    4,
+                    5,
+                    false,
+                    false,
+                    false,
+                    true,
+                    true,
+                    false,
+                    false,
+                    none(),
+                    false,
+                    false,
+                    Optional.empty())),
             false),
         new OkPayload.Members(
             List.of(new OkPayload.MemberInfo("anna", "member", true, true)),

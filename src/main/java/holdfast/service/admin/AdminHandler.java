@@ -175,7 +175,7 @@ public final class AdminHandler {
       case UserAdmin.RemoveMessages remove -> deletions.removeMessages(connection, remove);
       case UserAdmin.FileUsage _ -> storage.usage();
       case UserAdmin.StoredFiles list -> storage.list(by, list);
-      case UserAdmin.Accounts accounts -> users.accounts(accounts);
+      case UserAdmin.Accounts accounts -> users.accounts(by, accounts);
       case ServerAdmin.MemberRequest change -> changeMembers(change);
       case ServerAdmin.BackupFile piece ->
           new OkPayload.BackupPiece(

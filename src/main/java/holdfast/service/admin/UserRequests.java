@@ -225,7 +225,7 @@ final class UserRequests {
   }
 
   /// Returns a page of all accounts. The read is linearizable.
-  OkPayload accounts(UserAdmin.Accounts request)
+  OkPayload accounts(long by, UserAdmin.Accounts request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     String name = request.name().map(NameSyntax::foldForSearch).orElse("");
@@ -234,10 +234,11 @@ final class UserRequests {
             admin -> admin.accounts(request.pattern(), name, request.after(), request.limit()));
     SsoPolicy policy = reads.ssoPolicy();
     return new OkPayload.Accounts(
-        page.items().stream().map(row -> state(row, policy)).toList(), page.more());
+        page.items().stream().map(row -> state(by, row, policy, request.pattern())).toList(),
+        page.more());
   }
 
-  private OkPayload.AccountState state(AccountRow row, SsoPolicy policy) {
+  private OkPayload.AccountState state(long by, AccountRow row, SsoPolicy policy, String pattern) {
     Account account = row.account();
     return new OkPayload.AccountState(
         /* username= */ account.username(),
@@ -252,7 +253,21 @@ final class UserRequests {
         /* sso= */ account.isSso(),
         /* name= */ row.name(),
         /* exempt= */ policy.isExempt(account.id()),
-        /* suspended= */ account.isPerson() && policy.suspends(account));
+        /* suspended= */ account.isPerson() && policy.suspends(account),
+        /* webhooks= */ Optional.of(account)
+            .filter(named -> named.username().equals(pattern))
+            .map(named -> webhooks(by, named.id()))
+            .filter(found -> !found.isEmpty()));
+  }
+
+  /// Returns the working webhooks that `creator` has created, as `by` may see them.
+  private List<OkPayload.AccountWebhook> webhooks(long by, long creator) {
+    return reads.admin(admin -> admin.webhooks(creator)).stream()
+        .filter(reads::works)
+        .map(webhook ->
+            new OkPayload.AccountWebhook(
+                nameCache.accountName(webhook.account()), messages.roomName(webhook.room(), by)))
+        .toList();
   }
 
   /// Returns a page of all invite codes. Administrators see only the codes that belong to no room.

@@ -738,13 +738,18 @@ public final class Queries {
         Optional.of(action.by()).filter(id -> id != 0).map(nameCache::accountName),
         action.kind().name().toLowerCase(Locale.ROOT),
         Optional.of(action.account()).filter(id -> id != 0).map(nameCache::accountName),
-        Optional.of(action.room())
-            .filter(id -> id != 0)
-            .flatMap(reads::room)
-            .filter(room ->
-                viewer == 0 || !room.isPrivate() || reads.member(room.id(), viewer).isPresent())
-            .map(Room::name),
+        Optional.of(action.room()).filter(id -> id != 0).flatMap(id -> roomName(id, viewer)),
         Optional.of(action.detail()).filter(detail -> !detail.isEmpty()));
+  }
+
+  /// Returns a room's name, unless it is private and `viewer` is not a member.
+  ///
+  /// @param viewer an account, or 0 for an operator, who sees every name
+  public Optional<String> roomName(long id, long viewer) {
+    return reads
+        .room(id)
+        .filter(room -> viewer == 0 || !room.isPrivate() || reads.member(id, viewer).isPresent())
+        .map(Room::name);
   }
 
   /// Returns the push endpoint of the login's session, if it has subscribed.

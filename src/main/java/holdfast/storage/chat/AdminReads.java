@@ -2,6 +2,7 @@ package holdfast.storage.chat;
 
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
+import holdfast.chat.model.Webhook;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -47,6 +48,13 @@ public final class AdminReads {
     return main.query("SELECT name FROM profile WHERE account = ? AND name <> ''")
         .with(account)
         .first(row -> row.getString(1));
+  }
+
+  /// Returns the webhooks that the account has created, including revoked ones, ordered by room.
+  public List<Webhook> webhooks(long creator) {
+    return main.query(ChatRows.WEBHOOKS + " WHERE by = ? ORDER BY room, account")
+        .with(creator)
+        .list(ChatRows::readWebhook);
   }
 
   /// Returns the actions with ids below `before`, newest first.

@@ -45,7 +45,7 @@ public final class ChatRows {
   static final String INVITE_CODES =
       "SELECT high, low, room, by, uses, until, made FROM invite_code";
 
-  private static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
+  static final String WEBHOOKS = "SELECT high, low, room, account, by, used FROM webhook";
 
   /// The select list for `readMessage`; see `ACCOUNT_COLUMNS`. The query must not select any other
   /// column, because `readMessage` infers the schema version from the number of columns.

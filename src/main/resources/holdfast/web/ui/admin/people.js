@@ -148,7 +148,9 @@ function Devices({ account }) {
     </section>`;
 }
 
-function Access({ account: { username, disabled, guest }, onChanged }) {
+function Access({ account: { username, disabled, guest, webhooks = [] }, onChanged }) {
+  const names = webhooks.map(({ sender, room }) => `${sender} in ${room ?? 'a private room'}`).join(', ');
+  const revoked = names && ` These webhooks stop for good: ${names}.`;
   const run = () => change(disabled ? 'ENABLE_ACCOUNT' : 'DISABLE_ACCOUNT', { username }).then(onChanged);
   return html`
     <section>
@@ -156,6 +158,6 @@ function Access({ account: { username, disabled, guest }, onChanged }) {
       ${disabled ? html`<button type="button" class="button" onClick=${run}>Enable the account</button>` : html`
         <${ConfirmButton} label="Disable the account" run=${run}
           question=${guest ? `${username} is signed out. A guest’s account is then deleted, and so are rooms without another member.`
-            : `${username} is signed out, and cannot sign in until the account is enabled. Messages stay.`} />`}
+            : `${username} is signed out, and cannot sign in until the account is enabled. Messages stay.${revoked}`} />`}
     </section>`;
 }
