@@ -148,6 +148,11 @@ final class Rules {
     return named(field, NameSyntax.account(name), "a valid username");
   }
 
+  /// Checks the name of an account that may be a guest who has left, such as `anna~3f`.
+  static String author(String field, String name) {
+    return named(field, NameSyntax.conversation("@" + name), "a valid username").substring(1);
+  }
+
   /// Checks the name of a new account, which must not be reserved.
   static String newAccount(String field, String name) {
     String account = account(field, name);

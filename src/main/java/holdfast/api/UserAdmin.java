@@ -169,7 +169,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
       @JsonInclude(NON_DEFAULT) boolean messages)
       implements Change {
     public RemoveAccount {
-      username = Rules.account("username", username);
+      username = Rules.author("username", username);
       rooms = Rules.rooms(rooms);
     }
   }
@@ -186,7 +186,7 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
       @JsonInclude(NON_DEFAULT) boolean countOnly)
       implements UserAdmin {
     public RemoveMessages {
-      username = Rules.account("username", username);
+      username = Rules.author("username", username);
       after.ifPresent(SearchToken::parse);
     }
   }

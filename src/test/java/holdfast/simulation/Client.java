@@ -414,6 +414,9 @@ final class Client {
       return request(self, "join", key -> time -> new Command.JoinRoom(time, key, room.get()));
     }
     if (choice == 4 && room.isPresent()) {
+      if (isUpToDate() && made % 2 == 0) {
+        return deletion(self, room.get(), message);
+      }
       return request(self, "leave", key -> time -> TestCommands.leaveRoom(time, key, room.get()));
     }
     if (choice <= 6 && message.isPresent()) {
@@ -539,6 +542,34 @@ final class Client {
                     new Command.Send(time, key, conversation, content, replyTo, audience, seen));
     lastSend = Optional.of(send);
     return send;
+  }
+
+  /// Returns a deletion of a room by its owner or an operator, or an operator's deletion of another
+  /// account or of its message.
+  private Request deletion(long self, long room, Optional<KnownIds.Known> message) {
+    long other = world.knownIds().anyAccount(random).orElse(self);
+    return switch (random.nextInt(message.isPresent() ? 4 : 3)) {
+      case 0 ->
+          request(self, "delete-room", key -> time -> new Command.DeleteRoom(time, key, room));
+      case 1 -> request(0, "remove-room", key -> time -> new Command.RemoveRoom(time, key, room));
+      case 2 ->
+          request(
+              0,
+              "remove-account",
+              key -> time -> new Command.RemoveAccount(time, key, other, List.of(room), true));
+      default ->
+          request(
+              0,
+              "remove-messages",
+              key ->
+                  time ->
+                      new Command.RemoveMessages(
+                          time,
+                          key,
+                          other,
+                          message.get().conversation(),
+                          List.of(message.get().id())));
+    };
   }
 
   /// Marks a message as read or seen, or mutes its thread.
