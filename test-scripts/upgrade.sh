@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Performs a rolling upgrade of three servers from an older version under load, and rolls one back.
-# From 1.2, then migrates the schema with a member down, a snapshot in progress, and kill -9. Finally sends random writes
-# to servers of both versions, and compares their databases. SEED=N repeats the writes of an earlier run.
+# Then sends random writes to servers of both versions, and compares their databases. SEED=N repeats the writes of an
+# earlier run.
 #   test-scripts/upgrade.sh               the older version is the last release, which is built first
 #   test-scripts/upgrade.sh COMMIT        the older version is built from COMMIT
 #   test-scripts/upgrade.sh --jar FILE    the older version is built already

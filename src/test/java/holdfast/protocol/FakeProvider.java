@@ -66,9 +66,14 @@ public final class FakeProvider implements AutoCloseable {
   private volatile PublicJsonWebKey key;
 
   public FakeProvider(InstantSource clock) throws IOException, JoseException {
+    this(clock, 0);
+  }
+
+  /// Listens on a fixed port, for accounts that were linked to this issuer in an earlier run.
+  public FakeProvider(InstantSource clock, int port) throws IOException, JoseException {
     this.clock = clock;
     rotateKey();
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
     server.createContext("/", this::handle);
     server.start();

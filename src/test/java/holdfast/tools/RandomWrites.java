@@ -26,7 +26,7 @@ import tools.jackson.databind.JsonNode;
 /// primary, and then to the upgraded cluster. After each stage, `check` must find equal databases.
 ///
 /// Any rejection is acceptable, but a stage lasts until every type has succeeded. Single sign-on is
-/// left to `SchemaMigration`.
+/// left to `ReleaseDataTest`.
 final class RandomWrites {
   private static final int REQUESTS_MIN = 1_500;
   private static final int REQUESTS_MAX = 20_000;

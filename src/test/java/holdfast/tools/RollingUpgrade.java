@@ -11,11 +11,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.jar.JarFile;
 import java.util.stream.StreamSupport;
 
 /// Upgrades a cluster from an older version to the current one, server by server and under load.
-/// Then downgrades one server, and runs `SchemaMigration` and `RandomWrites`.
+/// Then downgrades one server, and runs `RandomWrites`.
 ///
 /// Arguments: the older version's jar, and the seed of the random writes. Exits with status 1 if a
 /// check fails.
@@ -53,9 +52,6 @@ public final class RollingUpgrade {
     try {
       run(oldJar, false);
       run(oldJar, true);
-      if (isVersion12(oldJar)) {
-        SchemaMigration.run(oldJar);
-      }
       RandomWrites.run(oldJar, Long.parseLong(arguments[1]));
     } catch (AssertionError | IllegalStateException e) {
       System.out.println("FAILED: " + e);
@@ -65,16 +61,6 @@ public final class RollingUpgrade {
     System.exit(0);
   }
 
-  /// Only an upgrade from 1.2 changes rules and the schema.
-  private static boolean isVersion12(Path jar) throws IOException {
-    try (JarFile file = new JarFile(jar.toFile())) {
-      return file.getManifest()
-          .getMainAttributes()
-          .getValue("Implementation-Version")
-          .startsWith("1.2.");
-    }
-  }
-
   private static void run(Path oldJar, boolean kills) throws Exception {
     System.out.println(
         kills ? "The primary is killed between the steps:" : "Servers stop gracefully:");
@@ -82,14 +68,13 @@ public final class RollingUpgrade {
       MixedVersions versions = MixedVersions.start(servers, oldJar);
       try (Writers writers = Writers.start(WRITERS, ROOM, servers.clientPorts());
           RoomFollower follower = RoomFollower.start(ROOM, servers.clientPorts())) {
-        new RollingUpgrade(kills, servers, versions, writers, follower).run(isVersion12(oldJar));
+        new RollingUpgrade(kills, servers, versions, writers, follower).run();
       }
       servers.passed();
     }
   }
 
-  private void run(boolean changesRules) throws IOException, InterruptedException {
-    ChangedRules rules = new ChangedRules(servers);
+  private void run() throws IOException, InterruptedException {
     writers.replyAndMention();
     writers.awaitMore(MESSAGES);
     List<Integer> order = order();
@@ -101,19 +86,12 @@ public final class RollingUpgrade {
       servers.awaitPrimary();
       follower.addWeb(servers.clientPort(number), versions.web(number));
       versions.exerciseNewRequests();
-      if (changesRules && number != order.getLast()) {
-        rules.checkOldRules(number);
-        rules.checkOldRules(order.getLast());
-      }
       writers.awaitMore(MESSAGES);
       System.out.println("  server " + number + " runs the current version");
       checkDatabases();
     }
     awaitWebAddresses();
     versions.checkFullyUpgraded();
-    if (changesRules) {
-      rules.checkNewRules();
-    }
     downgrade(servers.all().getLast());
     writers.stop();
     follower.awaitMessage(writers.lastSeq());
