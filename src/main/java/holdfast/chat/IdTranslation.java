@@ -24,7 +24,8 @@ public final class IdTranslation {
   /// Returns `command` with each id translated by the function `ids`. Returns empty if a required
   /// id has no translation, or if the command must not be replayed.
   ///
-  /// @param since the last command that both timelines have in common (see `RequestKey.since`)
+  /// @param since the last command that both timelines have in common. It replaces the write's own
+  ///   `since`, unless that is earlier: the write may be a retry whose first attempt they share
   public static Optional<Command.Write> of(
       Command.Write command, LongFunction<Optional<Long>> ids, Optional<Long> since) {
     return new IdTranslation(ids, since).write(command);
@@ -36,11 +37,12 @@ public final class IdTranslation {
   }
 
   private Optional<RequestKey> request(RequestKey key) {
+    Optional<Long> earliest = since.map(common -> Math.min(common, key.since().orElse(common)));
     return (key.username().isPresent() || key.account() == 0
             ? Optional.of(key.account())
             : ids.apply(key.account()))
         .map(account ->
-            new RequestKey(account, key.username(), key.requestId(), key.payload(), since));
+            new RequestKey(account, key.username(), key.requestId(), key.payload(), earliest));
   }
 
   private Optional<Command.Write> write(Command.Write command) {

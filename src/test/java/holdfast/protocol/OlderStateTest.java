@@ -1,5 +1,19 @@
 package holdfast.protocol;
 
+import java.util.Optional;
+import java.util.List;
+import holdfast.client.HostPort;
+import holdfast.client.ClientSettings;
+import holdfast.client.ChatException;
+import holdfast.client.ChatClient;
+import holdfast.chat.Command;
+import holdfast.api.RequestHeader;
+import holdfast.api.OkPayload.Written;
+import holdfast.api.OkPayload;
+import holdfast.api.ErrorCode;
+import holdfast.api.ClientRequest;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static holdfast.api.RequestHeader.PLAIN;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,8 +34,6 @@ import tools.jackson.databind.JsonNode;
 /// Tests servers whose database contains state that only an older release could write.
 @Tag("slow")
 final class OlderStateTest {
-  private static final String THREAD = "{'conversation':'#room','seq':1}";
-
   @TempDir Path tempDir;
 
   private static void update(TestServers servers, int number, String sql) throws SQLException {
@@ -29,6 +41,59 @@ final class OlderStateTest {
     try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database);
         Statement statement = connection.createStatement()) {
       assertEquals(1, statement.executeUpdate(sql));
+    }
+  }
+
+  /// Restarts servers 1 and 2 with the command version of 1.4, which stays while server 3 is down.
+  private static void upgradeTwoOfThree(TestServers servers, TestUser user)
+      throws Exception {
+    for (int number = 1; number <= 3; number++) {
+      servers.as(user, number).close();
+    }
+    servers.closeAll();
+    for (int number = 1; number <= 3; number++) {
+      update(servers, number, "UPDATE state SET command_version = 4");
+    }
+    servers.restart(1);
+    servers.restart(2);
+    servers.primary();
+  }
+
+  @Test
+  void writesWithAssumptionsSucceedWhileAMemberIsDownInAnUpgrade() throws Exception {
+    int ircPort = FreePorts.take(3).getFirst();
+    try (TestServers servers = TestServers.start(tempDir, 3, "irc.port=" + ircPort)) {
+      TestUser anna = servers.newUser("anna");
+      TestUser bob = servers.newUser("bob");
+      String to = "@" + bob.name();
+      upgradeTwoOfThree(servers, bob);
+      List<HostPort> addresses = List.of(new HostPort("127.0.0.1", servers.port(3 - servers.primary())));
+      try (ChatClient client = ChatClient.open(ClientSettings.of(addresses, "test/1"))) {
+        client.login(anna.name(), TestServers.PASSWORD).get();
+        RequestHeader header = RequestHeader.of("first");
+        Optional<String> cat = Optional.of("cat");
+        var send = new ClientRequest.Send(header, to, "hi", Optional.empty()).withSeen(Optional.of(0L));
+        client.ask(send, OkPayload.Sent.class).get();
+        client.ask(new ClientRequest.Edit(PLAIN, to, 1, "hello", Optional.of("hi")), Written.class).get();
+        client.ask(new ClientRequest.SetPreference(PLAIN, "ignore", cat, cat, Optional.empty()), Written.class).get();
+        var withdrawal = new ClientRequest.Withdraw(header);
+        ChatException.Rejected rejection =
+            assertThrows(ChatException.Rejected.class, () -> ChatClient.await(client.ask(withdrawal, Written.class)));
+        assertEquals(ErrorCode.UNKNOWN_TYPE, rejection.code());
+
+        // This client has not received the unread message, so its SEND has `seen`.
+        try (IrcSocket irc = IrcSocket.signIn(ircPort, bob.name(), "echo-message draft/chathistory")) {
+          irc.send("PRIVMSG " + anna.name() + " :from IRC");
+          irc.until(":from IRC");
+        }
+
+        servers.restart(3);
+        await().ignoreExceptions().until(() -> client.ask(withdrawal, Written.class).get() != null);
+        assertEquals(1, client.ask(send, OkPayload.Sent.class).get().seq(), "a duplicate");
+        assertEquals(
+            List.of("", "from IRC"),
+            client.history(to, 10).get().messages().stream().map(OkPayload.HistoryMessage::text).toList());
+      }
     }
   }
 
@@ -59,35 +124,20 @@ final class OlderStateTest {
         client.ok("CREATE_ROOM", "{'room':'#room'}");
         client.ok("SEND", "{'to':'#room','text':'hello'}");
       }
-      for (int number = 1; number <= 3; number++) {
-        servers.as(anna, number).close();
-      }
-      servers.closeAll();
-      for (int number = 1; number <= 3; number++) {
-        update(servers, number, "UPDATE state SET command_version = 1");
-      }
-      servers.restart(1);
-      servers.restart(2);
-      servers.primary();
+      upgradeTwoOfThree(servers, anna);
       for (int number = 1; number <= 2; number++) {
         try (RawClient client = servers.as(anna, number)) {
-          String mute = client.send("MUTE_THREAD", THREAD, "'request_id':'mute'");
+          String withdrawal = client.send("WITHDRAW", "{}", "'request_id':'w'");
           String send =
               client.send("SEND", "{'to':'#room','text':'x'}", "'request_id':'s" + number + "'");
-          JsonNode error = RawClient.errorPayload("UNKNOWN_TYPE", client.reply(mute));
+          JsonNode error = RawClient.errorPayload("UNKNOWN_TYPE", client.reply(withdrawal));
           Facts.assertMentions(error.path("message").asString(), "server 3");
           RawClient.okPayload(client.reply(send));
-          client.error("UNKNOWN_TYPE", "WITHDRAW", "{}", "'request_id':'s" + number + "'");
-          client.ok("SEND", "{'to':'#room','text':'x','seen':0}");
-          client.ok("EDIT", "{'conversation':'#room','seq':1,'text':'hi','old_text':'other'}");
-          client.ok("SET_PREFERENCE", "{'name':'ignore','value':'bob cat','add':'cat'}");
-          assertEquals(
-              "bob cat", client.ok("PREFERENCES", "{}").at("/preferences/ignore").asString());
         }
       }
       servers.restart(3);
       try (RawClient client = servers.as(anna, 1)) {
-        await().until(() -> RawClient.isOk(client.ask("MUTE_THREAD", THREAD)));
+        await().until(() -> RawClient.isOk(client.ask("WITHDRAW", "{}", "'request_id':'w'")));
       }
     }
   }

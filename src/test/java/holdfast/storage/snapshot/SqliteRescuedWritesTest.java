@@ -108,6 +108,26 @@ final class SqliteRescuedWritesTest {
   }
 
   @Test
+  void aRetryIsNotAppliedAgainIfTheWinnerHasForgottenItsFirstAttempt() throws Exception {
+    ConversationId notes = ConversationId.direct(ALICE, ALICE);
+    Command.Send retried =
+        TestCommands.send(1, request(ALICE).withSince(ALICE), notes, "once", Optional.empty());
+    Command[] shared = {retried, send(ALICE, notes, "two"), send(ALICE, notes, "three")};
+    winner.write(TERM, shared);
+    loser.write(TERM, shared);
+    loser.write(TERM, retried);
+    split();
+    // The winner forgets the first attempt, but no request since the split.
+    for (int i = 0; i < StoreFixture.LIMITS.requestsKept() - shared.length; i++) {
+      winner.write(FIRST, send(ALICE, notes, "more"));
+    }
+    long lastSeq = winner.store.reads().lastSeq(notes);
+    loser.moveTo(winner);
+    submitAll();
+    assertEquals(lastSeq, winner.store.reads().lastSeq(notes));
+  }
+
+  @Test
   void referencesToRescuedWritesAreTranslated() throws Exception {
     long bob = loser.create(TERM, TimelineServer.register("bob", "r"));
     ConversationId talk = ConversationId.direct(ALICE, bob);
