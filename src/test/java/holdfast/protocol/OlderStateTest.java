@@ -1,23 +1,20 @@
 package holdfast.protocol;
 
-import java.util.Optional;
-import java.util.List;
-import holdfast.client.HostPort;
-import holdfast.client.ClientSettings;
-import holdfast.client.ChatException;
-import holdfast.client.ChatClient;
-import holdfast.chat.Command;
-import holdfast.api.RequestHeader;
-import holdfast.api.OkPayload.Written;
-import holdfast.api.OkPayload;
-import holdfast.api.ErrorCode;
-import holdfast.api.ClientRequest;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static holdfast.api.RequestHeader.PLAIN;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.ClientRequest;
+import holdfast.api.ErrorCode;
+import holdfast.api.OkPayload;
+import holdfast.api.OkPayload.Written;
+import holdfast.api.RequestHeader;
+import holdfast.client.ChatClient;
+import holdfast.client.ChatException;
+import holdfast.client.ClientSettings;
+import holdfast.client.HostPort;
 import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Facts;
@@ -26,6 +23,8 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,8 +44,7 @@ final class OlderStateTest {
   }
 
   /// Restarts servers 1 and 2 with the command version of 1.4, which stays while server 3 is down.
-  private static void upgradeTwoOfThree(TestServers servers, TestUser user)
-      throws Exception {
+  private static void upgradeTwoOfThree(TestServers servers, TestUser user) throws Exception {
     for (int number = 1; number <= 3; number++) {
       servers.as(user, number).close();
     }
@@ -67,22 +65,33 @@ final class OlderStateTest {
       TestUser bob = servers.newUser("bob");
       String to = "@" + bob.name();
       upgradeTwoOfThree(servers, bob);
-      List<HostPort> addresses = List.of(new HostPort("127.0.0.1", servers.port(3 - servers.primary())));
+      List<HostPort> addresses =
+          List.of(new HostPort("127.0.0.1", servers.port(3 - servers.primary())));
       try (ChatClient client = ChatClient.open(ClientSettings.of(addresses, "test/1"))) {
         client.login(anna.name(), TestServers.PASSWORD).get();
         RequestHeader header = RequestHeader.of("first");
         Optional<String> cat = Optional.of("cat");
-        var send = new ClientRequest.Send(header, to, "hi", Optional.empty()).withSeen(Optional.of(0L));
+        var send =
+            new ClientRequest.Send(header, to, "hi", Optional.empty()).withSeen(Optional.of(0L));
         client.ask(send, OkPayload.Sent.class).get();
-        client.ask(new ClientRequest.Edit(PLAIN, to, 1, "hello", Optional.of("hi")), Written.class).get();
-        client.ask(new ClientRequest.SetPreference(PLAIN, "ignore", cat, cat, Optional.empty()), Written.class).get();
+        client
+            .ask(new ClientRequest.Edit(PLAIN, to, 1, "hello", Optional.of("hi")), Written.class)
+            .get();
+        client
+            .ask(
+                new ClientRequest.SetPreference(PLAIN, "ignore", cat, cat, Optional.empty()),
+                Written.class)
+            .get();
         var withdrawal = new ClientRequest.Withdraw(header);
         ChatException.Rejected rejection =
-            assertThrows(ChatException.Rejected.class, () -> ChatClient.await(client.ask(withdrawal, Written.class)));
+            assertThrows(
+                ChatException.Rejected.class,
+                () -> ChatClient.await(client.ask(withdrawal, Written.class)));
         assertEquals(ErrorCode.UNKNOWN_TYPE, rejection.code());
 
         // This client has not received the unread message, so its SEND has `seen`.
-        try (IrcSocket irc = IrcSocket.signIn(ircPort, bob.name(), "echo-message draft/chathistory")) {
+        try (IrcSocket irc =
+            IrcSocket.signIn(ircPort, bob.name(), "echo-message draft/chathistory")) {
           irc.send("PRIVMSG " + anna.name() + " :from IRC");
           irc.until(":from IRC");
         }
@@ -92,7 +101,9 @@ final class OlderStateTest {
         assertEquals(1, client.ask(send, OkPayload.Sent.class).get().seq(), "a duplicate");
         assertEquals(
             List.of("", "from IRC"),
-            client.history(to, 10).get().messages().stream().map(OkPayload.HistoryMessage::text).toList());
+            client.history(to, 10).get().messages().stream()
+                .map(OkPayload.HistoryMessage::text)
+                .toList());
       }
     }
   }
