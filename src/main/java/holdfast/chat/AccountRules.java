@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 
 /// The rules for accounts, their profiles and preferences, and the accounts they block.
 final class AccountRules {
-  /// The maximum number of sessions that are listed per account. Beyond that, the least recently
-  /// used one is dropped from the list, but its token stays valid.
+  /// The maximum number of sessions that are listed per account before command version 5; see
+  /// [SessionLimits] for later ones. Beyond that, the least recently used one is dropped from the
+  /// list, but its token stays valid.
   private static final int SESSIONS_MAX = 64;
 
   /// How many of them may have signed in with a ticket, from command version 3 on. Such a session
@@ -31,8 +32,8 @@ final class AccountRules {
   /// used. Beyond this number, the least recently used one is ended instead.
   private static final int TICKET_SESSIONS_MAX = SESSIONS_MAX / 2;
 
-  /// The maximum number of ended sessions per account. An ended session is never evicted, because
-  /// its row is the only record that its token has been revoked.
+  /// The maximum number of ended sessions per account before command version 5. Their rows are then
+  /// the only record that their tokens have been revoked.
   private static final int ENDED_SESSIONS_MAX = 1_024;
 
   /// The maximum number of push subscriptions per account. Beyond that, the least recently used
@@ -44,6 +45,7 @@ final class AccountRules {
   private final RoomRules rooms;
   private final InviteRules invites;
   private final CredentialRules credentials;
+  private final SessionLimits sessions;
 
   AccountRules(
       ChatState state,
@@ -56,6 +58,17 @@ final class AccountRules {
     this.rooms = rooms;
     this.invites = invites;
     this.credentials = credentials;
+    this.sessions = new SessionLimits(state);
+  }
+
+  void onVersionRaised() {
+    if (hasTokenFloor()) {
+      sessions.revokeDropped(SESSIONS_MAX);
+    }
+  }
+
+  private boolean hasTokenFloor() {
+    return state.commandVersion() >= Command.VERSION_1_5;
   }
 
   /// Sets the last-seen time of the accounts.
@@ -67,15 +80,14 @@ final class AccountRules {
     }
   }
 
-  /// Adds or updates login sessions. Skips a session if all tokens of its account have been revoked
-  /// since the user signed in.
+  /// Adds or updates login sessions. Skips a session whose token has been revoked.
   void sessionsSeen(List<Command.SeenSession> seen, long time) {
     for (Command.SeenSession session : seen) {
       boolean isValid =
           active(session.account())
               .filter(account -> account.generation() == session.generation())
               .isPresent();
-      if (isValid) {
+      if (isValid && !state.isTokenRevoked(session.account(), session.id(), session.begin())) {
         seen(session, 0, time);
       }
     }
@@ -89,7 +101,9 @@ final class AccountRules {
       }
       return;
     }
-    if (state.loginSessionCount(seen.account(), false) >= SESSIONS_MAX) {
+    if (hasTokenFloor()) {
+      sessions.makeRoom(seen.account(), seen.client(), time);
+    } else if (state.loginSessionCount(seen.account(), false) >= SESSIONS_MAX) {
       Stream<Long> droppable =
           state.commandVersion() < Command.VERSION_1_2
               ? state.validLoginSessions(seen.account(), 1).stream().map(LoginSession::id)
@@ -122,6 +136,9 @@ final class AccountRules {
       return change.reject(
           RejectionCode.BAD_REQUEST, "there is no such session; SESSIONS lists the current ones");
     }
+    if (hasTokenFloor() && id != own) {
+      sessions.revokeUnlisted(account, change.time());
+    }
     Set<Long> ending = id == own ? Set.of(id) : withDescendants(id, account, own);
     List<LoginSession> valid =
         validSessions(account).stream().filter(found -> ending.contains(found.id())).toList();
@@ -129,14 +146,19 @@ final class AccountRules {
   }
 
   private Outcome end(ChatChange change, long account, List<LoginSession> valid) {
-    if (!valid.isEmpty()
+    if (!hasTokenFloor()
+        && !valid.isEmpty()
         && state.loginSessionCount(account, true) + valid.size() > ENDED_SESSIONS_MAX) {
       return change.reject(
           RejectionCode.LIMIT,
           "at most %d sessions can be ended individually; end all of them with LOGOUT and `all`"
               .formatted(ENDED_SESSIONS_MAX));
     }
-    valid.forEach(session -> state.putLoginSession(session.end()));
+    if (hasTokenFloor()) {
+      sessions.end(account, valid, change.time());
+    } else {
+      valid.forEach(session -> state.putLoginSession(session.endAt(session.lastSeen())));
+    }
     return valid.isEmpty() ? change.doneWithoutEffect() : change.done();
   }
 
@@ -488,6 +510,10 @@ final class AccountRules {
 
   private void revokeTokens(ChatChange change, long account, long generation, boolean deleted) {
     state.setGeneration(account, generation);
+    // A session that changes the password keeps its start time, but not its row.
+    if (state.tokenFloor(account) > 0) {
+      state.setTokenFloor(account, 0);
+    }
     for (long session : state.loginSessionAskers(account).keySet()) {
       state.removeLoginSession(account, session);
     }

@@ -68,6 +68,7 @@ final class ChatRules {
   /// Updates the state to satisfy the rules of the new command version.
   void onVersionRaised() {
     credentials.onVersionRaised();
+    accounts.onVersionRaised();
   }
 
   /// See [CredentialRules#isFromRevokedLogin].

@@ -94,6 +94,9 @@ public interface ChatState {
   /// empty hash, and so do not count.
   boolean hasPasswords();
 
+  /// Returns the oldest of the accounts that [#hasPasswords] counts.
+  Optional<Long> firstAccount();
+
   /// Returns the ids of the guest accounts, in ascending order.
   List<Long> guests();
 
@@ -129,6 +132,24 @@ public interface ChatState {
   void putLoginSession(LoginSession session);
 
   void removeLoginSession(long account, long id);
+
+  /// Returns the account's ended session with the lowest `lastSeen` and id. There must be one.
+  LoginSession oldestEndedSession(long account);
+
+  /// Returns the accounts that have at least `min` sessions, valid or ended, in ascending order.
+  List<Long> accountsWithSessions(int min);
+
+  /// Returns the time before which a token of the account is valid only if its session has a row,
+  /// or 0.
+  long tokenFloor(long account);
+
+  /// Requires command version 5.
+  void setTokenFloor(long account, long time);
+
+  /// Returns whether a token of the account's current generation has been revoked.
+  ///
+  /// @param begin the time of its sign-in
+  boolean isTokenRevoked(long account, long session, long begin);
 
   /// Switches the account from its password to single sign-on with `identity`.
   void setIdentity(long account, Identity identity);
@@ -367,6 +388,12 @@ public interface ChatState {
   int memberCount(long room);
 
   int ownerCount(long room);
+
+  /// Returns the room's owners, in ascending order.
+  List<Long> owners(long room);
+
+  /// Returns the account that created the room, or empty if an import did.
+  Optional<Long> creatorOf(long room);
 
   /// Returns the member to promote when the room's last owner leaves or steps down. `leaving` is
   /// that owner's account. The successor is the longest-standing moderator or, if there is no

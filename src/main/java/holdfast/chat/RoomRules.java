@@ -17,6 +17,7 @@ import holdfast.chat.model.RoomRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// The rules for rooms, their members and roles.
 final class RoomRules {
@@ -134,6 +135,24 @@ final class RoomRules {
         || !state.hasAdministrators();
   }
 
+  /// Returns whether new accounts may be put into the room. Without administrators, any user can
+  /// create `#general`, and would moderate everyone who signs up.
+  private boolean isOfficial(long room) {
+    if (state.commandVersion() < Command.VERSION_1_5) {
+      return true;
+    }
+    Optional<Long> first = state.firstAccount();
+    Predicate<Long> isTrusted =
+        account -> first.equals(Optional.of(account)) || state.isAdministrator(account);
+    // An account has the room's id if the command that created the cluster's first account or
+    // administrator created the room, too.
+    return state
+            .creatorOf(room)
+            .map(creator -> creator == room || isTrusted.test(creator))
+            .orElse(true)
+        || state.owners(room).stream().anyMatch(isTrusted);
+  }
+
   /// Creates `#general` for an administrator, unless it exists.
   Outcome createGeneral(ChatChange change, long administrator) {
     if (state.roomNamed(GENERAL).isPresent()) {
@@ -162,7 +181,8 @@ final class RoomRules {
             && state.member(id, account).isEmpty()
             && !state.isBanned(id, account)
             && !state.roomOptions(id).isArchived()
-            && state.memberCount(id) < limits.roomMembersMax();
+            && state.memberCount(id) < limits.roomMembersMax()
+            && isOfficial(id);
     if (mayEnter) {
       // Joining a room normally marks it as read, but one command can store only one read mark. If
       // the same sign-up has already joined another room through an invite code, it may have stored

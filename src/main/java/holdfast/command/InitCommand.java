@@ -209,7 +209,7 @@ final class InitCommand extends SetupCommand {
       }
       if (isUsed) {
         printLine(
-            "if #general existed before, it keeps its owners; `user owner '#general' %s` makes %1$s one"
+            "if #general existed before, it keeps its owners; `user owner '#general' %s` makes %1$s one, so that new accounts join it"
                 .formatted(user));
       }
       // A second run, or one after a restore, must not admit more people than before.

@@ -142,7 +142,7 @@ final class EventPublisher {
       }
       size += event.size();
       boolean shown = !(event instanceof ChatEvent.MessageSent m && hidden.contains(m.id()));
-      if (shown && filter.accepts(event)) {
+      if (shown && filter.accepts(event) && !isFromBlocker(event, login.account())) {
         Optional<SharedEvent> shared = encoder.event(event, login.account());
         if (shared.isPresent() && !client.connection().offer(shared.get())) {
           return false;
@@ -157,6 +157,11 @@ final class EventPublisher {
     onLiveChanged(account);
     subscribers.subscribe(account, rooms);
     return true;
+  }
+
+  /// Returns whether `event` is a read receipt of an account that has blocked `receiver`.
+  private boolean isFromBlocker(ChatEvent event, long receiver) {
+    return event instanceof ChatEvent.ReadMoved read && state.isBlocked(read.account(), receiver);
   }
 
   /// Replaces the room subscriptions with the memberships in the current state.
@@ -281,7 +286,7 @@ final class EventPublisher {
         }
         case ChatEvent.Reacted r -> toParties(event, r.conversation(), ANY_RECEIVER);
         case ChatEvent.ReadMoved r -> {
-          if (r.conversation().isRoom()) {
+          if (r.conversation().isRoom() || isFromBlocker(r, r.conversation().other(r.account()))) {
             toAccount(event, r.account());
           } else {
             toParties(event, r.conversation(), r.account());
@@ -334,7 +339,7 @@ final class EventPublisher {
           subscribers.connectionsIn(List.of(conversation.roomId()), TYPING_ROOM_MAX));
     } else if (conversation.isDirectOf(account)) {
       long other = conversation.other(account);
-      if (!state.isBlocked(other, account)) {
+      if (!state.isBlocked(other, account) && !state.isBlocked(account, other)) {
         Optional.ofNullable(byAccount.get(other))
             .filter(online -> online.live().size() <= TYPING_ROOM_MAX)
             .ifPresent(online -> pushTyping(account, conversation, online.live()));

@@ -8,6 +8,7 @@ import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.SsoPolicy;
 import holdfast.chat.model.Webhook;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Logs connections in and out on this server, and maintains the state that depends on logins:
@@ -55,6 +57,12 @@ public final class SessionRegistry implements LocalClients {
 
   /// The `Quota.usage` above which an account's connections may be waiting for it.
   private static final double THROTTLED_USAGE_MIN = 0.9;
+
+  /// Interval at which the sessions of all connections are recorded as used. Otherwise a device
+  /// that stays connected would seem to be the least recently used one.
+  private static final long REFRESH_INTERVAL_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(LoginSession.LAST_SEEN_INTERVAL_MS)
+          + TimeUnit.MINUTES.toNanos(1);
 
   private static final String SESSION_ENDED = "this session was ended; sign in with your password";
 
@@ -89,6 +97,7 @@ public final class SessionRegistry implements LocalClients {
 
   private long seenLoggedNanos = System.nanoTime();
   private long sessionsLoggedNanos = System.nanoTime();
+  private long refreshedNanos = System.nanoTime();
   private long probedNanos = System.nanoTime();
   private Optional<ServerEvent.Cluster> lastClusterEvent = Optional.empty();
 
@@ -187,7 +196,7 @@ public final class SessionRegistry implements LocalClients {
             .filter(account -> account.generation() == login.generation())
             .filter(account -> !state.ssoPolicy().suspends(account))
             .isPresent()
-        && !state.isLoginSessionEnded(login.account(), login.session());
+        && !state.isTokenRevoked(login.account(), login.session(), login.begin());
   }
 
   /// Logs a connection out, if it is logged in. It stays open as an unauthenticated connection.
@@ -352,7 +361,14 @@ public final class SessionRegistry implements LocalClients {
               .forEach(one -> sessionSeen(one, one.login().orElseThrow()));
         }
         case Command.Seen(_, List<Long> accounts) -> seen.removeAll(Set.copyOf(accounts));
-        case Command.Sessions logged -> logged.sessions().forEach(this::onSessionLogged);
+        case Command.Sessions(_, List<Command.SeenSession> logged) -> {
+          logged.forEach(this::onSessionLogged);
+          // A new session ends another if the account's list is full.
+          logged.stream()
+              .map(Command.SeenSession::account)
+              .distinct()
+              .forEach(this::onSessionEnded);
+        }
         case Command _ -> {}
       }
     }
@@ -389,8 +405,8 @@ public final class SessionRegistry implements LocalClients {
   }
 
   /// Returns a future that completes once the login's session is recorded in the replicated state.
-  /// If there is no record yet, the session is proposed without the usual delay. Even an old
-  /// session can lack a record, because the account's newer sessions may have evicted it.
+  /// If there is no record yet, the session is proposed without the usual delay. Before command
+  /// version 5, even an old session can lack a record.
   public CompletableFuture<Void> whenLogged(LocalClient client, Login login) {
     boolean isLogged = state.loginSession(login.account(), login.session()).isPresent();
     if (!isLogged && !sessions.containsKey(login.session())) {
@@ -576,6 +592,10 @@ public final class SessionRegistry implements LocalClients {
         }
       }
       seenLoggedNanos = nowNanos;
+    }
+    if (nowNanos - refreshedNanos >= REFRESH_INTERVAL_NANOS) {
+      publisher.loggedIn().forEach(client -> sessionSeen(client, client.login().orElseThrow()));
+      refreshedNanos = nowNanos;
     }
     if (nowNanos - sessionsLoggedNanos >= SEEN_INTERVAL_NANOS) {
       logSessions(propose);

@@ -340,12 +340,13 @@ public final class Reads {
         : conversation.isDirectOf(account);
   }
 
-  /// Returns whether the given login session of `account` has ended.
-  public boolean isSessionEnded(long account, long session) {
-    return exists(
-        "SELECT count(*) FROM login_session WHERE account = ? AND id = ? AND ended <> 0",
-        account,
-        session);
+  /// See `ChatState.isTokenRevoked`.
+  public boolean isTokenRevoked(long account, long session, long begin) {
+    return read(main ->
+        main.query("SELECT ended FROM login_session WHERE account = ? AND id = ?")
+            .with(account, session)
+            .first(row -> row.getBoolean(1))
+            .orElseGet(() -> begin < new ChatRows(main).tokenFloor(account)));
   }
 
   /// Returns the ids of the messages that `account` has saved, in descending order. Only ids below

@@ -126,6 +126,42 @@ final class AccountRulesTest {
   }
 
   @Test
+  void newAccountsJoinTheGeneralOfSomeUserOnlyOnceAnAdministratorOwnsIt() {
+    chat.create(bob, "#general");
+    long general = chat.lastId();
+    assertTrue(joinsGeneral(chat, "before-the-upgrade"));
+    chat.apply(new Command.Members(chat.now(), false, Command.VERSION_1_5));
+    assertFalse(joinsGeneral(chat, "carol"));
+    long carol = chat.lastId();
+    chat.state.setAdministrator(carol, true);
+    chat.join(carol, general);
+    assertFalse(joinsGeneral(chat, "dave"));
+    chat.setRole(bob, general, carol, RoomRole.OWNER);
+    assertTrue(joinsGeneral(chat, "erin"));
+  }
+
+  @Test
+  void newAccountsJoinTheGeneralOfTheFirstAccountEvenAfterItHasGone() {
+    chat.apply(new Command.Members(chat.now(), false, Command.VERSION_1_5));
+    chat.create(alice, "#general");
+    assertTrue(joinsGeneral(chat, "carol"));
+    ChatBench classroom = new ChatBench();
+    classroom.apply(new Command.Members(classroom.now(), false, Command.VERSION_1_5));
+    signUp(classroom, "teacher");
+    long teacher = classroom.lastId();
+    classroom.register("program");
+    assertTrue(joinsGeneral(classroom, "student"));
+    classroom.leave(teacher, teacher);
+    classroom.state.deleteAccount(teacher, classroom.now());
+    assertTrue(joinsGeneral(classroom, "latecomer"));
+  }
+
+  private static boolean joinsGeneral(ChatBench cluster, String name) {
+    signUp(cluster, name);
+    return !cluster.state.roomsOf(cluster.lastId()).isEmpty();
+  }
+
+  @Test
   void conversationsWithADeletedAccountAreReadOnly() {
     chat.send(alice, direct, "hi");
     chat.createPrivate(bob, "#den");

@@ -80,6 +80,7 @@ public final class MemoryChatState implements ChatState {
   private final Map<Saved, Boolean> saved = new HashMap<>();
   private final Map<Flag, FlagGroup> flags = new HashMap<>();
   private final Map<SessionKey, LoginSession> sessions = new HashMap<>();
+  private final Map<Long, Long> tokenFloors = new HashMap<>();
   private final Map<Digest, InviteCode> codes = new HashMap<>();
 
   private final Map<Long, Profile> profiles = new HashMap<>();
@@ -161,6 +162,7 @@ public final class MemoryChatState implements ChatState {
     copy.saved.putAll(saved);
     copy.flags.putAll(flags);
     copy.sessions.putAll(sessions);
+    copy.tokenFloors.putAll(tokenFloors);
     copy.codes.putAll(codes);
     copy.profiles.putAll(profiles);
     copy.webhooks.putAll(webhooks);
@@ -204,6 +206,7 @@ public final class MemoryChatState implements ChatState {
         saved,
         flags,
         sessions,
+        tokenFloors,
         codes,
         profiles,
         webhooks,
@@ -1287,6 +1290,63 @@ public final class MemoryChatState implements ChatState {
   @Override
   public void putLoginSession(LoginSession session) {
     put(sessions, new SessionKey(session.account(), session.id()), session);
+  }
+
+  @Override
+  public LoginSession oldestEndedSession(long account) {
+    return loginSessions(account).stream()
+        .filter(LoginSession::ended)
+        .min(Comparator.comparingLong(LoginSession::lastSeen).thenComparingLong(LoginSession::id))
+        .orElseThrow();
+  }
+
+  @Override
+  public List<Long> accountsWithSessions(int min) {
+    return accounts.keySet().stream()
+        .filter(id -> loginSessions(id).size() >= min)
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public long tokenFloor(long account) {
+    return tokenFloors.getOrDefault(account, 0L);
+  }
+
+  @Override
+  public void setTokenFloor(long account, long time) {
+    put(tokenFloors, account, time);
+  }
+
+  @Override
+  public boolean isTokenRevoked(long account, long session, long begin) {
+    return loginSession(account, session)
+        .map(LoginSession::ended)
+        .orElse(begin < tokenFloor(account));
+  }
+
+  @Override
+  public Optional<Long> firstAccount() {
+    return accounts.values().stream()
+        .filter(account -> !account.passwordHash().isEmpty())
+        .map(Account::id)
+        .min(Long::compare);
+  }
+
+  @Override
+  public List<Long> owners(long room) {
+    return rowsOf(members, room).values().stream()
+        .filter(member -> member.role() == RoomRole.OWNER)
+        .map(RoomMember::account)
+        .toList();
+  }
+
+  @Override
+  public Optional<Long> creatorOf(long room) {
+    return roomEvents.stream()
+        .filter(event -> event.room() == room && event.change() == ChatEvent.RoomChange.CREATED)
+        .map(ChatEvent.RoomChanged::account)
+        .findFirst();
   }
 
   @Override

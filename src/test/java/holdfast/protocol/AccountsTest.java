@@ -332,6 +332,29 @@ final class AccountsTest {
     }
   }
 
+  @Test
+  void blockedAccountGetsNoReadReceiptsOrTypingOfTheBlocker() throws IOException {
+    TestUser alice = servers.newUser("loud");
+    TestUser bob = servers.newUser("calm");
+    String login = "{'token':'%s','cursor':'%s'}";
+    try (RawClient a = servers.as(alice, 1);
+        RawClient b = servers.as(bob, 1);
+        RawClient returning = servers.client(1)) {
+      a.ok("SEND", say(bob, "one"));
+      String cursor = a.event("MESSAGE").path("cursor").asString();
+      b.event("MESSAGE");
+      b.ok("BLOCK", username(alice.name()));
+      b.ok("MARK_READ", "{'conversation':'@%s','seq':1}".formatted(alice.name()));
+      b.event("READ");
+      b.ok("TYPING", "{'conversation':'@%s'}".formatted(alice.name()));
+      assertEquals(0, a.ok("CONVERSATIONS", "{}").at("/conversations/0/peer_read_seq").asInt(-1));
+      b.ok("SEND", say(alice, "two"));
+      assertEquals("MESSAGE", a.push().path("type").asString());
+      returning.ok("LOGIN", login.formatted(alice.token(), cursor));
+      assertEquals("MESSAGE", returning.push().path("type").asString());
+    }
+  }
+
   // ---- presence
 
   @Test

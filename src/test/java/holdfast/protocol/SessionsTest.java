@@ -70,6 +70,24 @@ final class SessionsTest {
     }
   }
 
+  @Test
+  void scriptThatKeepsSigningInEndsItsOwnOldestSessionAndNotThePhones() throws Exception {
+    TestServers.TestUser alice = servers.newUser("alice");
+    try (RawClient phone = servers.client(2);
+        RawClient first = servers.client(3);
+        RawClient script = servers.client(1)) {
+      signIn(phone, alice, "phone/1");
+      String oldest = signIn(first, alice, "script/1");
+      session(phone, "SESSIONS", "{}", "script/1");
+      for (int run = 0; run < 130; run++) {
+        signIn(script, alice, "script/1");
+      }
+      assertTrue(first.push().toString().contains("this session was ended"));
+      first.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(oldest));
+      assertTrue(session(phone, "SESSIONS", "{}", "phone/1").path("current").asBoolean());
+    }
+  }
+
   /// The OK of `ack` primary has no `index`, and a failover could undo the revocation.
   @Test
   void endingASessionWaitsForAMajorityEvenWithAckPrimary() throws Exception {
@@ -141,25 +159,6 @@ final class SessionsTest {
       for (String id : ids) {
         RawClient.okPayload(script.reply(id));
       }
-    }
-  }
-
-  /// If an account has many sessions, the oldest are no longer listed, but their tokens remain
-  /// valid.
-  @Test
-  void signingOutWorksAfterManySignIns() throws Exception {
-    TestServers.TestUser alice = servers.newUser("alice");
-    try (RawClient laptop = servers.client(1);
-        RawClient script = servers.client(2)) {
-      String token = "{'token':'%s'}".formatted(signIn(laptop, alice, "laptop/5"));
-      session(laptop, "SESSIONS", "{}", "laptop/5");
-      for (int i = 0; i < 64; i++) {
-        script.ok("LOGIN", TestServers.credentials(alice.name()));
-      }
-      // The last login reaches the log shortly after its response.
-      await().until(() -> !laptop.ok("SESSIONS", "{}").toString().contains("laptop/5"));
-      laptop.ok("LOGOUT", "{'end':true}");
-      laptop.error("BAD_CREDENTIALS", "LOGIN", token);
     }
   }
 

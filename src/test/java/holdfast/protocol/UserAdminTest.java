@@ -55,6 +55,9 @@ final class UserAdminTest {
       client.error("BAD_CREDENTIALS", "LOGIN", "{'token':'%s'}".formatted(alice.token()));
       client.error("BAD_CREDENTIALS", "LOGIN", login(alice, TestServers.PASSWORD));
       client.error("PASSWORD_EXPIRED", "LOGIN", login(alice, "kibomu-tasole"));
+      String same =
+          "{'username':'%s','old':'kibomu-tasole','new':'kibomu-tasole'}".formatted(alice.name());
+      client.error("BAD_REQUEST", "SET_PASSWORD", same);
       String chosen =
           "{'username':'%s','old':'kibomu-tasole','new':'my own choice'}".formatted(alice.name());
       assertFalse(client.ok("SET_PASSWORD", chosen, "'request_id':'1'").has("token"));

@@ -7,13 +7,14 @@ import java.util.Optional;
 ///
 /// The token is issued at once, and the session's row is written to the log a little later. A token
 /// is therefore valid even if its session has no row. To revoke a single token, its session must
-/// have a row with `ended` set.
+/// have a row with `ended` set, or have no row and be older than the account's token floor.
 ///
 /// @param id a random number that is part of the token, and unique within the account
 /// @param client the name of the client program, from HELLO
 /// @param begin when the user signed in, in ms since the epoch
-/// @param lastSeen when its last connection closed, initially `begin`; may be up to an hour out of
-///   date
+/// @param lastSeen when it was last connected, initially when the row was written; may be out of
+///   date by an hour, or by two while it is connected. From command version 5 on, an ended session
+///   has the time of its end
 /// @param ended whether its token has been revoked
 /// @param asker if the user signed in with a ticket, the session that requested the ticket;
 ///   otherwise 0
@@ -29,7 +30,7 @@ public record LoginSession(
     Optional<Subscription> subscription) {
   /// The minimum interval between updates of `lastSeen`, so that frequent reconnects cause no
   /// writes.
-  private static final long LAST_SEEN_INTERVAL_MS = 3_600_000;
+  public static final long LAST_SEEN_INTERVAL_MS = 3_600_000;
 
   /// A browser's push subscription: the URL of its push service, and the device's public key and
   /// authentication secret in base64url (RFC 8291).
@@ -54,8 +55,17 @@ public record LoginSession(
         subscription);
   }
 
-  public LoginSession end() {
-    return new LoginSession(account, id, client, begin, lastSeen, true, asker, Optional.empty());
+  /// Returns whether the session was in use long after the sign-in.
+  public boolean isReused() {
+    return lastSeen - begin > LAST_SEEN_INTERVAL_MS;
+  }
+
+  public LoginSession endAt(long time) {
+    return new LoginSession(account, id, client, begin, time, true, asker, Optional.empty());
+  }
+
+  public LoginSession withAsker(long parent) {
+    return new LoginSession(account, id, client, begin, lastSeen, ended, parent, subscription);
   }
 
   public LoginSession with(Optional<Subscription> newSubscription) {

@@ -136,6 +136,11 @@ public final class AccountWrites {
           owner,
           key -> {
             Account account = attempt.check(owner);
+            if (account.isReset() && PasswordHasher.isSame(set.old(), set.password())) {
+              throw new RequestRejectedException(
+                  ErrorCode.BAD_REQUEST,
+                  "the new password must differ from the one-time password, which others have seen");
+            }
             String hash =
                 passwords.hashReplacement(set.password(), account, key.requestId(), origin);
             return new Command.SetPassword(UNSTAMPED, key, hash, account.passwordDigest());

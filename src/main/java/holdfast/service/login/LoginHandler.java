@@ -424,7 +424,8 @@ public final class LoginHandler {
         .filter(account -> ageMs <= account.tokenLifetimeMs(tokenLifetimeMs))
         // Check this before the login is charged to the account, whose quota a revoked token must
         // not use.
-        .filter(account -> !reads.isSessionEnded(account.id(), claims.get().session()));
+        .filter(account ->
+            !reads.isTokenRevoked(account.id(), claims.get().session(), claims.get().begin()));
   }
 
   /// Returns the error for a wrong name, password, token or ticket. It does not reveal which was

@@ -143,6 +143,11 @@ public final class PasswordHasher {
     }
   }
 
+  /// Returns whether two passwords would match the same hash.
+  static boolean isSame(String one, String other) {
+    return normalize(one).equals(normalize(other));
+  }
+
   /// Normalizes a password, because keyboards may encode the same visible text differently (RFC
   /// 8265, OpaqueString).
   private static String normalize(String password) {

@@ -135,7 +135,8 @@ public final class FileLinks {
             .filter(account ->
                 claims.begin() == 0
                     || views.time() - claims.begin() <= account.tokenLifetimeMs(tokenLifetimeMs))
-            .filter(account -> !reads.isSessionEnded(account.id(), claims.session()))
+            .filter(
+                account -> !reads.isTokenRevoked(account.id(), claims.session(), claims.begin()))
             .isPresent();
     return reads
         .messageWithFile(claims.file())

@@ -244,6 +244,24 @@ public final class ChatRows {
         .list(ChatRows::readSession);
   }
 
+  /// See `ChatState.tokenFloor`.
+  public long tokenFloor(long account) {
+    return Schema.isAtLeast(main, Schema.VERSION_1_5)
+        ? main.query("SELECT token_floor FROM account WHERE id = ?")
+            .with(account)
+            .first(row -> row.getLong(1))
+            .orElse(0L)
+        : 0;
+  }
+
+  /// Returns whether `account` has blocked `blocked`.
+  boolean isBlocked(long account, long blocked) {
+    return main.query("SELECT count(*) FROM block WHERE account = ? AND blocked = ?")
+            .with(account, blocked)
+            .number()
+        > 0;
+  }
+
   static LoginSession readSession(ResultSet row) throws SQLException {
     return new LoginSession(
         row.getLong(1),

@@ -264,9 +264,7 @@ public final class ConversationReads {
     Optional<Long> peerRead =
         conversation.isRoom()
             ? Optional.empty()
-            : Optional.of(
-                Math.min(
-                    index.readSeq(conversation.other(account), conversation), entry.lastSeq()));
+            : Optional.of(Math.min(peerReadSeq(account, conversation), entry.lastSeq()));
     return new ConversationRow(
         conversation,
         entry.lastSeq(),
@@ -276,6 +274,12 @@ public final class ConversationReads {
         last,
         tail.map(MainViewReads.Tail::unread),
         tail.flatMap(MainViewReads.Tail::unsearched));
+  }
+
+  /// Returns how far the other account has read, or 0 if it has blocked `account`.
+  private long peerReadSeq(long account, ConversationId direct) {
+    long other = direct.other(account);
+    return rows.isBlocked(other, account) ? 0 : index.readSeq(other, direct);
   }
 
   /// Returns the position in `entries` just past the conversation given as `after`. If the account

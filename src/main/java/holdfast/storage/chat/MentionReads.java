@@ -162,9 +162,6 @@ public final class MentionReads {
   }
 
   private boolean isBlocked(long sender) {
-    return main.query("SELECT count(*) FROM block WHERE account = ? AND blocked = ?")
-            .with(account, sender)
-            .number()
-        > 0;
+    return new ChatRows(main).isBlocked(account, sender);
   }
 }

@@ -233,7 +233,9 @@ public final class MissedEventsScan {
       range.limitTo(found.getLast().id());
     }
     for (ChatEvent.ReadMoved mark : found) {
-      if (filter.accepts(mark)) {
+      if (filter.accepts(mark)
+          && (mark.account() == filter.account()
+              || !rows.isBlocked(mark.account(), filter.account()))) {
         range.events.add(mark);
       }
     }

@@ -239,6 +239,12 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public Optional<Long> firstAccount() {
+    return main.query("SELECT id FROM account WHERE password_hash <> '' ORDER BY id LIMIT 1")
+        .first(row -> row.getLong(1));
+  }
+
+  @Override
   public List<Long> guests() {
     return main.query(GUESTS + " ORDER BY id").list(row -> row.getLong(1));
   }
@@ -331,6 +337,39 @@ public final class SqliteChatState implements ChatState {
         .set(9, subscription.p256dh())
         .set(10, subscription.auth())
         .update();
+  }
+
+  @Override
+  public LoginSession oldestEndedSession(long account) {
+    return main.query(ChatRows.SESSIONS + " AND ended = 1 ORDER BY last_seen, id LIMIT 1")
+        .with(account)
+        .first(ChatRows::readSession)
+        .orElseThrow();
+  }
+
+  @Override
+  public List<Long> accountsWithSessions(int min) {
+    return main.query(
+            "SELECT account FROM login_session GROUP BY account HAVING count(*) >= ? ORDER BY account")
+        .with(min)
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public long tokenFloor(long account) {
+    return rows.tokenFloor(account);
+  }
+
+  @Override
+  public void setTokenFloor(long account, long time) {
+    updateOneRow(updateAccount(account, "token_floor = ?2").set(2, time));
+  }
+
+  @Override
+  public boolean isTokenRevoked(long account, long session, long begin) {
+    return endedSessions
+        .row(new SessionKey(account, session))
+        .orElseGet(() -> begin < tokenFloor(account));
   }
 
   @Override
@@ -489,9 +528,7 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public boolean isBlocked(long account, long blocked) {
-    return blockers.row(account).orElseThrow()
-        && count("SELECT count(*) FROM block WHERE account = ? AND blocked = ?", account, blocked)
-            > 0;
+    return blockers.row(account).orElseThrow() && rows.isBlocked(account, blocked);
   }
 
   private boolean blocksAnybody(long account) {
@@ -987,6 +1024,22 @@ public final class SqliteChatState implements ChatState {
   @Override
   public int memberCount(long room) {
     return count("SELECT coalesce((SELECT members FROM room WHERE id = ?), 0)", room);
+  }
+
+  @Override
+  public List<Long> owners(long room) {
+    return main.query(
+            "SELECT account FROM room_member WHERE room = ? AND role = ? ORDER BY +account")
+        .with(room, ChatRows.codeOf(RoomRole.OWNER))
+        .list(row -> row.getLong(1));
+  }
+
+  @Override
+  public Optional<Long> creatorOf(long room) {
+    return main.query(
+            "SELECT account FROM room_event WHERE id = ?1 AND room = ?1 AND change = 'CREATED'")
+        .with(room)
+        .first(row -> row.getLong(1));
   }
 
   @Override

@@ -139,6 +139,9 @@ public final class DirectorySeeder {
         .update();
     // The new token key invalidates all login tokens, so their sessions can be deleted.
     sqlite.run("DELETE FROM login_session");
+    if (Schema.isAtLeast(sqlite, Schema.VERSION_1_5)) {
+      sqlite.run("UPDATE account SET token_floor = 0 WHERE token_floor > 0");
+    }
     sqlite
         .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")
         .set(1, Command.SetReadOnly.PREFERENCE)

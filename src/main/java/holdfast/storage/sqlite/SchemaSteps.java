@@ -221,6 +221,7 @@ final class SchemaSteps {
       new Migration(
           Command.VERSION_1_5,
           List.of(
+              new Column("account", "token_floor", "INTEGER", "0"),
               new Column("room", "keeper", "INTEGER", "0"),
               new Column("room", "keeper_role", "INTEGER", "0"),
               new Column("room", "guests_only", "INTEGER", "0")),

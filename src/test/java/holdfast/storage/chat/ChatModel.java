@@ -68,7 +68,8 @@ public final class ChatModel {
       case ChatEvent.Reacted reacted -> isShared(reacted.conversation(), account, event);
       case ChatEvent.ReadMoved read ->
           isShared(read.conversation(), account, event)
-              && (!read.conversation().isRoom() || read.account() == account);
+              && (!read.conversation().isRoom() || read.account() == account)
+              && !state.isBlocked(read.account(), account);
       case ChatEvent.RoomChanged changed ->
           changed.account() == account
               || isShared(ConversationId.room(changed.room()), account, event);
@@ -284,7 +285,10 @@ public final class ChatModel {
                   readSeq,
                   conversation.isRoom()
                       ? Optional.empty()
-                      : Optional.of(state.readSeq(conversation.other(account), conversation)),
+                      : Optional.of(
+                          state.isBlocked(conversation.other(account), account)
+                              ? 0
+                              : state.readSeq(conversation.other(account), conversation)),
                   state.mentionsAfter(account, conversation, readSeq),
                   shown.isEmpty() ? Optional.empty() : Optional.of(shown.getLast()),
                   Optional.empty(),
