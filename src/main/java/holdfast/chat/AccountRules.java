@@ -453,7 +453,7 @@ final class AccountRules {
     revokeTokens(change, disable.account(), change.id(), false);
     if (disable.disabled()) {
       rooms.addOwners(change, disable.account());
-      credentials.onDisabled(disable.account());
+      credentials.onDisabled(change, disable.account());
     }
     return change.done();
   }
@@ -579,7 +579,7 @@ final class AccountRules {
               + " accounts, which is the limit; unblock one first");
     }
     state.addBlock(account, blocked);
-    rooms.removeInvitations(account, blocked);
+    rooms.removeInvitations(change, account, blocked);
     return change.done();
   }
 

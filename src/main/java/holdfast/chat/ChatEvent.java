@@ -246,7 +246,9 @@ public sealed interface ChatEvent {
     UNPINNED,
     PRIVATE,
     PUBLIC,
-    CLOSED;
+    CLOSED,
+    /// An invitation was declined, withdrawn or revoked. Requires command version 5.
+    UNINVITED;
 
     /// Returns whether the change makes the account a member.
     public boolean isArrival() {

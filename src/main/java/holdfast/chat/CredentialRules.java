@@ -1,5 +1,6 @@
 package holdfast.chat;
 
+import java.util.function.LongConsumer;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginId;
@@ -38,7 +39,7 @@ final class CredentialRules {
       return;
     }
     onAdministratorLost();
-    state.roomsWithCredentials().forEach(room -> revokeInRoom(room, _ -> true));
+    state.roomsWithCredentials().forEach(room -> revokeInRoom(room, _ -> true, invitee -> state.removeInvitation(room, invitee)));
     for (long id : state.accountsWithOneTimePassword()) {
       Account account = state.account(id).orElseThrow();
       if (account.isDisabled() && account.reset() <= account.disabled()) {
@@ -81,9 +82,20 @@ final class CredentialRules {
 
   /// Handles the loss of a role in a room. Revokes each credential that `account` has issued for
   /// the room, unless its current role is still sufficient to issue that credential.
-  void onRoleLost(long room, long account) {
+  void onRoleLost(ChatChange change, long room, long account) {
     if (isActive()) {
-      revokeInRoom(room, issuer -> issuer == account);
+      revokeInRoom(room, issuer -> issuer == account, invitee -> endInvitation(change, room, invitee, account));
+    }
+  }
+
+  /// Removes an invitation that was not accepted, and tells the invited account and the members.
+  void endInvitation(ChatChange change, long room, long account, long by) {
+    state.removeInvitation(room, account);
+    if (state.commandVersion() >= Command.VERSION_1_5) {
+      state.addRoomEvent(
+          change.emit(part ->
+              new ChatEvent.RoomChanged(
+                  change.id(), part, room, ChatEvent.RoomChange.UNINVITED, account, by, new RoomChangeDetail.None(), change.time())));
     }
   }
 
@@ -91,7 +103,7 @@ final class CredentialRules {
   /// it.
   ///
   /// @param isChecked selects the issuers to check
-  private void revokeInRoom(long room, LongPredicate isChecked) {
+  private void revokeInRoom(long room, LongPredicate isChecked, LongConsumer removeInvitation) {
     LongPredicate isNotOwner =
         issuer -> isChecked.test(issuer) && !hasRole(issuer, room, RoomRole.OWNER);
     revokeInviteCodes(room, isNotOwner);
@@ -105,7 +117,7 @@ final class CredentialRules {
         .inviters(room)
         .forEach((invitee, inviter) -> {
           if (isChecked.test(inviter) && !hasRole(inviter, room, RoomRole.MODERATOR)) {
-            state.removeInvitation(room, invitee);
+            removeInvitation.accept(invitee);
           }
         });
   }
@@ -129,7 +141,7 @@ final class CredentialRules {
 
   /// Handles the disabling of an account. Revokes the credentials issued by the account, and also
   /// the account's own one-time password or claim link.
-  void onDisabled(long account) {
+  void onDisabled(ChatChange change, long account) {
     if (!isActive()) {
       return;
     }
@@ -139,7 +151,7 @@ final class CredentialRules {
     }
     for (long room : state.roomsOf(account)) {
       if (state.member(room, account).orElseThrow().role() != RoomRole.MEMBER) {
-        onRoleLost(room, account);
+        onRoleLost(change, room, account);
       }
     }
   }

@@ -322,7 +322,7 @@ final class RoomRules {
     }
     Optional<RoomMember> leaver = state.member(room, account);
     if (leaver.isEmpty() && state.isInvited(room, account)) {
-      state.removeInvitation(room, account);
+      credentials.endInvitation(change, room, account, account);
       return change.done();
     }
     if (leaver.isEmpty()) {
@@ -347,7 +347,7 @@ final class RoomRules {
     long room = leaver.room();
     long account = leaver.account();
     Optional<RoomMember> successor = successorOf(leaver);
-    removeMember(leaver);
+    removeMember(change, leaver);
     keepers.onLeft(leaver);
     emitChange(change, room, RoomChange.LEFT, account, account, detail);
     successor.ifPresent(next -> giveRole(change, next, RoomRole.OWNER, account));
@@ -367,7 +367,7 @@ final class RoomRules {
         && state.lockedConversations().contains(ConversationId.room(room));
   }
 
-  private void removeMember(RoomMember member) {
+  private void removeMember(ChatChange change, RoomMember member) {
     state.removeMember(member.room(), member.account());
     keepers.onRemoved(member);
     if (state.commandVersion() >= Command.VERSION_1_3) {
@@ -376,7 +376,7 @@ final class RoomRules {
           setting -> state.removePreference(member.account(), setting + room));
     }
     if (member.role() != RoomRole.MEMBER) {
-      credentials.onRoleLost(member.room(), member.account());
+      credentials.onRoleLost(change, member.room(), member.account());
     }
   }
 
@@ -416,7 +416,7 @@ final class RoomRules {
     }
     // An event for each member also reaches those who are offline, and no longer members on return.
     for (long account : state.accountsIn(room)) {
-      removeMember(state.member(room, account).orElseThrow());
+      removeMember(change, state.member(room, account).orElseThrow());
       long by = actor == 0 ? account : actor;
       RoomChange what = by == account ? RoomChange.LEFT : RoomChange.KICKED;
       emitChange(change, room, what, account, by, new RoomChangeDetail.RoomDeleted());
@@ -505,10 +505,10 @@ final class RoomRules {
 
   /// Cancels the pending invitations that `account` has received, but only for rooms in which the
   /// account `moderator` is a moderator or an owner.
-  void removeInvitations(long account, long moderator) {
+  void removeInvitations(ChatChange change, long account, long moderator) {
     for (long room : state.invitationsOf(account)) {
       if (hasRole(moderator, room, RoomRole.MODERATOR)) {
-        state.removeInvitation(room, account);
+        credentials.endInvitation(change, room, account, account);
       }
     }
   }
@@ -533,10 +533,10 @@ final class RoomRules {
       return rejection.get();
     }
     if (invited) {
-      state.removeInvitation(room, account);
+      credentials.endInvitation(change, room, account, actor);
       return change.done();
     }
-    removeMember(target.orElseThrow());
+    removeMember(change, target.orElseThrow());
     emitChange(change, room, RoomChange.KICKED, account, actor, detail(kick.reason()));
     return change.done();
   }
@@ -564,7 +564,7 @@ final class RoomRules {
   }
 
   /// Bans an account, whether it is a member, invited or neither. An event is emitted only if it
-  /// was a member.
+  /// was a member or invited.
   Outcome ban(ChatChange change, long actor, Command.Ban ban) {
     long room = ban.room();
     long account = ban.account();
@@ -588,11 +588,11 @@ final class RoomRules {
     }
     state.addBan(new RoomBan(room, account, actor, change.time()));
     if (state.isInvited(room, account)) {
-      state.removeInvitation(room, account);
+      credentials.endInvitation(change, room, account, actor);
     }
     Optional<RoomMember> member = state.member(room, account);
     if (member.isPresent()) {
-      removeMember(member.get());
+      removeMember(change, member.get());
       emitChange(change, room, RoomChange.KICKED, account, actor, new RoomChangeDetail.Banned());
     }
     return change.done();
@@ -843,7 +843,7 @@ final class RoomRules {
   private void giveRole(ChatChange change, RoomMember member, RoomRole role, long by) {
     state.setRole(member.room(), member.account(), role);
     if (role.compareTo(member.role()) < 0) {
-      credentials.onRoleLost(member.room(), member.account());
+      credentials.onRoleLost(change, member.room(), member.account());
     }
     emitChange(
         change,

@@ -500,7 +500,7 @@ final class EventPublisher {
         cacheRoom(room);
         toRoom(changed, room, changed.account());
       }
-      case INVITED -> {
+      case INVITED, UNINVITED -> {
         cacheRoom(room);
         toRoom(changed, room, changed.account());
         toAccount(changed, changed.account());

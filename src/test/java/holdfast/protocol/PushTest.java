@@ -119,6 +119,31 @@ final class PushTest {
   }
 
   @Test
+  void nextPushNamesTheMessagesThatWereEditedOrDeleted() throws Exception {
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
+    String room = room(ann, bob);
+    String other = room(ann);
+    Device device = subscribe(bob);
+    send(ann, bob, "my PIN");
+    assertGets(device, "my PIN");
+    send(ann, room, "typo");
+    send(ann, other, "not for bob");
+    ask(ann, "DELETE", "{'conversation':'@%s','seq':1}".formatted(bob.name()));
+    ask(ann, "DELETE", "{'conversation':'%s','seq':1}".formatted(other));
+    ask(ann, "EDIT", "{'conversation':'%s','seq':1,'text':'right'}".formatted(room));
+    JsonNode history = ask(ann, "HISTORY", "{'conversation':'%s'}".formatted(room));
+
+    send(ann, bob, "later");
+
+    assertEquals(
+        RawClient.json(
+            "[{'conversation':'@%s','seq':1},{'conversation':'%s','seq':1,'edited':%d}]"
+                .formatted(ann.name(), room, history.at("/messages/0/edited").asLong())),
+        device.next().path("revised").toString());
+  }
+
+  @Test
   void roomNotifiesOfMentionsOrOfAllMessagesUnlessMutedOrBlocked() throws Exception {
     TestUser ann = servers.newUser("ann");
     TestUser bob = servers.newUser("bob");

@@ -1,5 +1,8 @@
 package holdfast.protocol;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import org.junit.jupiter.api.function.Executable;
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,6 +54,49 @@ final class RoomOptionsTest {
       member.ok("JOIN_ROOM", in(""));
       assertEquals(
           3, member.ok("HISTORY", "{'conversation':'%s'}".formatted(room)).path("messages").size());
+    }
+  }
+
+  @Test
+  void anArchivedRoomTellsWhetherItWasReadOnly() throws Exception {
+    TestServers servers = TestServers.shared();
+    try (RawClient owner = servers.as(servers.newUser("owner"), 1)) {
+      owner.ok("CREATE_ROOM", in(""));
+      for (String before : List.of("moderators", "members")) {
+        owner.ok("SET_ROOM", in(",'posting':'%s'".formatted(before)));
+        owner.ok("SET_ROOM", in(",'posting':'nobody'"));
+        JsonNode listed = owner.ok("ROOMS", "{'pattern':'%s'}".formatted(room), LINEARIZABLE);
+        assertEquals(before.equals("moderators"), listed.at("/rooms/0").has("was_read_only"));
+      }
+    }
+  }
+
+  @Test
+  void everyMemberOfAGroupSeesWhoElseCanJoinUntilThatEnds() throws Exception {
+    TestServers servers = TestServers.shared();
+    TestUser ann = servers.newUser("ann");
+    TestUser bob = servers.newUser("bob");
+    TestUser dan = servers.newUser("dan");
+    String ofDan = in(",'username':'%s'".formatted(dan.name()));
+    try (RawClient owner = servers.as(ann, 1);
+        RawClient member = servers.as(bob, 2);
+        RawClient invited = servers.as(dan, 2)) {
+      owner.ok("CREATE_GROUP", in(",'title':'Us','usernames':['%s']".formatted(bob.name())));
+      owner.ok("SET_INVITE_CODE", in(",'invite_code':'%s','uses':1".formatted(TestServers.freshName("c".repeat(16)))));
+      assertTrue(member.ok("MEMBERS", in(""), LINEARIZABLE).path("has_links").asBoolean());
+      List<Executable> endings =
+          List.of(
+              () -> owner.ok("KICK", ofDan),
+              () -> invited.ok("LEAVE_ROOM", in("")),
+              () -> owner.ok("SET_ROLE", in(",'username':'%s','role':'member'".formatted(ann.name()))));
+      for (Executable end : endings) {
+        owner.ok("INVITE", ofDan);
+        assertEquals("invited", invited.event("ROOM").path("change").asString());
+        assertEquals(dan.name(), member.ok("MEMBERS", in(""), LINEARIZABLE).at("/invited/0").asString());
+        assertDoesNotThrow(end);
+        assertEquals("uninvited", invited.event("ROOM").path("change").asString());
+        assertFalse(member.ok("MEMBERS", in(""), LINEARIZABLE).has("invited"));
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package holdfast.service.push;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
@@ -204,10 +205,7 @@ public final class PushSender implements Workers.Work {
             : !conversation.isDirectOf(account))) {
       return Optional.empty();
     }
-    String name =
-        conversation.isRoom()
-            ? names.roomName(conversation.roomId())
-            : "@" + names.accountName(conversation.other(account));
+    String name = nameOf(conversation, account);
     if (reads.preference(account, Preferences.MUTE + name).isPresent()) {
       return Optional.empty();
     }
@@ -221,10 +219,17 @@ public final class PushSender implements Workers.Work {
         .map(message -> payload(account, name, message, hasText));
   }
 
+  private String nameOf(ConversationId conversation, long account) {
+    return conversation.isRoom()
+        ? names.roomName(conversation.roomId())
+        : "@" + names.accountName(conversation.other(account));
+  }
+
   /// The JSON that the web client's service worker receives.
   ///
   /// @param name the sender's real name
   /// @param title the room's title
+  /// @param revised the messages whose earlier notifications the worker closes or blanks
   private record Payload(
       String conversation,
       long seq,
@@ -232,7 +237,11 @@ public final class PushSender implements Workers.Work {
       long time,
       Optional<String> name,
       Optional<String> text,
-      Optional<String> title) {}
+      Optional<String> title,
+      Optional<Long> edited,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Revised> revised) {}
+
+  private record Revised(String conversation, long seq, Optional<Long> edited) {}
 
   private byte[] payload(long account, String conversation, Message message, boolean hasText) {
     String sender = names.accountName(message.sender());
@@ -246,8 +255,13 @@ public final class PushSender implements Workers.Work {
             .filter(ConversationId::isRoom)
             .map(room -> reads.roomOptions(room.roomId()).title())
             .filter(found -> !found.isEmpty());
+    Optional<Long> edited = Optional.of(message.edited()).filter(time -> time > 0);
+    List<Revised> revised =
+        reads.pushRevisions(account).stream()
+            .map(one -> new Revised(nameOf(one.conversation(), account), one.seq(), one.edited()))
+            .toList();
     return Json.write(
-        new Payload(conversation, message.seq(), sender, message.time(), name, text, title));
+        new Payload(conversation, message.seq(), sender, message.time(), name, text, title, edited, revised));
   }
 
   private static String shortened(String text) {

@@ -55,7 +55,7 @@ final class RoomDetailColumn {
           case POSTING -> Posting.of(text).map(NewPosting::new);
           case PINNED, UNPINNED -> seq(text).map(PinnedMessage::new);
           case LEFT, KICKED -> departure(change, text);
-          case CREATED, JOINED, INVITED, PRIVATE, PUBLIC, CLOSED -> Optional.empty();
+          case CREATED, JOINED, INVITED, UNINVITED, PRIVATE, PUBLIC, CLOSED -> Optional.empty();
         };
     return detail.orElseGet(None::new);
   }
