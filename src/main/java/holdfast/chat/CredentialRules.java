@@ -1,6 +1,5 @@
 package holdfast.chat;
 
-import java.util.function.LongConsumer;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.LoginId;
@@ -8,6 +7,7 @@ import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /// Revokes the credentials issued by an account when that account loses the right to issue them.
@@ -39,7 +39,10 @@ final class CredentialRules {
       return;
     }
     onAdministratorLost();
-    state.roomsWithCredentials().forEach(room -> revokeInRoom(room, _ -> true, invitee -> state.removeInvitation(room, invitee)));
+    state
+        .roomsWithCredentials()
+        .forEach(room ->
+            revokeInRoom(room, _ -> true, invitee -> state.removeInvitation(room, invitee)));
     for (long id : state.accountsWithOneTimePassword()) {
       Account account = state.account(id).orElseThrow();
       if (account.isDisabled() && account.reset() <= account.disabled()) {
@@ -84,7 +87,10 @@ final class CredentialRules {
   /// the room, unless its current role is still sufficient to issue that credential.
   void onRoleLost(ChatChange change, long room, long account) {
     if (isActive()) {
-      revokeInRoom(room, issuer -> issuer == account, invitee -> endInvitation(change, room, invitee, account));
+      revokeInRoom(
+          room,
+          issuer -> issuer == account,
+          invitee -> endInvitation(change, room, invitee, account));
     }
   }
 
@@ -95,7 +101,14 @@ final class CredentialRules {
       state.addRoomEvent(
           change.emit(part ->
               new ChatEvent.RoomChanged(
-                  change.id(), part, room, ChatEvent.RoomChange.UNINVITED, account, by, new RoomChangeDetail.None(), change.time())));
+                  change.id(),
+                  part,
+                  room,
+                  ChatEvent.RoomChange.UNINVITED,
+                  account,
+                  by,
+                  new RoomChangeDetail.None(),
+                  change.time())));
     }
   }
 

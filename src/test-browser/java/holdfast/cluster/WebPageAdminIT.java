@@ -221,7 +221,8 @@ final class WebPageAdminIT {
       button(anna, "cat Seen").tap();
       screenshot(anna, "group");
       anna.button("Write").tap();
-      assertThat(anna.page().locator(".head-text p")).hasText("#anna-cat-jorg.muller");
+      assertThat(anna.page().locator(".head-text p")).hasText("anna, cat, jorg.muller");
+      anna.page().waitForURL(url -> url.endsWith("#/anna-cat-jorg.muller"));
     }
     link(colleague, "Back to the list").tap();
     link(colleague, "anna, cat, Jörg").tap();

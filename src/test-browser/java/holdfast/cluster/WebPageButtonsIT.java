@@ -487,6 +487,8 @@ final class WebPageButtonsIT {
   private void leave() {
     toRoom();
     button("^About #town").click();
+    click("Delete the room");
+    click("Cancel");
     click("Leave #town");
     click("Cancel");
     click("Leave #town");

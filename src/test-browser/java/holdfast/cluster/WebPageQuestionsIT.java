@@ -52,7 +52,7 @@ final class WebPageQuestionsIT {
       makingARoomPublicAsks();
       aForgottenEditDoesNotHoldTheView();
       changeRegistration("Everybody, and guests", "guests", "whole history");
-      guestsTakeTheRoomWithThem(new ChatPage(browsers.open(browsers.phone(), address)));
+      theRoomOutlivesItsLastGuest(new ChatPage(browsers.open(browsers.phone(), address)));
       changeRegistration("Invited people", "invite", "guest accounts are deleted");
       changeRegistration("Anybody who can reach", "open", "whole history");
       signingOutLeavesNoDraftOrQuestion(new ChatPage(browsers.open(desktop, address)));
@@ -179,7 +179,7 @@ final class WebPageQuestionsIT {
     Awaitility.await().until(this::registration, value::equals);
   }
 
-  private void guestsTakeTheRoomWithThem(ChatPage guest) throws IOException {
+  private void theRoomOutlivesItsLastGuest(ChatPage guest) throws IOException {
     guest.textbox("Name").fill("gus");
     guest.button("Look around as a guest, without a password").tap();
     guest.enterRoom("#two");
@@ -187,7 +187,7 @@ final class WebPageQuestionsIT {
     go(ann, "two/about");
     for (String answer : List.of("Cancel", "Leave #two")) {
       ann.button("Leave #two").click();
-      assertThat(ann.page().getByText("Only guests")).containsText("deleted");
+      ann.page().getByText("The messages stay").waitFor();
       ann.button(answer).click();
     }
     ann.page().getByPlaceholder("Write to #one").waitFor();
@@ -203,7 +203,7 @@ final class WebPageQuestionsIT {
       var asks = leave.boundingBox();
       double y = asks.y + offset;
       guest.page().mouse().click(asks.x + asks.width / 2, y);
-      guest.page().getByText("You are the last member").waitFor();
+      guest.page().getByText("The messages stay").waitFor();
       var confirms = leave.boundingBox();
       double distance = Math.max(confirms.y - y, y - confirms.y - confirms.height);
       assertTrue(distance >= TAP_RADIUS_PX, distance + " px from a tap at " + offset);
@@ -219,7 +219,7 @@ final class WebPageQuestionsIT {
       assertEquals(1, bob.ok("MEMBERS", "{'room':'#two'}").path("members").size());
       guest.button(answer).click();
     }
-    Awaitility.await().until(() -> bob.ok("ROOMS", "{'pattern':'two'}").path("rooms").isEmpty());
+    Awaitility.await().until(() -> bob.ok("MEMBERS", "{'room':'#two'}").path("members").isEmpty());
   }
 
   private void signingOutLeavesNoDraftOrQuestion(ChatPage otherTab) {

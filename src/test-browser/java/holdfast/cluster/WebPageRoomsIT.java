@@ -64,8 +64,8 @@ final class WebPageRoomsIT {
         bob.ok("REGISTER", TestServers.credentials("bob"));
         bob.ok("LOGIN", TestServers.credentials("bob"));
         anInvitationReplacesTheRejection();
-        theLastMemberIsWarned();
-        anInvitationToAClosedRoomCanBeDeclined();
+        theLastMemberCanReturn();
+        anInvitationEndsWithItsRoom();
         lateResponsesKeepTheOpenConversation();
         anUnfinishedEditIsKept();
         typingAndPastingReachTheBox();
@@ -106,14 +106,20 @@ final class WebPageRoomsIT {
     ann.textbox("Message").waitFor();
   }
 
-  private void theLastMemberIsWarned() throws IOException {
+  private void theLastMemberCanReturn() throws IOException {
+    ann.say("what we decided");
+    ann.seesConfirmed("what we decided");
+    bob.ok("LEAVE_ROOM", "{'room':'#plans'}");
     go("plans/about");
     ann.button("Leave #plans").click();
-    text("a new invitation").waitFor();
-    bob.ok("LEAVE_ROOM", "{'room':'#plans'}");
+    text("The messages stay").waitFor();
     ann.button("Leave #plans").click();
-    assertThat(text("deleted permanently")).not().containsText("archive");
+    assertThat(link("plans")).hasCount(0);
+    ann.page().getByPlaceholder("Write to #general").waitFor();
+    ann.enterRoom("#plans");
+    ann.sees("what we decided");
 
+    go("plans/about");
     ann.page().getByLabel("Name to invite").fill("bob");
     ann.page().getByLabel("Name to invite").press("Enter");
     ann.button("Withdraw the invitation of bob").click();
@@ -122,21 +128,14 @@ final class WebPageRoomsIT {
 
     text("The history is kept").click();
     text("This room is archived").waitFor();
-    ann.button("Leave #plans").click();
-    text("only an operator").waitFor();
-
-    go("general/about");
-    ann.button("Leave #general").click();
-    assertThat(text("deleted permanently")).containsText("archive");
   }
 
-  private void anInvitationToAClosedRoomCanBeDeclined() throws IOException {
+  private void anInvitationEndsWithItsRoom() throws IOException {
     bob.ok("CREATE_ROOM", "{'room':'#gone'}");
     bob.ok("INVITE", "{'room':'#gone','username':'ann'}");
     link("gone").click();
     ann.button("Join #gone").waitFor();
     bob.ok("LEAVE_ROOM", "{'room':'#gone'}");
-    ann.button("No, thanks").click();
     assertThat(link("gone")).hasCount(0);
   }
 

@@ -1,14 +1,14 @@
 package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import org.junit.jupiter.api.function.Executable;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.TestServers.TestUser;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import tools.jackson.databind.JsonNode;
 
 /// Tests room titles, read-only and archived rooms, and groups.
@@ -82,17 +82,22 @@ final class RoomOptionsTest {
         RawClient member = servers.as(bob, 2);
         RawClient invited = servers.as(dan, 2)) {
       owner.ok("CREATE_GROUP", in(",'title':'Us','usernames':['%s']".formatted(bob.name())));
-      owner.ok("SET_INVITE_CODE", in(",'invite_code':'%s','uses':1".formatted(TestServers.freshName("c".repeat(16)))));
+      owner.ok(
+          "SET_INVITE_CODE",
+          in(",'invite_code':'%s','uses':1".formatted(TestServers.freshName("c".repeat(16)))));
       assertTrue(member.ok("MEMBERS", in(""), LINEARIZABLE).path("has_links").asBoolean());
       List<Executable> endings =
           List.of(
               () -> owner.ok("KICK", ofDan),
               () -> invited.ok("LEAVE_ROOM", in("")),
-              () -> owner.ok("SET_ROLE", in(",'username':'%s','role':'member'".formatted(ann.name()))));
+              () ->
+                  owner.ok(
+                      "SET_ROLE", in(",'username':'%s','role':'member'".formatted(ann.name()))));
       for (Executable end : endings) {
         owner.ok("INVITE", ofDan);
         assertEquals("invited", invited.event("ROOM").path("change").asString());
-        assertEquals(dan.name(), member.ok("MEMBERS", in(""), LINEARIZABLE).at("/invited/0").asString());
+        assertEquals(
+            dan.name(), member.ok("MEMBERS", in(""), LINEARIZABLE).at("/invited/0").asString());
         assertDoesNotThrow(end);
         assertEquals("uninvited", invited.event("ROOM").path("change").asString());
         assertFalse(member.ok("MEMBERS", in(""), LINEARIZABLE).has("invited"));

@@ -261,7 +261,16 @@ public final class PushSender implements Workers.Work {
             .map(one -> new Revised(nameOf(one.conversation(), account), one.seq(), one.edited()))
             .toList();
     return Json.write(
-        new Payload(conversation, message.seq(), sender, message.time(), name, text, title, edited, revised));
+        new Payload(
+            conversation,
+            message.seq(),
+            sender,
+            message.time(),
+            name,
+            text,
+            title,
+            edited,
+            revised));
   }
 
   private static String shortened(String text) {

@@ -3,7 +3,7 @@
 /** @import { Revision } from './revisions.js' */
 /** @import { Store } from './store.js' */
 import { fromServer, isFor } from './messages.js';
-import { revisionOf } from './revisions.js';
+import { concerns, revisionOf } from './revisions.js';
 import { conversationOf } from './state.js';
 import { isIgnored, isMuted, unreadOf, wantsAll } from './unread.js';
 
@@ -62,9 +62,9 @@ export class Alerts {
 
   /** @param {Revision} revision */
   #revise(revision) {
-    const { conversation, seqs, text, edited, removedFiles } = revision;
+    const { text, edited, removedFiles } = revision;
     this.#pending = this.#pending.flatMap(one => {
-      if (one.name !== conversation || seqs?.includes(one.message.seq) === false || removedFiles) return [one];
+      if (!concerns(revision, one.name, one.message.seq) || removedFiles) return [one];
       return text === undefined ? [] : [{ ...one, message: { ...one.message, text, edited } }];
     });
     this.#revisionListeners.forEach(listener => listener(revision));

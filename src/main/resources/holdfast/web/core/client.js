@@ -37,7 +37,6 @@ const NEW_TOKEN_WAIT_MS = 500;
 
 const READ_MARK_DELAY_MS = 300;
 const PREFERENCES_DELAY_MS = 200;
-const ROOM_REFRESH_DELAY_MS = 100;
 const TYPING_INTERVAL_MS = 3_000;
 
 // What the user is told if a write that nothing waits for is rejected.
@@ -121,7 +120,7 @@ class Client {
     this.#thread = new Thread(this.#store, read, write, () => this.#mentions.whenLoaded());
     this.#mentions = new Mentions(this.#store, this.#timers, read, write);
     this.#alerts = new Alerts(env, this.#store);
-    this.#room = new Room(this.#store, read);
+    this.#room = new Room(this.#store, this.#timers, read);
     this.#profiles = new Profiles(env, this.#store, this.#sync);
     this.#connector = new Connector(env, this.#servers, this.#session, {
       onRejected: why => this.#showRejection(`The server rejected this page: ${why}. Contact the server operator.`),
@@ -464,9 +463,7 @@ class Client {
     // Load the sender's profile now, so that the notification can show the real name.
     if (type === 'MESSAGE' && event.notifies?.includes(this.state.me)) this.#profiles.want(event.sender);
     if (event.cursor) this.#session.cursor = event.cursor;
-    if (type === 'ROOM' && event.change !== 'topic' && event.room === this.state.open?.name) {
-      this.#timers.once('room', ROOM_REFRESH_DELAY_MS, () => this.#room.refresh());
-    }
+    if (type === 'ROOM') this.#room.onEvent(event);
   }
 
   // ---- reading
@@ -603,8 +600,8 @@ class Client {
     return this.#files.local(id);
   }
 
-  loadMembers(isMore = false) {
-    return this.#room.loadMembers(isMore);
+  loadMembers() {
+    return this.#room.loadMembers();
   }
 
   loadPins() {
@@ -737,7 +734,7 @@ class Client {
     return this.request('JOIN_ROOM', { room }, { write: true });
   }
 
-  // Leaves a room, or declines an invitation to it. Declining produces no event, so the state is updated here.
+  // Leaves a room, or declines an invitation to it. During an upgrade, declining produces no event, so the state is updated here.
   async leaveRoom(room) {
     await this.request('LEAVE_ROOM', { room }, { write: true }).catch(error => {
       // The room may have closed, or the invitation may have been withdrawn.

@@ -2,7 +2,7 @@
 /** @import { Store } from './store.js' */
 import { CONTEXT, trim, fromServer, merge, sentMessages, withUnsent } from './messages.js';
 import { opened, UNREAD_LISTED_MAX } from './model.js';
-import { conversationOf, inAllMessages, isListed } from './state.js';
+import { conversationOf, inAllMessages, isListed, onEvent } from './state.js';
 import { firstUnreadSeq, isIgnored, positionOf, unreadOf } from './unread.js';
 
 const PAGE = 50;
@@ -268,10 +268,13 @@ export class MainView {
     const { messages, more, next } = await this.#read(
       'HISTORY',
       { conversation: name, ...range, timeline: true },
-      (state, page) =>
-        state.open?.visit === visit
-          ? { ...state, open: { ...state.open, ...apply(state.open, page.messages.map(fromServer), page.more) } }
-          : state,
+      (state, page) => {
+        if (state.open?.visit !== visit) return state;
+        const changes = apply(state.open, page.messages.map(fromServer), page.more);
+        // Applied like the event, because the loaded messages may be older than this page.
+        const next = { ...state, open: { ...state.open, ...changes } };
+        return page.expired ? onEvent(next, 'EXPIRED', { conversation: name, seq: page.expired }, true) : next;
+      },
     );
     if (!more || messages.length > 0 || this.#open?.visit !== visit) return;
     const isForward = range.after !== undefined;
@@ -308,8 +311,8 @@ function hasPlace(state, { name, messages, hasOlder, hasNewer }, seq) {
 
 // Returns what stays in memory of a conversation that the user leaves.
 /** @param {Open} open @returns {Open} */
-function toKept({ name, visit, messages, hasOlder, hasNewer, room, pins, quoted }) {
-  const loaded = { messages, hasOlder, hasNewer, room, pins, quoted };
+function toKept({ name, visit, messages, hasOlder, hasNewer, room, pins, quoted, expired }) {
+  const loaded = { messages, expired, hasOlder, hasNewer, room, pins, quoted };
   return { ...opened(name, visit), ...loaded, status: 'ready', isLoading: false, isReadingBack: hasNewer };
 }
 

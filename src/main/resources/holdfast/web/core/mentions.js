@@ -63,6 +63,7 @@ export class Mentions {
     const { me } = this.#store.state;
     if (type === 'MESSAGE' && isFor(fromServer(event), me)) this.refresh();
     if (type === 'SEEN') this.refresh();
+    if (type === 'EXPIRED' && this.#items.some(item => item.conversation === event.conversation)) this.refresh();
     if (type === 'ROOM' && event.username === me) {
       // Forget which of this room's messages were displayed, because another room may now reuse its name.
       this.#screens = this.#screens.filter(({ conversation }) => conversation !== event.room);

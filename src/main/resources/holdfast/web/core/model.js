@@ -97,6 +97,8 @@ export function opened(name, visit) {
     error: null,
     /** @type {Message[]} */
     messages: [],
+    // The highest seq that retention has deleted, or 0.
+    expired: 0,
     hasOlder: false,
     hasNewer: false,
     isLoading: true,
@@ -108,9 +110,9 @@ export function opened(name, visit) {
     keepsMark: false,
     /** @type {{ topic: string, private: boolean, role: string | null, memberCount: number }} */
     room: null,
+    /** @type {Protocol.MemberInfo[]} All members, once something needs them. */
     members: null,
-    hasMoreMembers: false,
-    /** @type {string[]} The invited users. Only moderators get them, together with `members`. */
+    /** @type {string[]} The invited users. Moderators and a group's members get them, together with `members`. */
     invited: [],
     /** @type {string[]} */
     typing: [],

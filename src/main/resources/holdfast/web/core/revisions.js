@@ -5,7 +5,8 @@
  *
  * @typedef {object} Revision
  * @property {string} conversation
- * @property {number[]} [seqs] Absent if the user can no longer read any message of the conversation.
+ * @property {number[]} [seqs] Without this and `upTo`, the user can no longer read any message of the conversation.
+ * @property {number} [upTo] The highest seq that retention has deleted.
  * @property {string} [text] The new text of an edited message.
  * @property {number} [edited] The time of that edit.
  * @property {string[]} [removedFiles] The ids of the files that an administrator has removed.
@@ -30,10 +31,21 @@ export function revisionOf(type, event, me) {
   const { conversation, seq, seqs, text, edited, files } = event;
   if (type === 'MESSAGE_EDITED') return { conversation, seqs: [seq], text, edited };
   if (type === 'MESSAGE_DELETED') return { conversation, seqs };
+  if (type === 'EXPIRED') return { conversation, upTo: seq };
   if (type === 'FILES_REMOVED') return { conversation, seqs: [seq], removedFiles: files };
   const isOut = type === 'ROOM' && event.username === me && ['left', 'kicked', 'closed'].includes(event.change);
   return isOut ? { conversation: event.room } : null;
 }
+
+/**
+ * Returns whether a revision concerns a message.
+ *
+ * @param {Revision} revision
+ * @param {string} name the message's conversation
+ * @param {number} seq
+ */
+export const concerns = ({ conversation, seqs, upTo = Infinity }, name, seq) =>
+  conversation === name && (seqs ? seqs.includes(seq) : seq <= upTo);
 
 /**
  * Returns the copies as they are after a revision. Those of deleted messages are left out. The result is the same array
@@ -44,9 +56,10 @@ export function revisionOf(type, event, me) {
  * @param {Revision} revision
  * @returns {T[]}
  */
-export function revised(copies, { conversation, seqs, text, edited, removedFiles }) {
+export function revised(copies, revision) {
+  const { text, edited, removedFiles } = revision;
   /** @param {T} copy */
-  const isMeant = copy => copy.conversation === conversation && (seqs?.includes(copy.seq) ?? true);
+  const isMeant = copy => concerns(revision, copy.conversation, copy.seq);
   if (!copies.some(isMeant)) return copies;
   return copies.flatMap(copy => {
     if (!isMeant(copy)) return [copy];

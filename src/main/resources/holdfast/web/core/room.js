@@ -1,23 +1,49 @@
 /** @import { Store } from './store.js' */
+/** @import { Timers } from './timers.js' */
+import { withMemberChange } from './members.js';
 import { fromServer } from './messages.js';
 
 const MEMBERS_PAGE = 200;
-// Members are loaded in steps of this many.
-const MEMBERS_STEP = 2_000;
+const REFRESH_DELAY_MS = 100;
+// A member count that may be wrong is loaded again after this delay, so that a wave of joins causes few requests.
+const RECOUNT_DELAY_MS = 2_000;
+const COUNT_STEPS = { joined: 1, left: -1, kicked: -1 };
 
 const FIRST_CHARACTERS = '0123456789abcdefghijklmnopqrstuvwxyz';
 const NAME_CHARACTERS = '-.0123456789_abcdefghijklmnopqrstuvwxyz';
 const NAME_MAX = 32;
 
-// Loads the topic, members and pinned messages of the open room.
+// Loads the topic, members and pinned messages of the open room, and keeps them up to date.
 export class Room {
   #store;
+  #timers;
   #read;
+  // The number of requests for the room's details that are in flight.
+  #detailLoads = 0;
+  // For each running load of the members, the room events since it began.
+  #journals = new Set();
 
-  /** @param {Store} store */
-  constructor(store, read) {
+  /** @param {Store} store @param {Timers} timers */
+  constructor(store, timers, read) {
     this.#store = store;
+    this.#timers = timers;
     this.#read = read;
+  }
+
+  // Applies a ROOM event. Every member's page gets it, so another user's join must not cause a request.
+  onEvent(event) {
+    const { me, open, isReplaying } = this.#store.state;
+    if (event.room !== open?.name) return;
+    if (event.seq) return this.#timers.once('pins', REFRESH_DELAY_MS, () => this.loadPins());
+    if (event.username === me) this.#timers.once('room', REFRESH_DELAY_MS, () => this.refresh());
+    this.#journals.forEach(journal => journal.push(event));
+    const step = COUNT_STEPS[event.change];
+    if (open.members) this.#showMembers(open.name, withMemberChange(open, event));
+    // A response may have counted this change already.
+    else if (step && (isReplaying || this.#detailLoads > 0))
+      this.#timers.once('member count', RECOUNT_DELAY_MS, () => this.#loadDetails());
+    else if (step && open.room)
+      this.#show(open.name, { room: { ...open.room, memberCount: open.room.memberCount + step } });
   }
 
   async load() {
@@ -27,6 +53,7 @@ export class Room {
   async #loadDetails() {
     const { me, open } = this.#store.state;
     if (!open?.name.startsWith('#')) return;
+    this.#detailLoads++;
     const [
       {
         rooms: [room],
@@ -37,11 +64,13 @@ export class Room {
     ] = await Promise.all([
       this.#request('ROOMS', { pattern: open.name, limit: 1 }),
       this.#request('MEMBERS', { room: open.name, after: nameBefore(me), limit: 1 }),
-    ]);
+    ]).finally(() => this.#detailLoads--);
     if (!room) return;
     const { topic, private: isPrivate, members: memberCount } = room;
     const role = first?.username === me ? first.role : null;
     this.#show(open.name, { room: { topic: topic ?? '', private: isPrivate, role, memberCount } });
+    // A group's header names its readers.
+    if (room.group && !this.#store.state.open?.members) await this.loadMembers();
   }
 
   // Reloads the room details that are currently shown.
@@ -50,22 +79,30 @@ export class Room {
     await Promise.all([this.load(), open?.members && this.loadMembers()]);
   }
 
-  // Loads as many members as were loaded before, and with `isMore` another step.
-  async loadMembers(isMore = false) {
-    const { open } = this.#store.state;
-    if (!open?.name.startsWith('#')) return;
-    const { name } = open;
-    const wanted = Math.max(MEMBERS_STEP, open.members?.length ?? 0) + (isMore ? MEMBERS_STEP : 0);
+  async loadMembers() {
+    const name = this.#store.state.open?.name;
+    if (!name?.startsWith('#')) return;
+    const journal = [];
     const members = [];
     const invited = [];
-    let more = true;
-    while (more && members.length < wanted) {
-      const page = await this.#request('MEMBERS', { room: name, after: members.at(-1)?.username, limit: MEMBERS_PAGE });
-      members.push(...page.members);
-      invited.push(...(page.invited ?? []));
-      more = page.more;
+    this.#journals.add(journal);
+    try {
+      for (let more = true; more;) {
+        const after = members.at(-1)?.username;
+        const page = await this.#request('MEMBERS', { room: name, after, limit: MEMBERS_PAGE });
+        members.push(...page.members);
+        invited.push(...(page.invited ?? []));
+        more = page.more;
+      }
+    } finally {
+      this.#journals.delete(journal);
     }
-    this.#show(name, { members, invited, hasMoreMembers: more });
+    this.#showMembers(name, journal.filter(({ room }) => room === name).reduce(withMemberChange, { members, invited }));
+  }
+
+  #showMembers(name, { members, invited }) {
+    const room = this.#store.state.open?.room;
+    this.#show(name, { members, invited, room: room && { ...room, memberCount: members.length } });
   }
 
   async loadPins() {

@@ -166,6 +166,8 @@ export function onEvent(state, type, event, isWatched) {
       return onEdited(state, event);
     case 'MESSAGE_DELETED':
       return onDeleted(state, event);
+    case 'EXPIRED':
+      return onExpired(state, event);
     case 'FILES_REMOVED':
       return inAllMessages(state, event.conversation, messages =>
         change(messages, event.seq, ({ files }) => ({
@@ -314,6 +316,23 @@ function onDeleted(state, { conversation, seqs }) {
   }));
 }
 
+// Drops the messages up to `seq`, which retention has deleted.
+/** @param {State} state */
+function onExpired(state, { conversation, seq }) {
+  const isGone = message => message?.seq > 0 && message.seq <= seq;
+  const marked = changeLoaded(state, conversation, open => ({
+    ...open,
+    expired: Math.max(open.expired, seq),
+    hasOlder: open.hasOlder && !open.messages.some(isGone),
+  }));
+  const next = inAllMessages(marked, conversation, messages => messages.filter(message => !isGone(message)));
+  return changeConversation(next, conversation, each => ({
+    ...markedRead(each, seq),
+    recentSeqs: each.recentSeqs.filter(recent => recent > seq),
+    last: isGone(each.last) ? null : each.last,
+  }));
+}
+
 /** @param {State} before @returns {State} */
 function onRoom(before, event) {
   const { room: name, change: what, username } = event;
@@ -322,11 +341,16 @@ function onRoom(before, event) {
     ? { isPrivate: what === 'private' }
     : (what === 'title' || what === 'posting') && { [what]: event[what] };
   const state = changes ? changeConversation(before, name, each => ({ ...each, ...changes })) : before;
+  if (username === state.me && what === 'uninvited')
+    return { ...state, invitedTo: state.invitedTo.filter(each => each !== name) };
   if (username === state.me && (what === 'left' || what === 'kicked')) {
     const next = withoutConversations(state, each => each === name);
     if (state.open?.name !== name) return next;
     const message = what === 'left' ? 'You have left this room.' : `${event.by} removed you from this room.`;
-    return { ...next, open: { ...state.open, status: 'rejected', error: { code: 'NOT_A_MEMBER', message } } };
+    const error = event.deleted
+      ? { code: 'NO_SUCH_ROOM', message: 'It was deleted.' }
+      : { code: 'NOT_A_MEMBER', message };
+    return { ...next, open: { ...state.open, status: 'rejected', error } };
   }
   if (!loadedOf(state, name)?.room) return state;
   const room = { ...loadedOf(state, name).room };

@@ -119,39 +119,48 @@ function byConversation(state) {
   return cached.result;
 }
 
+// The last result for each conversation. A message then costs the same, however many other conversations there are.
+/** @type {WeakMap<Conversation, { items: Mention[], preferences: object, unread: Unread }>} */
+const computed = new WeakMap();
+
 /** @param {State} state */
 function compute({ conversations, mentions: { items }, preferences, invitedTo }) {
-  const mainViews = new Map(
-    conversations.map(one => {
-      const position = positionOf(one, preferences);
-      return [one.name, one.recentSeqs.filter(seq => seq > position)];
-    }),
-  );
-  // A mention is unread until the user has seen it. The exception is an `@all` mention in a large room (`isUntracked`).
-  // Servers do not track who has seen those, so they count as unread if they come after the read position.
-  const notified = items.filter(
-    ({ conversation, message, isUnseen, isUntracked }) =>
-      (isUnseen || (isUntracked && mainViews.get(conversation)?.includes(message.seq))) &&
-      !isIgnored(preferences, message.sender),
-  );
-  const unsearched = new Set(
-    conversations.filter(one => one.unsearchedSeq > positionOf(one, preferences)).map(one => one.name),
-  );
-  const groups = new Set(conversations.filter(one => one.isGroup).map(one => one.name));
   const result = new Map(invitedTo.map(name => [name, INVITATION]));
-  for (const name of new Set([...mainViews.keys(), ...notified.map(item => item.conversation)])) {
-    const mainView = mainViews.get(name) ?? [];
-    const mentions = notified.filter(item => item.conversation === name).sort((a, b) => a.message.seq - b.message.seq);
-    const mentioned = mentions.map(item => item.message.seq);
-    const all = [...new Set([...mainView, ...mentioned])];
-    const wanted = wantsAll(preferences, { name, isGroup: groups.has(name) }) ? all : mentioned;
-    const alerts = isMuted(preferences, name) ? [] : wanted;
-    const isTruncated = mainView.length >= UNREAD_LISTED_MAX || unsearched.has(name);
-    const hasNews = (isMuted(preferences, name) ? mentioned : all).length > 0;
-    const forYou = alerts.length;
-    result.set(name, { ...NOTHING, mainView, isTruncated, mentions, count: all.length, alerts, forYou, hasNews });
+  // A mention can be loaded before its conversation.
+  for (const name of new Set(items.map(item => item.conversation))) {
+    const unread = computeOne({ name, readSeq: 0, recentSeqs: [] }, items, preferences);
+    if (unread.count > 0) result.set(name, unread);
+  }
+  for (const one of conversations) {
+    const known = computed.get(one);
+    if (known?.items !== items || known.preferences !== preferences)
+      computed.set(one, { items, preferences, unread: computeOne(one, items, preferences) });
+    result.set(one.name, computed.get(one).unread);
   }
   return result;
+}
+
+/** @param {Mention[]} items @returns {Unread} */
+function computeOne(one, items, preferences) {
+  const { name } = one;
+  const position = positionOf(one, preferences);
+  const mainView = one.recentSeqs.filter(seq => seq > position);
+  // A mention is unread until the user has seen it. The exception is an `@all` mention in a large room (`isUntracked`).
+  // Servers do not track who has seen those, so they count as unread if they come after the read position.
+  const mentions = items
+    .filter(
+      ({ conversation, message, isUnseen, isUntracked }) =>
+        conversation === name &&
+        (isUnseen || (isUntracked && mainView.includes(message.seq))) &&
+        !isIgnored(preferences, message.sender),
+    )
+    .sort((a, b) => a.message.seq - b.message.seq);
+  const mentioned = mentions.map(item => item.message.seq);
+  const all = [...new Set([...mainView, ...mentioned])];
+  const alerts = isMuted(preferences, name) ? [] : wantsAll(preferences, one) ? all : mentioned;
+  const isTruncated = mainView.length >= UNREAD_LISTED_MAX || one.unsearchedSeq > position;
+  const hasNews = (isMuted(preferences, name) ? mentioned : all).length > 0;
+  return { ...NOTHING, mainView, isTruncated, mentions, count: all.length, alerts, forYou: alerts.length, hasNews };
 }
 
 // Returns whether the open conversation and its unread messages are up to date, so that its read position can advance.

@@ -7,6 +7,7 @@ import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
 import { beginNavigation, conversationAddress, go, WIDE, searchAddress } from './address.js';
 import { askToConfirm, avoidLastTap, singleClick } from './confirm.js';
+import { askToDeleteRoom, useKeepsRooms } from './delete-room.js';
 import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel, useRequest } from './panel.js';
@@ -15,7 +16,6 @@ import { relativeTime } from './time.js';
 import { Webhooks } from './webhooks.js';
 
 const TOPIC_MAX = 512; // Characters.
-const SLOW_CHECK_MS = 1500; // A question that took longer to appear cannot be confirmed for this long.
 const SMALL_ROOM_MEMBERS_MAX = 32; // Up to this size, "All messages" includes replies (PROTOCOL.md).
 
 export const About = ({
@@ -29,73 +29,57 @@ export const About = ({
 /** @param {{ open: Open }} props */
 function AboutRoom({ open }) {
   const { name, room } = open;
+  const keepsRooms = useKeepsRooms();
+  const isGroup = useChat(state => conversationOf(state, name)?.isGroup);
   return html`
     <${Topic} name=${name} room=${room} />
     <${Mute} name=${name} />
     ${room?.role === 'owner' && html`<${Title} key=${name} name=${name} /><${Posting} name=${name} /><${Privacy} name=${name} isPrivate=${room.private} />`}
     <${Members} open=${open} />
+    ${isGroup && !canModerate(room) && open.invited.length > 0 && html`<section><h3>Invited</h3><p>${open.invited.join(', ')}</p></section>`}
     ${canModerate(room) && html`
       <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} invited=${open.invited} />
       <${Bans} name=${name} memberCount=${room.memberCount} />`}
     ${room?.role === 'owner' && html`<${Webhooks} room=${name} />`}
-    <section><${Leave} name=${name} /></section>`;
+    <section><${Leave} name=${name} question=${leaveQuestion(keepsRooms, room)} /></section>
+    ${keepsRooms && room?.role === 'owner' && html`<section><${DeleteOwnRoom} open=${open} /></section>`}`;
 }
 
-/** Resolves to true if all other members of a room are guests. */
-async function hasOnlyGuests(room, after = undefined) {
-  const { members, more } = await client.request('MEMBERS', { room, after });
-  if (members.some(({ username, guest }) => !guest && username !== client.state.me)) return false;
-  return !more || hasOnlyGuests(room, members.at(-1).username);
+function leaveQuestion(keepsRooms, room) {
+  if (!keepsRooms) return 'If you are the last member, leaving deletes the messages of this room permanently.';
+  if (client.state.isGuest)
+    return 'The messages stay, unless only guests have used this room and you are the last one.';
+  return room?.private
+    ? 'The messages stay. Unless you are the last to leave, you need a new invitation to rejoin.'
+    : 'The messages stay. You can join again for as long as the room exists.';
 }
 
-/** Says what leaving a room would do now. A lagging server would still count members who have left. */
-async function leaveQuestion(name) {
-  const { rooms } = await client.request('ROOMS', { pattern: name, limit: 1 }, { read: 'linearizable' });
-  const { members, private: isPrivate, posting } = rooms[0] ?? {};
-  if (members === 1 && posting !== 'nobody') {
-    const archive = isPrivate || client.state.isGuest ? '' : ' Or archive the room first.';
-    return `You are the last member. If you leave, the room is closed and its messages are deleted permanently. To keep them, stay until someone else has joined: an invitation is not enough.${archive}`;
-  }
-  if (members > 1 && posting !== 'nobody' && (await hasOnlyGuests(name)))
-    return 'Only guests would remain. When the last of them goes, the room is closed and its messages are deleted permanently.';
-  if (!isPrivate) return 'You can join again for as long as the room exists.';
-  return members === 1
-    ? 'You are the last member of this archived room. If you leave, only an operator can restore access.'
-    : 'You need a new invitation to rejoin.';
+/** Runs an action that removes the user from a room, and then goes elsewhere, unless the user has done so meanwhile. */
+async function exit(name, action) {
+  const isWanted = beginNavigation();
+  await action();
+  const next = WIDE.matches && client.state.conversations.find(one => one.name !== name);
+  if (isWanted()) go(next ? conversationAddress(next.name) : '#/', { replace: true });
 }
 
-/** Leaves a room once the user has confirmed the consequences. If they have changed in the meantime, asks again. */
-function Leave({ name }) {
-  const [question, setQuestion] = useState(null);
+function Leave({ name, question }) {
   const [isBusy, setBusy] = useState(false);
-  const cancels = useRef(0); // Cancel discards the check that is in flight.
-  const cancel = () => {
-    cancels.current++;
-    setQuestion(null);
-  };
-  const leave = async () => {
-    const cancelsBefore = cancels.current;
-    const begun = performance.now();
-    const isWanted = beginNavigation();
-    const current = await leaveQuestion(name);
-    if (cancelsBefore !== cancels.current) return;
-    if (current !== question) {
-      setQuestion(current);
-      // The user may still be tapping because nothing happened.
-      if (performance.now() - begun > SLOW_CHECK_MS) await new Promise(done => setTimeout(done, SLOW_CHECK_MS));
-      return;
-    }
-    await client.leaveRoom(name);
-    const next = WIDE.matches && client.state.conversations.find(one => one.name !== name);
-    if (isWanted()) go(next ? conversationAddress(next.name) : '#/', { replace: true });
-  };
   const run = () => {
-    if (isBusy) return;
     setBusy(true);
-    attempt(leave().finally(() => setBusy(false)));
+    attempt(exit(name, () => client.leaveRoom(name)).finally(() => setBusy(false)));
   };
-  return html`<${Confirmation} label="Leave ${title(name)}" question=${question} ask=${run} run=${run} cancel=${cancel} isBusy=${isBusy} />
-    ${isBusy && html`<p class="hint">Waiting for the servers…</p>`}`;
+  return isBusy
+    ? html`<p class="hint" role="status">Waiting for the servers…</p>`
+    : html`<${ConfirmButton} label="Leave ${title(name)}" question=${question} run=${run} />`;
+}
+
+/** @param {{ open: Open }} props */
+function DeleteOwnRoom({ open: { name, expired } }) {
+  const run = async () => {
+    if (await askToDeleteRoom(name, conversationOf(client.state, name).lastSeq - expired))
+      attempt(exit(name, () => client.request('DELETE_ROOM', { room: name }, { write: true })));
+  };
+  return html`<button type="button" class="button danger" onClick=${run}>Delete the room</button>`;
 }
 
 function Topic({ name, room }) {
@@ -184,12 +168,17 @@ function Title({ name }) {
 
 function Posting({ name }) {
   const posting = useChat(state => conversationOf(state, name)?.posting);
-  const change = restricted => on => setRoom(name, { posting: on ? restricted : 'members' });
+  const restore = async () => {
+    const { rooms } = await client.request('ROOMS', { pattern: name, limit: 1 }, { read: 'linearizable' });
+    const restored = rooms[0]?.was_read_only ? 'moderators' : 'members';
+    await client.request('SET_ROOM', { room: name, posting: restored }, { write: true });
+  };
+  const archive = on => (on ? setRoom(name, { posting: 'nobody' }) : attempt(restore()));
   return html`
     <section>
       <${Switch} label="Read-only" hint="Only moderators can post. Everyone can react."
-        checked=${posting === 'moderators'} change=${change('moderators')} disabled=${posting === 'nobody'} />
-      <${Switch} label="Archived" hint="Nobody can post. The history is kept." checked=${posting === 'nobody'} change=${change('nobody')} />
+        checked=${posting === 'moderators'} change=${on => setRoom(name, { posting: on ? 'moderators' : 'members' })} disabled=${posting === 'nobody'} />
+      <${Switch} label="Archived" hint="Nobody can post. The history is kept." checked=${posting === 'nobody'} change=${archive} />
     </section>`;
 }
 
@@ -225,21 +214,16 @@ function AboutPerson({ name }) {
 /** A button that asks for confirmation before it acts. */
 export function ConfirmButton({ label, question, run }) {
   const [asks, setAsks] = useState(false);
-  return html`<${Confirmation} label=${label} question=${asks && question} ask=${() => setAsks(true)} run=${run} cancel=${() => setAsks(false)} />`;
-}
-
-/** A button that calls `ask`. Once there is a `question`, shows it with buttons for `run` and `cancel`. */
-function Confirmation({ label, question, ask, run, cancel, isBusy = false }) {
   const buttons = useRef();
   useLayoutEffect(() => {
     buttons.current?.scrollIntoView({ block: 'nearest' });
     avoidLastTap(buttons.current);
-  }, [question]);
-  if (!question)
-    return html`<button type="button" class="button danger wraps" disabled=${isBusy} onClick=${ask}>${label}</button>`;
+  }, [asks]);
+  if (!asks)
+    return html`<button type="button" class="button danger wraps" onClick=${() => setAsks(true)}>${label}</button>`;
   return html`
     <p class="notice warn" role="status">${question}</p>
-    <div class="buttons stacked" ref=${buttons}><button type="button" class="button danger wraps" autofocus disabled=${isBusy}
+    <div class="buttons stacked" ref=${buttons}><button type="button" class="button danger wraps" autofocus
       onClick=${singleClick(run)}>${label}</button><button type="button"
-      class="button quiet" onClick=${cancel}>Cancel</button></div>`;
+      class="button quiet" onClick=${() => setAsks(false)}>Cancel</button></div>`;
 }

@@ -6,11 +6,11 @@ import { skinTone } from './emoji.js';
 import { emojiNamed, inTone, isEmojiListComplete, loadEmoji } from './emoji-data.js';
 import { exists } from './exact.js';
 import { Name } from './parts.js';
+import { loadRealNames } from './real-names.js';
 import { folded } from './folding.js';
 import { hasInTitle } from './titles.js';
 
 const CHOICES_MAX = 6;
-const PROFILES_MAX = 200; // Maximum number of room members that can be found by real name.
 const ALL = ['all', 'channel', 'here', 'everyone']; // These mention a whole room.
 const BEGUN = /(?:^|[\s(])([@#:])([\p{L}\p{M}\p{N}_.+-]*)$/u;
 const SMILEY = /^(-(?!1).*|(.)\2*)?$/iu; // What follows the colon in :-P, :D or :DD. But :-1 begins a shortcode.
@@ -30,22 +30,17 @@ function people() {
 
 let loadedVisit = null;
 
-/**
- * Loads the open room's members and their real names for autocompletion. Does so only once each time the room is
- * opened.
- */
-async function loadMembers() {
+/** Loads the open room's members for autocompletion. Does so only once each time the room is opened. */
+function loadMembers() {
   const { visit } = client.state.open;
-  if (visit === loadedVisit) return;
+  if (visit !== loadedVisit) client.loadMembers().catch(() => {});
   loadedVisit = visit;
-  await client.loadMembers().catch(() => {});
-  client.state.open?.members?.slice(0, PROFILES_MAX).forEach(({ username }) => client.wantProfile(username));
 }
 
 /** Returns the users whose username starts with the word, followed by those with a matching word in their real name. */
 function matching(word) {
   const all = people();
-  const byRealName = all.filter(name => ` ${folded(realName(name))}`.includes(` ${word}`));
+  const byRealName = all.filter(name => realName(name) && ` ${folded(realName(name))}`.includes(` ${word}`));
   return [...new Set([...all.filter(name => name.startsWith(word)), ...byRealName])];
 }
 
@@ -105,6 +100,7 @@ export function complete(before) {
   if (!sign || (sign === ':' && SMILEY.test(word))) return null;
   if (sign === '@' && client.state.open) loadMembers();
   const small = folded(word);
+  if (sign === '@') loadRealNames(small);
   const { items, pending = null } = sign === ':' ? emoji(small) : named(sign, small);
   return items.length > 0 ? choicesAt(items.slice(0, CHOICES_MAX), 0, word.length + 1, pending) : null;
 }

@@ -10,7 +10,7 @@ import { About, ThreadPanel } from './deferred.js';
 import { Head } from './header.js';
 import { toast } from './layers.js';
 import { Log } from './log.js';
-import { attempt } from './message.js';
+import { attempt, Failure } from './message.js';
 import { count } from './parts.js';
 import { Pins } from './pins.js';
 import { ConnectionStatus } from './status.js';
@@ -42,7 +42,7 @@ export function Conversation({ name, address }) {
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">
       <${Head} name=${name} open=${open} panel=${panel} />
-      ${isRejected ? html`<${Rejected} name=${name} error=${open.error} />` : html`
+      ${isRejected ? html`<${Rejected} name=${name} error=${open.error} /><${Unsent} open=${open} />` : html`
         ${isReady && html`<${Missed} name=${name} openRoot=${address.root} />`}
         ${open && html`<${Log} key=${isReady} open=${open} address=${address} peerReadSeq=${peerReadSeq} ignored=${ignored}
           isReplaying=${isReplaying} editing=${editing} actions=${actions} />`}
@@ -65,6 +65,18 @@ function Missed({ name, openRoot }) {
   if (missed.length === 0) return null;
   const address = messageAddress(name, missed[0].message);
   return html`<a class="missed" href=${address}>${count(missed.length, 'unread message')} for you<b>Show</b></a>`;
+}
+
+/** Shows the messages that the user wrote for a conversation that has since become inaccessible. */
+function Unsent({ open: { name, messages } }) {
+  const unsent = messages.filter(message => message.seq === null);
+  if (unsent.length === 0) return null;
+  return html`
+    <ul class="cards unsent" aria-label="Unsent messages">
+      ${unsent.map(message => html`
+        <li key=${message.key} class="card"><p class="removed" dir="auto">${message.text}</p>
+          <${Failure} message=${message} conversation=${name} /></li>`)}
+    </ul>`;
 }
 
 /** Loads a rejected conversation again, unless the user has opened another one. */
@@ -102,7 +114,7 @@ function Rejected({ name, error }) {
       ${isInvited && html`<button type="button" class="button" onClick=${decline}>No, thanks</button>`}</div>`;
   }
   if (error?.code === 'NO_SUCH_ROOM') {
-    return html`<div class="empty"><h2>There is no room ${name}</h2><p>It was closed, never existed, or is private. If the name is free, you can create it.</p>
+    return html`<div class="empty"><h2>There is no room ${name}</h2><p>It was deleted, never existed, or is private. If the name is free, you can create it.</p>
       <button type="button" class="button primary wraps" onClick=${act(() => client.createRoom(name, {}))}>Create ${name}</button>
       ${isInvited && html`<button type="button" class="button" onClick=${decline}>No, thanks</button>`}</div>`;
   }

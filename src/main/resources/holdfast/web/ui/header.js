@@ -13,6 +13,18 @@ import { Avatar, count, Icon, IconButton, Name } from './parts.js';
 import { relativeTime } from './time.js';
 import { titleOf } from './titles.js';
 
+const READERS_MAX = 30; // More names fit on no screen.
+
+/**
+ * Names the readers of a group, because its title need not. The invited ones come first, so that they stay in view.
+ *
+ * @param {Open} open
+ */
+function readers({ members, invited }) {
+  const all = [...invited.map(name => `${name} (invited)`), ...members.map(one => one.username)];
+  return [...all.slice(0, READERS_MAX), ...(all.length > READERS_MAX ? ['…'] : [])].join(', ');
+}
+
 /** @param {{ name: string, open: Open, panel: string }} props */
 export function Head({ name, open, panel }) {
   const person = isRoom(name) ? null : name.slice(1);
@@ -23,12 +35,15 @@ export function Head({ name, open, panel }) {
     person === me ? 'Notes to yourself' : online ? 'Online' : lastSeen ? `Last seen ${relativeTime(lastSeen)}` : '';
   const room = open?.room;
   const isListed = useChat(state => conversationOf(state, name) !== undefined);
+  const isGroup = useChat(state => conversationOf(state, name)?.isGroup);
   const isStarred = useChat(state => isFavourite(state.preferences, name));
   useTitle(name);
   const heading = useChat(state => titleOf(state, name)) || name;
   // Show the room's name as well as its title, because titles are not unique. The name goes on the second line, where a
   // long title cannot push it out of view.
-  const below = person ? presence : [heading !== name && name, room?.topic].filter(Boolean).join(' · ');
+  const below = person
+    ? presence
+    : [isGroup && open?.members ? readers(open) : heading !== name && name, room?.topic].filter(Boolean).join(' · ');
   return html`
     <header class="head">
       <${Back} name=${name} />

@@ -342,7 +342,7 @@ export class Log extends Component {
         <div class="log" role="log" aria-label=${root ? 'Thread' : 'Messages'} aria-live="off" aria-busy=${open.status === 'loading'} tabindex="-1" ref=${box => { this.box = box; }}
           onScroll=${this.onScrollEvent} onClick=${this.onClick} onKeyDown=${this.onKeyDown}>
           <div class="log-list" ref=${list => { this.list = list; }}>
-            ${open.status === 'loading' ? html`<p key="loading" class="loading">Loading messages…</p>` : root ? null : open.hasOlder ? html`<p key="older" class="log-older">${open.isLoading && 'Loading older messages…'}</p>` :
+            ${open.status === 'loading' ? html`<p key="loading" class="loading">Loading messages…</p>` : root ? root <= open.expired && !open.hasOlder && html`<p key="expired" class="beginning">${EXPIRED}</p>` : open.hasOlder ? html`<p key="older" class="log-older">${open.isLoading && 'Loading older messages…'}</p>` :
               html`<${Beginning} key="beginning" open=${open} />`}
             ${rows(props, this.isPartial)}
           </div>
@@ -352,6 +352,8 @@ export class Log extends Component {
       </div>`;
   }
 }
+
+const EXPIRED = 'Older messages were deleted automatically.';
 
 const rowsPerScreen = () => Math.ceil(innerHeight / ROW_HEIGHT_MIN);
 
@@ -419,7 +421,8 @@ function rows({ open, root, address, peerReadSeq, ignored, editing, actions }, i
  *
  * @param {Open} open
  */
-function beginning({ name, room, messages }) {
+function beginning({ name, room, messages, expired }) {
+  if (expired) return [title(name), EXPIRED];
   if (isRoom(name)) {
     const isNew = room?.role === 'owner' && messages.length === 0;
     return [

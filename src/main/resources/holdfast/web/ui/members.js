@@ -2,7 +2,7 @@
 
 /** @import { Open } from '../core/model.js' */
 import { nameBefore } from '../core/room.js';
-import { html, useEffect, useState } from '/lib/preact.js';
+import { html, useEffect, useMemo, useState } from '/lib/preact.js';
 import { client, realName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go } from './address.js';
 import { isLocalOnly, joinLink } from './links.js';
@@ -12,59 +12,78 @@ import { useOneAtATime, usePages, useRequest } from './panel.js';
 import { Avatar, IconButton } from './parts.js';
 import { PersonForm } from './people.js';
 import { NameButton } from './person.js';
+import { loadRealNames } from './real-names.js';
 import { folded } from './folding.js';
 import { shortTime, relativeTime } from './time.js';
 
 const FILTER_FROM = 12; // A filter field is shown from this many members on.
-// The member list is reloaded once after this delay. A user who has just joined through an invitation link needs a
-// moment to sign in, and would otherwise be shown as offline.
-const SIGN_IN_MS = 2000;
+const SHOWN_STEP = 100; // Members that are shown at first, and that "Show more" adds.
 const REFRESH_MS = 15_000; // Polling interval. Servers do not push the presence of room members.
+const REFRESH_MS_PER_MEMBER = 30; // A large room is polled less often.
 const CODE_LENGTH = 16; // 32 letters to choose from: 80 bits.
 const LETTERS = 'abcdefghijkmnpqrstuvwxyz23456789';
 const RANK = { owner: 0, moderator: 1, member: 2 };
 
 /** @param {{ open: Open }} props */
-export function Members({ open }) {
-  const { name, members, room } = open;
-  const me = useChat(state => state.me);
-  const [word, setWord] = useState('');
+export function Members({ open: { name, members, room } }) {
+  const intervalMs = Math.ceil(((room?.memberCount || 1) * REFRESH_MS_PER_MEMBER) / REFRESH_MS) * REFRESH_MS;
+  useEffect(() => void attempt(client.loadMembers()), [name]);
   useEffect(() => {
-    attempt(client.loadMembers());
     const reload = () => document.visibilityState === 'visible' && client.loadMembers().catch(() => {});
-    const timers = [setTimeout(reload, SIGN_IN_MS), setInterval(reload, REFRESH_MS)];
-    return () => timers.forEach(clearTimeout);
-  }, [name, room?.memberCount]);
-  if (!members) return html`<section><h3>Members</h3><p class="hint">Loading…</p></section>`;
-  const shown = members
-    .filter(one => `${one.username} ${folded(realName(one.username))}`.includes(folded(word).trim()))
+    const timer = setInterval(reload, intervalMs);
+    return () => clearInterval(timer);
+  }, [intervalMs]);
+  // The same element is not rendered again, so messages and reactions cost nothing here.
+  const list = useMemo(
+    () => members && html`<${MemberList} name=${name} members=${members} myRole=${room?.role} />`,
+    [name, members, room?.role],
+  );
+  return list ?? html`<section><h3>Members</h3><p class="hint">Loading…</p></section>`;
+}
+
+function MemberList({ name, members, myRole }) {
+  const [text, setText] = useState('');
+  const [shownMax, setShownMax] = useState(SHOWN_STEP);
+  const word = folded(text).trim();
+  useChat(state => word && state.profiles);
+  useEffect(() => loadRealNames(word), [word]);
+  const found = members
+    .filter(one => !word || `${one.username} ${folded(realName(one.username))}`.includes(word))
     .sort((a, b) => b.online - a.online || RANK[a.role] - RANK[b.role] || (a.username < b.username ? -1 : 1));
   return html`
     <section>
-      <h3>Members <span class="number">${open.hasMoreMembers ? room?.memberCount : members.length}</span></h3>
+      <h3>Members <span class="number">${members.length}</span></h3>
       ${members.length >= FILTER_FROM && html`<input type="search" class="input" aria-label="Find a member"
-        placeholder="Find a member" value=${word} onInput=${event => setWord(event.target.value)} />`}
+        placeholder="Find a member" value=${text} onInput=${event => setText(event.target.value)} />`}
       <ul class="people">
-        ${shown.map(member => html`
-          <li key=${member.username}>
-            <${Avatar} name=${member.username} online=${member.online} small />
-            <span class="person"><${NameButton} of=${member.username} />
-              ${member.online && html`<span class="visually-hidden">, online</span>`}</span>
-            ${member.guest && html`<small>guest</small>`}
-            ${member.role !== 'member' && html`<small>${member.role}</small>`}
-            ${member.username !== me && html`<${IconButton} icon="more" label="More about ${member.username}" aria-haspopup="menu"
-              size=${18} onClick=${event => memberMenu(event.currentTarget, name, room?.role, member)} />`}
-          </li>`)}
+        ${found.slice(0, shownMax).map(member => html`<${Member} key=${member.username} room=${name} myRole=${myRole} member=${member} />`)}
       </ul>
-      ${open.hasMoreMembers && html`<button type="button" class="button" onClick=${() => attempt(client.loadMembers(true))}>Show more</button>`}
+      ${found.length > shownMax && html`<button type="button" class="button" onClick=${() => setShownMax(shownMax + SHOWN_STEP)}>Show more</button>`}
     </section>`;
+}
+
+function Member({ room, myRole, member }) {
+  const { username, online, guest, role } = member;
+  return useMemo(
+    () => html`
+      <li>
+        <${Avatar} name=${username} online=${online} small />
+        <span class="person"><${NameButton} of=${username} />
+          ${online && html`<span class="visually-hidden">, online</span>`}</span>
+        ${guest && html`<small>guest</small>`}
+        ${role !== 'member' && html`<small>${role}</small>`}
+        ${username !== client.state.me && html`<${IconButton} icon="more" label="More about ${username}" aria-haspopup="menu"
+          size=${18} onClick=${event => memberMenu(event.currentTarget, room, myRole, member)} />`}
+      </li>`,
+    [room, myRole, online, guest, role],
+  );
 }
 
 function memberMenu(anchor, room, myRole, { username, role }) {
   const ask =
     (type, payload = {}) =>
     () =>
-      attempt(client.request(type, { room, username, ...payload }, { write: true }).then(() => client.loadMembers()));
+      attempt(client.request(type, { room, username, ...payload }, { write: true }));
   const isOwner = myRole === 'owner';
   const mayRemove = isOwner || (myRole === 'moderator' && role === 'member');
   openMenu(anchor, username, [
@@ -78,21 +97,20 @@ function memberMenu(anchor, room, myRole, { username, role }) {
   ]);
 }
 
-/** Invites a user, and resolves to a sentence about the outcome. Servers accept the invitation of a member, and ignore it. */
-export async function inviteTo(room, username) {
+/**
+ * Invites a user, and resolves to a sentence about the outcome. Servers accept the invitation of a member or a disabled
+ * account, although it has no effect.
+ */
+async function inviteTo(room, username) {
+  const { users } = await client.request('USERS', { pattern: username, limit: 1 });
+  if (users[0]?.disabled) return `${username} cannot be invited, because the account is disabled.`;
   await client.request('INVITE', { room, username }, { write: true });
   const { members } = await client.request('MEMBERS', { room, after: nameBefore(username), limit: 1 });
   return members[0]?.username === username ? `${username} is already a member.` : `${username} is invited.`;
 }
 
 export function Invite({ name, isOwner, memberCount, invited }) {
-  const invite = username =>
-    attempt(
-      inviteTo(name, username).then(outcome => {
-        toast(outcome);
-        return client.loadMembers();
-      }),
-    );
+  const invite = username => attempt(inviteTo(name, username).then(toast));
   const withdraw = username =>
     attempt(client.request('KICK', { room: name, username }, { write: true }).finally(() => client.loadMembers()));
   return html`

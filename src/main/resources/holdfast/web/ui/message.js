@@ -332,7 +332,7 @@ function Reactions({ conversation, message, me }) {
  *
  * @param {{ message: MessageData, conversation: string }} props
  */
-function Failure({ message: { key, status, error }, conversation }) {
+export function Failure({ message: { key, status, error }, conversation }) {
   if (status !== 'rejected' && status !== 'unknown') return null;
   return html`
     <p class="failure" role="alert">

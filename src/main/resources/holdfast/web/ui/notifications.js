@@ -4,6 +4,7 @@
 /** @import { Revision } from '../core/revisions.js' */
 import { deviceStorage } from '../core/storage.js';
 import { isInMainView } from '../core/messages.js';
+import { concerns } from '../core/revisions.js';
 import { unreadOf } from '../core/unread.js';
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
 import { client, isRoom, realName, senderName, errorMessage, title, useChat } from './client.js';
@@ -278,10 +279,11 @@ function seqOf({ data }) {
  *
  * @param {Revision} revision
  */
-async function revise({ conversation, seqs, text, edited, removedFiles }) {
+async function revise(revision) {
+  const { conversation, text, edited, removedFiles } = revision;
   if (!notifies() || removedFiles) return;
   const shown = (await allNotifications()).find(({ tag }) => tag === conversation);
-  if (!shown || seqs?.includes(seqOf(shown)) === false) return;
+  if (!shown || !concerns(revision, conversation, seqOf(shown))) return;
   if (text === undefined) await closeNotifications(conversation);
   else if (edited >= (shown.data.edited ?? 0))
     await show(conversation, shown.title, { text, edited }, shown.data.address.slice(1), { silent: true });

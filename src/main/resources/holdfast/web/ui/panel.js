@@ -68,6 +68,15 @@ export function usePages(type, payload, field, after, changes = null) {
   };
 }
 
+/** Returns a form's submit handler, which calls `run(form)` one at a time. */
+export function useSubmit(run) {
+  const runAlone = useOneAtATime(run);
+  return event => {
+    event.preventDefault();
+    runAlone(event.target);
+  };
+}
+
 /** Returns a function that calls `run`, unless an earlier call has not ended yet. */
 export function useOneAtATime(run) {
   const isRunning = useRef(false);

@@ -104,17 +104,17 @@ export function PersonForm({ label, action, run }) {
       </ul>`}`;
 }
 
-/** Returns whether the room is private, includes the user, and has exactly these members. */
-async function hasMembers(room, usernames) {
-  const { rooms } = await client.request('ROOMS', { pattern: room, limit: 1 });
-  if (!rooms[0]?.member || !rooms[0].private || rooms[0].posting) return false;
-  const { members } = await client.request('MEMBERS', { room });
-  return members.map(member => member.username).join() === usernames.join();
+/** Returns whether the room is a group that exactly these users can read: no invitation or link admits another. */
+async function hasReaders(room, usernames) {
+  const { rooms } = await client.request('ROOMS', { pattern: room, limit: 1 }, { read: 'linearizable' });
+  if (!rooms[0]?.member || !rooms[0].group || !rooms[0].private || rooms[0].posting) return false;
+  const { members, invited, has_links: hasLinks } = await client.request('MEMBERS', { room });
+  return !invited && !hasLinks && members.map(member => member.username).join() === usernames.join();
 }
 
 /**
  * Returns a group room for the user and `others`, such as #anna-bob-cat. Creates it unless one exists with exactly
- * these members.
+ * these readers.
  */
 async function groupWith(others) {
   const all = [client.state.me, ...others].sort();
@@ -122,7 +122,7 @@ async function groupWith(others) {
   for (let number = 1; ; number++) {
     const suffix = number > 1 ? `-${number}` : '';
     const room = `#${all.join('-').slice(0, NAME_MAX - suffix.length)}${suffix}`;
-    if (await hasMembers(room, all)) return room;
+    if (await hasReaders(room, all)) return room;
     try {
       await client.request('CREATE_GROUP', { room, title, usernames: others }, { write: true });
       return room;
@@ -197,13 +197,13 @@ export function People() {
     ${group && html`<p class="hint" role="status">${group.length > 0 ? `To ${group.join(', ')}` : 'Choose the people. You get a private room with them.'}</p>`}
     ${error && html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`}
     <ul class="choose">
-      ${shown?.map(({ username, online, last_seen: lastSeen, guest }) => html`
+      ${shown?.map(({ username, online, last_seen: lastSeen, guest, disabled }) => html`
         <li key=${username}>
           <button type="button" class="choice" aria-pressed=${group?.includes(username)} onClick=${() => choose(username)}>
             <${Avatar} name=${username} online=${online} small />
             <span class="choice-text"><b><${Name} of=${username} /></b>${guest && html` <small>guest</small>`}</span>
             ${group?.includes(username) ? html`<${Icon} name="check" />` : html`
-              <small>${username === me ? 'Notes to yourself' : online ? 'Online' : `Seen ${relativeTime(lastSeen)}`}</small>`}
+              <small>${username === me ? 'Notes to yourself' : disabled ? 'Disabled' : online ? 'Online' : `Seen ${relativeTime(lastSeen)}`}</small>`}
           </button>
         </li>`)}
     </ul>

@@ -18,7 +18,7 @@ export const TITLE_MAX = 80; // Characters.
 /**
  * Loads all rooms that the user may see. Titles have to be matched in the client, because servers search only by name.
  */
-async function loadRooms(onPage = _ => {}) {
+export async function loadRooms(onPage = _ => {}) {
   const rooms = [];
   for (let more = true; more && rooms.length < ROOMS_MAX;) {
     const page = await client.request('ROOMS', { after: rooms.at(-1)?.room, limit: ROOMS_PAGE });
@@ -173,7 +173,9 @@ function NewRoom({ name }) {
   const submit = async event => {
     event.preventDefault();
     if (!fields.name.trim()) return setError('Enter a name for the room.');
-    const exists = `There is a room ${literalName(fields.name) ?? `“${fields.name.trim()}”`} already. Join it, or choose another name.`;
+    const shown = literalName(fields.name) ?? `“${fields.name.trim()}”`;
+    const exists = `There is a room ${shown} already. Join it, or choose another name.`;
+    const taken = `${shown} is or was the name of a private room. Choose another name.`;
     setBusy(true);
     try {
       await enter(async () => {
@@ -181,7 +183,7 @@ function NewRoom({ name }) {
         return create(fields.name, { topic: fields.topic.trim() || undefined, private: fields.isPrivate });
       });
     } catch (failure) {
-      setError(failure.code === 'ROOM_EXISTS' ? exists : errorMessage(failure));
+      setError(failure.code === 'ROOM_EXISTS' ? taken : errorMessage(failure));
     }
     setBusy(false);
   };

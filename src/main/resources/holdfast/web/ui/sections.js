@@ -1,6 +1,7 @@
 // The sections of the conversation list.
 
 /** @import { Conversation, State } from '../core/model.js' */
+import { conversationOf } from '../core/state.js';
 import { isFavourite, unreadOf } from '../core/unread.js';
 import { isRoom } from './client.js';
 import { WIDE } from './address.js';
@@ -23,6 +24,16 @@ export const invitations = state =>
   state.invitedTo
     .filter(name => unreadOf(state, name).isInvited)
     .map(name => ({ name, title: state.titles[name] ?? '' }));
+
+/**
+ * Returns the names of the conversations that are not in the list, but have a message that could not be sent.
+ *
+ * @param {State} state
+ */
+export const withUnsentOnly = state =>
+  Object.keys(state.unsent).filter(
+    name => state.isListComplete && state.unsent[name].error && !conversationOf(state, name),
+  );
 
 /**
  * Returns the entries of "For you": what the tab title counts. In a wide window, conversations keep their places, so

@@ -11,7 +11,7 @@ import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, badge, Icon, IconButton, Name, ConversationIcon } from './parts.js';
 import { Logo } from './logo.js';
 import { Saved } from './pins.js';
-import { forYou, listed, sections } from './sections.js';
+import { forYou, listed, sections, withUnsentOnly } from './sections.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
 import { shortTime } from './time.js';
@@ -71,6 +71,7 @@ export function Sidebar({ current, page, children }) {
         ${isAdministrator && html`
           <a class="row shortcut ${page === 'admin' ? 'current' : ''}" href=${adminAddress('people')} aria-current=${page === 'admin' ? 'page' : null}>
             <span class="sign"><${Icon} name="shield" size=${16} /></span><span>Administration</span></a>`}
+        <${UnsentRows} current=${current} />
         ${lifted.length > 0 && html`<${Section} name=${WIDE.matches ? 'Invitations' : 'For you'} canCollapse=${false}
           conversations=${lifted} current=${current} me=${me} />`}
         ${invitedTo.length >= INVITATIONS_MAX && html`<button type="button" class="row add" onClick=${openRooms}><span class="sign"></span>All invitations</button>`}
@@ -164,6 +165,17 @@ function InvitationRow({ conversation: { name }, isCurrent }) {
         <span class="row-name"><${RoomName} name=${name} /></span><span class="count urgent">Invitation</span>
       </a>
     </li>`;
+}
+
+/** Leads to failed messages whose conversation has no row, for example because the room was deleted. */
+function UnsentRows({ current }) {
+  useChat(state => withUnsentOnly(state).join());
+  return withUnsentOnly(client.state).map(
+    name => html`
+    <a key=${name} class="row shortcut unread ${name === current ? 'current' : ''}" href=${conversationAddress(name)}>
+      <span class="sign"><${Icon} name="send" size=${16} /></span><span>${title(name)}</span><span class="count urgent">Not sent</span>
+    </a>`,
+  );
 }
 
 function MentionsRow({ isCurrent }) {

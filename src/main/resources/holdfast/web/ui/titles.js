@@ -99,13 +99,19 @@ const keyCounts = new WeakMap();
 
 const shownKey = (name, title) => titleKey(title || name);
 
+/** @type {WeakMap<Conversation, string>} */
+const keys = new WeakMap();
+
+/** Returns a conversation's `shownKey`. It is cached, because a message changes only one conversation. */
+const keyOf = one => keys.get(one) ?? keys.set(one, shownKey(one.name, one.title)).get(one);
+
 /** Counts the rooms per normalized title. The result is cached, because every row needs it after every change. */
 function countsOf(conversations) {
   if (!keyCounts.has(conversations)) {
     const counts = new Map();
-    for (const { name, title } of conversations) {
-      const key = shownKey(name, title);
-      if (name.startsWith('#')) counts.set(key, (counts.get(key) ?? 0) + 1);
+    for (const one of conversations) {
+      const key = keyOf(one);
+      if (one.name.startsWith('#')) counts.set(key, (counts.get(key) ?? 0) + 1);
     }
     keyCounts.set(conversations, counts);
   }
@@ -120,9 +126,10 @@ function countsOf(conversations) {
 export function needsName(state, name) {
   const title = titleOf(state, name);
   if (!title) return false;
-  const key = titleKey(title);
+  const listed = conversationOf(state, name);
+  const key = listed ? keyOf(listed) : titleKey(title);
   return (
-    (countsOf(state.conversations).get(key) ?? 0) > (conversationOf(state, name) ? 1 : 0) ||
+    (countsOf(state.conversations).get(key) ?? 0) > (listed ? 1 : 0) ||
     state.invitedTo.some(other => other !== name && shownKey(other, state.titles[other]) === key)
   );
 }
@@ -132,6 +139,11 @@ export const roomLabel = (state, name) =>
   needsName(state, name) ? `${titleOf(state, name)} (${name})` : titleOf(state, name) || name;
 
 const collator = new Intl.Collator(undefined, { numeric: true });
+const byLabel = (a, b) =>
+  collator.compare(a.title || a.name.slice(1), b.title || b.name.slice(1)) || (a.name < b.name ? -1 : 1);
+
+/** @type {Map<string, { title: string, at: number }>} The last order, by name. A message does not change it. */
+let sorted = new Map();
 
 /**
  * Sorts rooms by title or name, and users by username. Real names are not used, because they load later and the rows
@@ -139,7 +151,11 @@ const collator = new Intl.Collator(undefined, { numeric: true });
  *
  * @param {Conversation[]} conversations
  */
-export const alphabetical = conversations =>
-  conversations.toSorted(
-    (a, b) => collator.compare(a.title || a.name.slice(1), b.title || b.name.slice(1)) || (a.name < b.name ? -1 : 1),
-  );
+export function alphabetical(conversations) {
+  const isSorted =
+    conversations.length === sorted.size && conversations.every(({ name, title }) => sorted.get(name)?.title === title);
+  if (!isSorted) sorted = new Map(conversations.toSorted(byLabel).map(({ name, title }, at) => [name, { title, at }]));
+  const result = new Array(conversations.length);
+  conversations.forEach(one => (result[sorted.get(one.name).at] = one));
+  return result;
+}

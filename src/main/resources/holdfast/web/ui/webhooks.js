@@ -5,7 +5,7 @@ import { client } from './client.js';
 import { isLocalOnly, linkOrigin } from './links.js';
 import { toast } from './layers.js';
 import { attempt } from './message.js';
-import { useRequest } from './panel.js';
+import { useRequest, useSubmit } from './panel.js';
 import { relativeTime } from './time.js';
 
 const SECRET_BYTES = 16;
@@ -34,18 +34,17 @@ async function reachableOrigin() {
 export function Webhooks({ room }) {
   const [found, , reload] = useRequest('WEBHOOKS', { room });
   const [created, setCreated] = useState(null);
-  const create = event => {
-    event.preventDefault();
+  const create = useSubmit(form => {
     const secret = newSecret();
-    const name = String(new FormData(event.target).get('name')).trim();
-    attempt(
+    const name = String(new FormData(form).get('name')).trim();
+    return attempt(
       client.request('CREATE_WEBHOOK', { room, secret, name }, { write: true }).then(async () => {
         const { origin, isUnverified } = await reachableOrigin();
         setCreated({ address: `${origin}/hooks/${secret}`, isUnverified });
         reload();
       }),
     );
-  };
+  });
   const end = webhook =>
     attempt(
       client.request('END_WEBHOOK', { room, webhook }, { write: true }).then(() => {

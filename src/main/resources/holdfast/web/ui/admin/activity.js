@@ -2,6 +2,7 @@
 
 import { html } from '/lib/preact.js';
 import { usePages } from '../panel.js';
+import { count } from '../parts.js';
 import { full } from '../time.js';
 
 const MESSAGES = {
@@ -16,6 +17,11 @@ const MESSAGES = {
   issue_invite_code: ({ detail }) => `created an invitation for ${detail} ${detail === '1' ? 'person' : 'people'}`,
   end_invite_code: () => 'withdrew an invitation',
   give_room: ({ username, room }) => `made ${username} an owner of ${room ?? 'a private room'}`,
+  promote_owner: ({ username, room }) =>
+    `disabled the only owner of ${room ?? 'a private room'}, so ${username} became one`,
+  delete_room: ({ room, detail }) =>
+    `deleted ${room ?? 'a private room'}${detail ? ` with ${count(Number(detail), 'message')}` : ''}`,
+  delete_account: ({ username, detail }) => `deleted the account ${username}${detail ? ', with its messages' : ''}`,
   announce: ({ detail }) => `announced “${detail}”`,
   remove_files: ({ detail }) => `deleted ${detail} ${detail === '1' ? 'file' : 'files'}`,
   stop_writes: () => 'stopped all writes',

@@ -1,18 +1,18 @@
 // Administration: announcements to all users.
 
 import { html } from '/lib/preact.js';
+import { ignoreRepeatedClicks } from '../confirm.js';
+import { useSubmit } from '../panel.js';
 import { change } from './change.js';
 
 const TEXT_MAX = 1024; // Characters.
 const SECONDS = { 'For an hour': 3_600, 'For a day': 86_400, 'For a week': 604_800 };
 
 export function Announce() {
-  const submit = async event => {
-    event.preventDefault();
-    const form = event.target;
+  const submit = useSubmit(async form => {
     const { text, seconds } = form.elements;
     if (await change('ANNOUNCE', { text: text.value.trim(), seconds: Number(seconds.value) })) form.reset();
-  };
+  });
   return html`
     <form class="form" onSubmit=${submit}>
       <div class="field"><label for="announcement">Text for everybody</label>
@@ -22,7 +22,7 @@ export function Announce() {
         <select class="input" name="seconds" aria-label="How long it is shown">
           ${Object.entries(SECONDS).map(([label, seconds]) => html`<option key=${label} value=${seconds}>${label}</option>`)}
         </select>
-        <button class="button primary">Announce</button>
+        <button class="button primary" onClick=${ignoreRepeatedClicks}>Announce</button>
       </div>
     </form>`;
 }

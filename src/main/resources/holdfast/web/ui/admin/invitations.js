@@ -1,12 +1,12 @@
 // Administration: who may sign up, and invitation links.
 
-import { html, useEffect, useState } from '/lib/preact.js';
+import { html, useState } from '/lib/preact.js';
 import { client } from '../client.js';
 import { askToConfirm, ignoreRepeatedClicks } from '../confirm.js';
 import { isLocalOnly, joinLink } from '../links.js';
 import { newCode } from '../members.js';
 import { attempt } from '../message.js';
-import { useOneAtATime, usePages, useRequest } from '../panel.js';
+import { usePages, useRequest, useSubmit } from '../panel.js';
 import { count } from '../parts.js';
 import { shortTime } from '../time.js';
 import { change } from './change.js';
@@ -25,8 +25,11 @@ const REGISTRATIONS = {
 };
 
 export function Invitations() {
-  const [hello, , reload] = useRequest('HELLO', {});
-  return html`<${Links} hello=${hello} reloadHello=${reload} /><${Registration} hello=${hello} reloadHello=${reload} />`;
+  const [loaded] = useRequest('HELLO', {});
+  // HELLO can lag behind a change, so it is not requested again after one.
+  const [newer, setHello] = useState(null);
+  const shared = { hello: newer ?? loaded, setHello };
+  return html`<${Links} ...${shared} /><${Registration} ...${shared} />`;
 }
 
 /** Returns why invitation links cannot be used to sign up, or null if they can. */
@@ -50,7 +53,7 @@ async function mayChange(from, to) {
   return askToConfirm(`Change who may sign up to “${REGISTRATIONS[to][0]}”?`, content, 'Change');
 }
 
-function Registration({ hello, reloadHello }) {
+function Registration({ hello, setHello }) {
   const [chosen, setChosen] = useState(null);
   const shown = chosen ?? hello?.registration;
   const choose = async registration => {
@@ -61,10 +64,9 @@ function Registration({ hello, reloadHello }) {
       (await attempt(client.request('HELLO').then(now => (current = now.registration)))) &&
       (await mayChange(current, registration)) &&
       (await change('SET_REGISTRATION', { registration }));
-    setChosen(isChanged ? registration : current);
-    reloadHello();
+    setHello({ ...hello, registration: isChanged ? registration : current });
+    setChosen(now => (now === registration ? null : now));
   };
-  useEffect(() => setChosen(null), [hello?.registration]);
   return html`
     <fieldset>
       <legend>Who may sign up</legend>
@@ -75,7 +77,7 @@ function Registration({ hello, reloadHello }) {
     </fieldset>`;
 }
 
-function Links({ hello, reloadHello }) {
+function Links({ hello, setHello }) {
   const useless = whyUseless(hello);
   const [link, setLink] = useState(null);
   const { items, end, reload } = usePages(
@@ -84,20 +86,17 @@ function Links({ hello, reloadHello }) {
     'codes',
     page => page.more && { after: page.codes.at(-1).id },
   );
-  const create = useOneAtATime(async uses => {
+  const create = useSubmit(async form => {
+    const uses = Number(form.elements.uses.value);
     const code = newCode();
-    let isUseless = true;
+    let now = null;
     // Read the setting again, because another administrator may have changed it since this view was loaded.
-    await attempt(client.request('HELLO').then(now => (isUseless = whyUseless(now) !== null)));
-    if (isUseless) return reloadHello();
+    await attempt(client.request('HELLO').then(found => setHello((now = found))));
+    if (!now || whyUseless(now)) return;
     if (!(await change('ISSUE_INVITE_CODE', { invite_code: code, uses, days: LINK_DAYS }))) return;
     setLink(joinLink(code));
     reload();
   });
-  const submit = event => {
-    event.preventDefault();
-    create(Number(event.target.elements.uses.value));
-  };
   const withdraw = async id => {
     if (await change('ISSUE_INVITE_CODE', { invite_code: id, uses: 0 })) setLink(null); // It may be the one on screen.
     reload();
@@ -105,7 +104,7 @@ function Links({ hello, reloadHello }) {
   return html`
     <section>
       <h3>Invitation links</h3>
-      <form class="with-button" onSubmit=${submit}>
+      <form class="with-button" onSubmit=${create}>
         <select class="input" name="uses" aria-label="Number of people">
           ${[1, 10, 100, 1000].map(uses => html`<option key=${uses} value=${uses}>For ${count(uses, 'person', 'people')}</option>`)}
         </select>

@@ -4,7 +4,7 @@ import { html, useState } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { adminAddress } from '../address.js';
 import { errorMessage } from '../client.js';
-import { usePages, useRequest } from '../panel.js';
+import { usePages, useRequest, useSubmit } from '../panel.js';
 import { Avatar, Names } from '../parts.js';
 import { relativeTime } from '../time.js';
 import { change } from './change.js';
@@ -76,15 +76,13 @@ function Accounts() {
 
 function NewAccount({ onCreated }) {
   const [created, setCreated] = useState(null);
-  const submit = async event => {
-    event.preventDefault();
-    const form = event.target;
+  const submit = useSubmit(async form => {
     const account = { username: form.elements.username.value.trim().toLowerCase(), password: oneTimePassword() };
     if (!(await change('CREATE_ACCOUNT', account))) return;
     form.reset();
     setCreated(account);
     onCreated();
-  };
+  });
   return html`
     <section>
       <h3>Create an account</h3>
@@ -157,7 +155,7 @@ function Access({ account: { username, disabled, guest, webhooks = [] }, onChang
       <h3>Access</h3>
       ${disabled ? html`<button type="button" class="button" onClick=${run}>Enable the account</button>` : html`
         <${ConfirmButton} label="Disable the account" run=${run}
-          question=${guest ? `${username} is signed out. A guest’s account is then deleted, and so are rooms without another member.`
+          question=${guest ? `${username} is signed out. A guest’s account is then deleted, and so is a room that only guests have used, once it is empty.`
             : `${username} is signed out, and cannot sign in until the account is enabled. Messages stay.${revoked}`} />`}
     </section>`;
 }

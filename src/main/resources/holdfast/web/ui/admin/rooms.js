@@ -4,7 +4,9 @@ import { html } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { adminAddress, beginNavigation, conversationAddress, go } from '../address.js';
 import { client } from '../client.js';
+import { askToDeleteRoom, useKeepsRooms } from '../delete-room.js';
 import { toast } from '../layers.js';
+import { attempt } from '../message.js';
 import { PersonForm } from '../people.js';
 import { RoomSummary } from '../rooms.js';
 import { usePages, useRequest } from '../panel.js';
@@ -48,5 +50,22 @@ function Room({ name }) {
       <p class="hint">Owners can change the title, make the room read-only, archive it, and remove members.</p>
       <${ConfirmButton} label="Manage as an owner" question="You become an owner of ${room.title ?? name}. Its members can see that." run=${takeOver} />
     </section>
-    <section><h3>Add an owner</h3><${PersonForm} label="Name of the new owner" action="Add" run=${addOwner} /></section>`;
+    <section><h3>Add an owner</h3><${PersonForm} label="Name of the new owner" action="Add" run=${addOwner} /></section>
+    ${!room.private && html`<${DeleteRoom} name=${name} />`}`;
+}
+
+function DeleteRoom({ name }) {
+  const remove = async () => {
+    const { rooms } = await client.request('ALL_ROOMS', { pattern: name, limit: 1 });
+    if (rooms.length === 0) return toast(`There is no room ${name}.`);
+    if (!(await askToDeleteRoom(name, rooms[0].messages))) return;
+    const isWanted = beginNavigation();
+    if (!(await change('REMOVE_ROOM', { room: name }))) return;
+    toast(`${name} is deleted.`);
+    if (isWanted()) go(adminAddress('rooms'), { replace: true });
+  };
+  return (
+    useKeepsRooms() &&
+    html`<section><button type="button" class="button danger" onClick=${() => attempt(remove())}>Delete the room</button></section>`
+  );
 }

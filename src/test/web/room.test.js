@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { withMemberChange } from '../../main/resources/holdfast/web/core/members.js';
+import { revised, revisionOf } from '../../main/resources/holdfast/web/core/revisions.js';
+import { onEvent } from '../../main/resources/holdfast/web/core/state.js';
+import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
+import { ROOM, twoPeople } from './fakes/scenario.js';
+
+test('room events change the loaded members, and duplicates change nothing', () => {
+  const events = [
+    { change: 'invited', username: 'cat' },
+    { change: 'invited', username: 'dan' },
+    { change: 'invited', username: 'eve' },
+    { change: 'joined', username: 'cat' },
+    { change: 'uninvited', username: 'dan' },
+    { change: 'left', username: 'ann' },
+    { change: 'role', username: 'cat', role: 'owner' },
+  ];
+  const start = { members: [{ username: 'ann', role: 'owner' }], invited: [] };
+  const { members, invited } = events.flatMap(event => [event, event]).reduce(withMemberChange, start);
+  assert.deepEqual([members.map(({ username, role }) => [username, role]), invited], [[['cat', 'owner']], ['eve']]);
+});
+
+test('expired messages leave the view, the unread count and every list', async () => {
+  const { clock, alice, bob } = await twoPeople();
+  ['one', 'two', 'three'].forEach(text => bob.send(text));
+  await clock.advance(500);
+  const expire = seq => onEvent(alice.state, 'EXPIRED', { conversation: ROOM, seq }, true);
+  const state = expire(2);
+  assert.deepEqual(state.open.messages.map(({ text }) => text), ['three']);
+  assert.deepEqual([state.open.expired, unreadOf(state, ROOM).mainView], [2, [3]]);
+  assert.equal(expire(3).conversations[0].last, null);
+
+  const copies = [{ conversation: ROOM, seq: 2 }, { conversation: ROOM, seq: 3 }, { conversation: '@bob', seq: 1 }];
+  assert.deepEqual(revised(copies, revisionOf('EXPIRED', { conversation: ROOM, seq: 2 }, 'alice')), copies.slice(1));
+});
