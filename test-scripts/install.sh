@@ -261,6 +261,19 @@ part_single() {
   await "a primary after the second installation" anna 'holdfast status'
   must_read holdfast "from the package"
   say "Removed, purged and installed again: the messages are there."
+
+  # The configuration of an early package has no backup.dir.
+  as_root 'sed -i /^backup.dir/d /etc/holdfast/servers.properties
+    echo web.address=0.0.0.0 >>/etc/holdfast/servers.properties
+    systemctl restart holdfast'
+  await "a backup in data.dir" as_root 'ls /var/lib/holdfast/backups/*.backup'
+  await "the marker" inside test -e /var/backups/holdfast/servers.properties.in-use
+  as_root 'systemctl stop holdfast; mv /var/lib/holdfast /var/lib/unmounted; systemctl start holdfast'
+  await "advice about the lost data" as_root 'holdfast status | grep -F in-use'
+  as_root 'systemctl stop holdfast; rm -r /var/lib/holdfast; mv /var/lib/unmounted /var/lib/holdfast; systemctl start holdfast'
+  await "a primary with the data back" anna 'holdfast status'
+  must_read holdfast "from the package"
+  say "Lost data: the service waited for it."
 }
 
 # ---- advice

@@ -82,6 +82,8 @@ public sealed interface OkPayload {
   /// @param signUp the registration mode, or `closed` while single sign-on is required
   /// @param conditions all that `why`, `warning` and `commitStall` report
   /// @param clusterId absent until the server has applied the bootstrap entry
+  /// @param lastTerm the term of this server's last log entry; absent before 1.5.0
+  /// @param signUpChosen whether the registration mode has ever been set
   record Status(
       List<ServerStatus> servers,
       @JsonInclude(ALWAYS) Optional<String> primary,
@@ -97,7 +99,9 @@ public sealed interface OkPayload {
       Optional<String> commitStall,
       Optional<String> signUp,
       Optional<List<StatusCondition>> conditions,
-      Optional<String> clusterId)
+      Optional<String> clusterId,
+      Optional<Long> lastTerm,
+      @JsonInclude(NON_DEFAULT) boolean signUpChosen)
       implements OkPayload {
     /// Returns the conditions that have `code`.
     public Stream<StatusCondition> withCode(ConditionCode code) {
@@ -132,7 +136,9 @@ public sealed interface OkPayload {
           commitStall,
           signUp,
           conditions,
-          clusterId);
+          clusterId,
+          lastTerm,
+          signUpChosen);
     }
 
     /// Returns how many more voters may stop temporarily, for example to restart. This can exceed

@@ -127,8 +127,8 @@ record ClusterAdvice(
   /// Returns the running server with the most data, usable or not, if it has more than `than`.
   private static Optional<Response> withMoreData(ClusterStatus status, Response than) {
     return status.responses().stream()
-        .max(ClusterStatus.BY_DATA)
-        .filter(best -> ClusterStatus.BY_DATA.compare(best, than) > 0);
+        .max(status.byData())
+        .filter(best -> status.byData().compare(best, than) > 0);
   }
 
   /// Points to `restore` if the responding voters that have data are no quorum.
@@ -175,7 +175,7 @@ record ClusterAdvice(
         .or(() ->
             chosen.isPresent()
                 ? withMoreData(status, chosen.get())
-                : status.responses().stream().max(ClusterStatus.BY_DATA))
+                : status.responses().stream().max(status.byData()))
         .map(best ->
             "warning: server %s is running, and %s. Writes that server %s lacks are taken back, and replayed with new times; `status` shows the safer step."
                 .formatted(

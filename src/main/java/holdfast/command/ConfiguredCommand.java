@@ -53,6 +53,14 @@ abstract class ConfiguredCommand implements Callable<Integer> {
     err.flush();
   }
 
+  /// Warns if a comment serves as the cluster's secret.
+  protected final void warnOfSecret(ServerConfig config) {
+    config
+        .secret()
+        .flatMap(secret -> secret.commentWarning(config.secretFile()))
+        .ifPresent(warning -> printError("warning: " + warning));
+  }
+
   /// Queries the cluster for a command that only reads it. Warns if it is not this machine's.
   protected final ClusterStatus queryToRead(ServerConfig config) throws InterruptedException {
     ClusterStatus status = ClusterStatus.queryCluster(config);

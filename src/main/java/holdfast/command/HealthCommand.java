@@ -65,6 +65,7 @@ final class HealthCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
+    warnOfSecret(config);
     Member member =
         id.isPresent() ? ClusterStatus.member(config, id.get()) : onlyLocalServer(config);
     AtomicReference<ServerHealth> last = new AtomicReference<>();

@@ -3,6 +3,8 @@ package holdfast.command;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import holdfast.api.UserAdmin;
+import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
 import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
@@ -23,6 +25,7 @@ import holdfast.server.acme.AcmeState;
 import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.LocalHost;
 import holdfast.util.RootSafe;
+import holdfast.util.SpokenSecret;
 import io.nayuki.qrcodegen.QrCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,8 +38,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /// The `open` command: makes the web client reachable from other machines, and prints its address.
@@ -47,6 +50,8 @@ import picocli.CommandLine.Command;
       "",
       "Adds the missing settings to the config file, and starts or restarts the servers on this "
           + "machine. Then prints a URL and its QR code. The URL works as long as one of these servers is running.",
+      "If the cluster has accounts, and you have not chosen a registration mode, sign-up is first restricted to "
+          + "invited users. Whenever an invitation is needed, the URL contains a new one.",
       "Run the command again to see the URL.",
       "Exit status: 0 the URL responds, or a new cluster only lacks other machines; 1 it does not respond; otherwise as for up."
     },
@@ -64,15 +69,62 @@ final class OpenCommand extends ConfiguredCommand {
 
   @Override
   public Integer call() throws Exception {
-    boolean isChanged = addMissingSettings();
+    boolean isChanged = addSettings(missingSecret());
     ServerConfig config = options.load();
     List<Member> here = LocalAddresses.localServers(config, List.of());
-    String address = address(config, here.getFirst());
     boolean isMoving = LoopbackData.check(config, here.getFirst().id()).isPresent();
+    boolean isHidden = false;
+    if (ClusterStatus.queryCluster(config).primary().isPresent()) {
+      restrictSignUp(config);
+    } else if (SignUpRestriction.mayBeNeeded(config, here)) {
+      int status = restrictSignUpWhileHidden(config, here);
+      if (status != 0) {
+        return status;
+      }
+      isHidden = true;
+    }
+    isChanged |= addSettings(missingWebAddress(config));
+    return open(options.load(), here, isChanged || isHidden, isMoving || isHidden);
+  }
+
+  private void restrictSignUp(ServerConfig config)
+      throws ConfigException, IOException, InterruptedException {
+    try (OperatorClient client = new OperatorClient(config, this::printError)) {
+      if (SignUpRestriction.apply(client)) {
+        printLine("This chat has accounts already, so signing up now needs an invitation.");
+      }
+    }
+  }
+
+  /// Starts the servers out of the network's reach, and restricts sign-up. Returns the exit status.
+  private int restrictSignUpWhileHidden(ServerConfig config, List<Member> here)
+      throws ConfigException, IOException, InterruptedException {
+    List<String> hiding = SignUpRestriction.hidingSettings(config, here);
+    printLine("Starting without the web port first, to check who may sign up.");
+    int status = restart(config, here, false, hiding);
+    if (status != 0) {
+      printLine("The web port stays closed. Once the cluster has a primary, run `open` again.");
+      return status;
+    }
+    List<String> sets = Stream.concat(options.sets().stream(), hiding.stream()).toList();
+    restrictSignUp(ServerConfig.load(options.file(), System.getenv(), sets));
+    return 0;
+  }
+
+  /// Starts or restarts the servers if necessary, and prints the URL. Returns the exit status.
+  ///
+  /// @param isChanged whether the running servers have other settings than the config file
+  /// @param stopsAll whether to stop them all at once
+  private int open(ServerConfig config, List<Member> here, boolean isChanged, boolean stopsAll)
+      throws ConfigException, IOException, InterruptedException {
+    String address = address(config, here.getFirst());
     printCopyAdvice(config, here);
-    if (isChanged || isMoving || probeWebPort(config, here.getFirst()).isPresent()) {
+    if (isChanged || stopsAll || probeWebPort(config, here.getFirst()).isPresent()) {
       boolean isNew = lacksOnlyMachines(config, here);
-      int status = isNew && !isChanged ? run("up") : restart(config, here, !isNew && !isMoving);
+      int status =
+          isNew && !isChanged
+              ? run("up", List.of())
+              : restart(config, here, !isNew && !stopsAll, List.of());
       if (status != 0) {
         return status;
       }
@@ -99,19 +151,17 @@ final class OpenCommand extends ConfiguredCommand {
     return 0;
   }
 
-  /// Adds the missing settings to the config file. Returns true if it added any.
-  private boolean addMissingSettings() throws ConfigException, IOException {
-    Map<String, String> lines = new TreeMap<>();
-    ServerConfig config;
+  /// Creates the secret that the config file lacks, if any. Returns the settings to add for it.
+  private Map<String, String> missingSecret() throws ConfigException, IOException {
     try {
-      config = options.loadForClient();
+      options.loadForClient();
+      return Map.of();
     } catch (ConfigException e) {
       // The config file may be invalid because it lists servers on several machines without setting
       // a secret. In that case, make this machine's generated secret the cluster secret, so that
       // all users stay signed in. Also set `cluster.secret.file`, so that servers on other machines
       // cannot start without a copy of the secret file.
-      lines.put("cluster.secret.file", "cluster.secret");
-      config =
+      ServerConfig config =
           ServerConfig.loadForClient(
               options.file(), System.getenv(), List.of("cluster.secret.file=cluster.secret"));
       if (!Files.exists(config.secretFile())) {
@@ -120,7 +170,11 @@ final class OpenCommand extends ConfiguredCommand {
         Path beside = RootSafe.resolve(options.file()).resolveSibling("cluster.secret");
         LocalSecret.write(beside, LocalSecret.forServer(config));
       }
+      return Map.of("cluster.secret.file", "cluster.secret");
     }
+  }
+
+  private static Map<String, String> missingWebAddress(ServerConfig config) {
     Optional<HttpAddress> page = config.web().address();
     boolean isShared = page.filter(given -> given.port().orElse(0) > 0).isPresent();
     // Leave `web.address` alone if `web.url` is set. The web port may then be on loopback on
@@ -129,8 +183,13 @@ final class OpenCommand extends ConfiguredCommand {
         && (!config.web().isOpen() || (config.servers().size() > 1 && !isShared))) {
       int lowest = config.servers().stream().mapToInt(Member::clientPort).min().orElseThrow();
       int port = isShared ? page.get().port().getAsInt() : lowest + SHARED_PORT_OFFSET;
-      lines.put("web.address", "0.0.0.0:" + port);
+      return Map.of("web.address", "0.0.0.0:" + port);
     }
+    return Map.of();
+  }
+
+  /// Adds `lines` to the config file. Returns true if there are any.
+  private boolean addSettings(Map<String, String> lines) throws ConfigException, IOException {
     if (lines.isEmpty()) {
       return false;
     }
@@ -145,7 +204,8 @@ final class OpenCommand extends ConfiguredCommand {
   ///
   /// @param isRolling false if the servers have no cluster at their configured addresses, for which
   ///   `restart` would wait in vain
-  private int restart(ServerConfig config, List<Member> here, boolean isRolling)
+  /// @param sets additional settings for the servers
+  private int restart(ServerConfig config, List<Member> here, boolean isRolling, List<String> sets)
       throws IOException {
     boolean runs = false;
     for (Member member : here) {
@@ -163,9 +223,9 @@ final class OpenCommand extends ConfiguredCommand {
     if (runs && !isRolling) {
       LocalServers.checkRestart(config, here);
       LocalServers.holdSupervisors(config);
-      status = run("down");
+      status = run("down", List.of());
     }
-    return status != 0 ? status : run(runs && isRolling ? "restart" : "up");
+    return status != 0 ? status : run(runs && isRolling ? "restart" : "up", sets);
   }
 
   private static boolean lacksOnlyMachines(ServerConfig config, List<Member> here)
@@ -173,8 +233,10 @@ final class OpenCommand extends ConfiguredCommand {
     return StartupMonitor.lacksOnlyMachines(config, here, ClusterStatus.queryCluster(config));
   }
 
-  private int run(String command) {
-    String[] arguments = withOptions(command);
+  private int run(String command, List<String> sets) {
+    String[] arguments =
+        Stream.concat(Stream.of(withOptions(command)), sets.stream().map(set -> "--set=" + set))
+            .toArray(String[]::new);
     return HoldfastCommand.commandLine(arguments).execute(arguments);
   }
 
@@ -222,9 +284,20 @@ final class OpenCommand extends ConfiguredCommand {
   }
 
   private void printInstructions(ServerConfig config, Member own, String address)
-      throws IOException {
-    printLine("\nEveryone on your network can chat here:\n\n  " + address + "\n");
-    printLine(render(QrCode.encodeText(address, QrCode.Ecc.LOW)));
+      throws ConfigException, IOException, InterruptedException {
+    Optional<Registration> mode = registrationPolicy(config, config.dialed(own));
+    boolean needsCode =
+        mode.filter(one -> one == Registration.TEAM || one == Registration.INVITE).isPresent();
+    Optional<String> code = needsCode ? Optional.of(issueCode()) : Optional.empty();
+    String link = address + code.map(one -> "/#/join/" + one).orElse("");
+    printLine(
+        "%nEveryone %s can chat here:%n%n  %s%n"
+            .formatted(needsCode ? "who gets this link" : "on your network", link));
+    printLine(render(QrCode.encodeText(link, QrCode.Ecc.LOW)));
+    code.ifPresent(one ->
+        printLine(
+            "It admits %d users within %d days. In the console: /register NAME %s%nTo revoke it: `user invite --end %3$s`%n"
+                .formatted(InviteCode.USES_MAX, InviteCode.DAYS_DEFAULT, one)));
     if (usesSelfSignedCertificate(config)) {
       printLine(
           """
@@ -236,10 +309,23 @@ final class OpenCommand extends ConfiguredCommand {
           already trust, such as your company's or Tailscale's (tls.certificate).
           """);
     }
-    registrationPolicy(config, config.dialed(own))
+    mode.map(Registration::description)
         .ifPresent(who -> printLine("From now on " + who + ". To change that: `registration`"));
     printLine(
         "Sign up there, then run `user admin NAME` to manage users and rooms in the web client.");
+  }
+
+  private String issueCode() throws ConfigException, IOException, InterruptedException {
+    String code = SpokenSecret.random();
+    ask(
+        new UserAdmin.IssueInviteCode(
+            OperatorClient.idempotentHeader(),
+            code,
+            Optional.empty(),
+            InviteCode.USES_MAX,
+            InviteCode.DAYS_DEFAULT),
+        OkPayload.Written.class);
+    return code;
   }
 
   /// Returns true if browsers see the cluster's self-signed certificate: no certificate is
@@ -250,18 +336,19 @@ final class OpenCommand extends ConfiguredCommand {
     return config.encryption().certificate().isEmpty() && !AcmeState.isNeeded(config) && !hasProxy;
   }
 
-  private static Optional<String> registrationPolicy(ServerConfig config, Member own)
+  /// Returns who may sign up with a password.
+  private static Optional<Registration> registrationPolicy(ServerConfig config, Member own)
       throws IOException {
-    ClientRequest hello =
-        new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
     try (DirectClient server =
         DirectClient.open(
             own.host(), own.clientPort(), OperatorClient.trust(config), REQUEST_TIMEOUT)) {
       return server
-          .ask(hello, OkPayload.Hello.class, REQUEST_TIMEOUT)
-          .registration()
-          .flatMap(Registration::of)
-          .map(Registration::description);
+          .ask(
+              new ClientRequest.Status(RequestHeader.PLAIN),
+              OkPayload.Status.class,
+              REQUEST_TIMEOUT)
+          .signUp()
+          .flatMap(Registration::of);
     }
   }
 

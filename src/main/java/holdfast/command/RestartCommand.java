@@ -60,6 +60,7 @@ final class RestartCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
+    warnOfSecret(config);
     try (OperatorLock _ = OperatorLock.take(config.dataDir())) {
       List<Member> remaining = running(config);
       if (remaining.isEmpty()) {

@@ -84,6 +84,13 @@ final class StartupMonitor {
   /// @param mayLackMachines whether to succeed as soon as [#lacksOnlyMachines] holds
   int await(Duration timeout, boolean mayLackMachines) throws IOException, InterruptedException {
     Optional<ClusterStatus> settled = Poll.until(timeout, () -> poll(mayLackMachines));
+    Optional<String> obstacle = settled.flatMap(this::needsOperator);
+    if (obstacle.isPresent()) {
+      if (!isReasonPrinted || !obstacle.equals(reason)) {
+        printer.accept(obstacle.get());
+      }
+      return Math.max(exitStatus, ExitStatus.FAILED);
+    }
     if (settled.isPresent() && !waiting.isEmpty()) {
       printer.accept(
           "the cluster is not ready yet: it forms once you start %s, with the same config file and secret. This machine keeps waiting in the background; see `status`"
@@ -162,7 +169,19 @@ final class StartupMonitor {
     }
     printReason(status);
     return Optional.of(status)
-        .filter(_ -> mayLackMachines && lacksOnlyMachines(config, waiting.keySet(), status));
+        .filter(_ ->
+            needsOperator(status).isPresent()
+                || (mayLackMachines && lacksOnlyMachines(config, waiting.keySet(), status)));
+  }
+
+  /// Returns the reason if all servers run, and will not bootstrap without an operator.
+  private Optional<String> needsOperator(ClusterStatus status) {
+    boolean isStuck =
+        config.servers().stream()
+            .map(status::of)
+            .allMatch(one ->
+                one.filter(it -> it.status().has(ConditionCode.OLD_DATA_PRESENT)).isPresent());
+    return isStuck ? reasonOf(status) : Optional.empty();
   }
 
   private String silentMachines(ClusterStatus status) {

@@ -52,6 +52,7 @@ final class StatusCommand extends ConfiguredCommand {
   @Override
   public Integer call() throws Exception {
     ServerConfig config = options.load();
+    warnOfSecret(config);
     if (watch) {
       return watch(config);
     }

@@ -41,6 +41,9 @@ public final class ClusterSecret {
   /// Matches a generated secret. It has 256 random bits, so it needs neither stretching nor a salt.
   private static final Pattern GENERATED = Pattern.compile("generated-[0-9a-f]{64}");
 
+  /// Matches a line that looks like a comment or a label.
+  private static final Pattern COMMENT = Pattern.compile("(#|//|;|!|--).*|.*:");
+
   /// The purpose of a derived key.
   public enum Use {
     /// The key material for the certificate authority's private key. It has more bits than the
@@ -77,6 +80,7 @@ public final class ClusterSecret {
 
   private final String text;
   private final Optional<ClusterSecret> previous;
+  private final boolean isComment;
 
   /// LRU cache of root keys by salt. Guarded by its own monitor.
   private final Map<String, Root> roots = new LinkedHashMap<>(16, 0.75f, true);
@@ -104,12 +108,19 @@ public final class ClusterSecret {
 
   /// @param previous the secret that this one replaces, which stays valid during a rotation
   ClusterSecret(String text, Optional<ClusterSecret> previous) {
+    this(text, previous, false);
+  }
+
+  /// @param isFollowed whether a later line of its file may be the intended secret
+  private ClusterSecret(String text, Optional<ClusterSecret> previous, boolean isFollowed) {
     Check.that(
         hasValidLength(text),
         "the cluster secret has an invalid length of %d characters",
         text.length());
     this.text = text;
     this.previous = previous;
+    // A random secret can start with a comment's sign, too.
+    this.isComment = COMMENT.matcher(text).matches() && (isFollowed || text.contains(" "));
   }
 
   /// Reads the secret from the first line of a file. A later line that starts with `old:` holds the
@@ -124,8 +135,12 @@ public final class ClusterSecret {
             .filter(line -> line.startsWith(PREVIOUS_PREFIX))
             .map(line -> line.substring(PREVIOUS_PREFIX.length()).strip())
             .findFirst();
+    boolean isFollowed =
+        lines.stream()
+            .skip(1)
+            .anyMatch(line -> !line.startsWith(PREVIOUS_PREFIX) && !line.contains(" "));
     return hasValidLength(first) && previous.map(ClusterSecret::hasValidLength).orElse(true)
-        ? Optional.of(new ClusterSecret(first, previous.map(ClusterSecret::new)))
+        ? Optional.of(new ClusterSecret(first, previous.map(ClusterSecret::new), isFollowed))
         : Optional.empty();
   }
 
@@ -136,6 +151,27 @@ public final class ClusterSecret {
   /// Returns this secret, followed by the previous one if that is still valid.
   public List<ClusterSecret> valid() {
     return Stream.concat(Stream.of(this), previous.stream()).toList();
+  }
+
+  /// Returns true if this secret was evidently meant as a comment, and so is easy to guess. It must
+  /// still work, because a cluster may already run on it.
+  public boolean isComment() {
+    return isComment;
+  }
+
+  /// Returns the next step away from a comment in `file`. It is not part of STATUS, which would
+  /// tell everyone that the secret can be guessed.
+  public Optional<String> commentWarning(Path file) {
+    if (isComment) {
+      return Optional.of(
+          "the first line of %s is the secret, but it is a comment, and easy to guess. If a cluster runs on it, do not just delete the line: follow \"Change the secret\" in OPERATING.md, which needs no outage"
+              .formatted(file));
+    }
+    return previous
+        .filter(ClusterSecret::isComment)
+        .map(_ ->
+            "the old secret in %s is a comment, and easy to guess. Once all servers have the new one, delete the old: line, and restart them one at a time"
+                .formatted(file));
   }
 
   /// Returns the secret in clear text, for enrolling another machine.

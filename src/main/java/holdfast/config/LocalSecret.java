@@ -103,6 +103,7 @@ public final class LocalSecret {
               .formatted(file, ClusterSecret.LENGTH_MIN, ClusterSecret.LENGTH_MAX));
     }
     TextFile.exposureWarning(file).ifPresent(log::warn);
+    secret.get().commentWarning(file).ifPresent(log::warn);
     return secret.get();
   }
 

@@ -582,6 +582,7 @@ public record ServerConfig(
               "the secret in the first line, and any secret after `old:`, must have "
                   + SECRET_ALLOWED);
         }
+        secret.get().commentWarning(path).ifPresent(log::warn);
         return secret;
       } catch (IOException e) {
         throw cannotBeRead(named, e);

@@ -210,7 +210,14 @@ public final class ReplicaDriver {
     BootstrapEntry entry =
         new BootstrapEntry(self, store, host, members.peerKeys(), members.versions()::common);
     return new ClusterBootstrap(
-        self, store, replica, entry, peerConditions(), settings.oldData(), monotonic);
+        self,
+        store,
+        replica,
+        entry,
+        peerConditions(),
+        settings.oldData(),
+        settings.isSecretComment(),
+        monotonic);
   }
 
   private boolean isTakeoverEnabled() {

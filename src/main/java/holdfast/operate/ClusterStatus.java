@@ -99,13 +99,6 @@ public record ClusterStatus(
     }
   }
 
-  /// Orders servers by the data with which they would continue alone, the most complete last. A
-  /// server that will continue by itself has every acknowledged write of its timeline.
-  public static final Comparator<Response> BY_DATA =
-      Comparator.comparing((Response one) -> Timeline.of(one.status().term()))
-          .thenComparing(Response::willContinueAlone)
-          .thenComparingLong(one -> one.own().map(ServerStatus::lastIndex).orElse(0L));
-
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final int RETRY_TIMEOUT_FACTOR = 3;
@@ -424,12 +417,24 @@ public record ClusterStatus(
     return new ClusterStatus(responses, Set.of(), Set.of(), Set.of(), Optional.empty()).view();
   }
 
+  /// Orders servers by the data with which they would continue alone, the most complete last. A
+  /// server that will continue by itself has every acknowledged write of its timeline. As in Raft,
+  /// the last entry's term counts before the log's length, because a deposed primary can have many
+  /// entries that were never committed. Servers of 1.4.2 do not report that term.
+  public Comparator<Response> byData() {
+    boolean hasTerms = responses.stream().allMatch(one -> one.status().lastTerm().isPresent());
+    return Comparator.comparing((Response one) -> Timeline.of(one.status().term()))
+        .thenComparing(Response::willContinueAlone)
+        .thenComparingLong(one -> hasTerms ? one.status().lastTerm().orElseThrow() : 0)
+        .thenComparingLong(one -> one.own().map(ServerStatus::lastIndex).orElse(0L));
+  }
+
   /// Returns the usable server with the most data.
   public Optional<Response> bestSurvivor() {
     return responses.stream()
         .filter(one -> one.status().fault().isEmpty())
         .filter(one -> !one.status().has(ConditionCode.DATABASE_LOST, one.member().id()))
-        .max(BY_DATA.thenComparing(one -> one.status().primary().isPresent()));
+        .max(byData().thenComparing(one -> one.status().primary().isPresent()));
   }
 
   /// Returns whether another cluster answers at the address of `member`.

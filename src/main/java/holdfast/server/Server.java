@@ -35,6 +35,7 @@ import holdfast.service.push.PushSender;
 import holdfast.session.Clients;
 import holdfast.storage.DatabaseFile;
 import holdfast.storage.SqliteStore;
+import holdfast.storage.snapshot.DirectorySummary;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.transport.budget.ConnectionLimit;
@@ -98,6 +99,7 @@ public final class Server implements AutoCloseable {
   private final Watchdog watchdog;
   private final AtomicBoolean closed = new AtomicBoolean();
   private Optional<Workers.Worker> acme = Optional.empty();
+  private Optional<Workers.Worker> marker = Optional.empty();
 
   /// The dependencies that can be replaced in tests.
   ///
@@ -156,7 +158,8 @@ public final class Server implements AutoCloseable {
     stats = new ServerStatsProbe(directory, backups::last, gateways::web, gateways::ircPort);
     host = new ProcessHost(config, self, clock, clients.connections(), stats, this::warnings);
 
-    NodeSettings settings = NodeSettings.of(config, self, configured, limits, VERSION, oldData);
+    NodeSettings settings =
+        NodeSettings.of(config, self, configured, limits, VERSION, oldData, secret.isComment());
     node = new Node(settings, dependencies.scrub(), store, peers, clients, host);
 
     ServerKeys keys =
@@ -233,6 +236,7 @@ public final class Server implements AutoCloseable {
     requireLocal(config, self);
     LeftoverDirectories.checkNoDataIsIgnored(config, self);
     ClusterSecret secret = secret(config);
+    rejectCommentSecret(config, self, secret);
     SqliteStore store =
         StoreOpener.open(
             config, self, secret, dependencies.wallClock(), dependencies.preallocation());
@@ -287,6 +291,18 @@ public final class Server implements AutoCloseable {
     }
   }
 
+  /// Fails if a new cluster would get a comment as its secret. If other machines may have data,
+  /// only `ClusterBootstrap` can tell that the cluster is new.
+  private static void rejectCommentSecret(ServerConfig config, ServerId self, ClusterSecret secret)
+      throws StartException {
+    if (secret.isComment()
+        && config.servers().stream().allMatch(config::isLocal)
+        && Stream.concat(Stream.of(self), config.servers().stream().map(Member::id))
+            .noneMatch(id -> DirectorySummary.hasData(config.directory(id)))) {
+      throw new StartException(StartException.CONFIG, new Condition.SecretIsComment(self).text());
+    }
+  }
+
   /// Returns the cluster secret, without which the peer port cannot be opened.
   private static ClusterSecret secret(ServerConfig config) throws StartException {
     try {
@@ -310,6 +326,9 @@ public final class Server implements AutoCloseable {
     Optional<String> oldData;
     try {
       oldData = NewDirectories.describeNearbyData(config.directory(own.id()));
+      if (oldData.isEmpty() && store.lastIndex() == 0) {
+        oldData = InUseMarker.describeLostData(config);
+      }
     } catch (IOException e) {
       store.close();
       throw new StartException(
@@ -346,6 +365,8 @@ public final class Server implements AutoCloseable {
     if (store.hasState()) {
       backups.start(node, store.snapshots(), config.directory(own.id()));
       services.start();
+      InUseMarker work = new InUseMarker(config, store.reads()::accounts);
+      marker = Optional.of(WorkerThread.start("marker", work));
     }
     gateways.openJson(services.chat(), encryption.certificates());
     log.info(
@@ -466,6 +487,7 @@ public final class Server implements AutoCloseable {
     services.close(readerTimeout);
     node.close(readerTimeout);
     backups.close(readerTimeout);
+    marker.ifPresent(worker -> worker.close(readerTimeout));
     peers.close();
     store.close();
     host.onClosed();

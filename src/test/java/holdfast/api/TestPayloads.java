@@ -62,7 +62,9 @@ public final class TestPayloads {
         Optional.empty(),
         Optional.empty(),
         Optional.of(List.of()),
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        false);
   }
 
   /// Returns a copy of `status` with other values for the fields of 1.4.0.
@@ -70,6 +72,18 @@ public final class TestPayloads {
       OkPayload.Status status,
       Optional<List<StatusCondition>> conditions,
       Optional<String> clusterId) {
+    return with(status, conditions, clusterId, status.lastTerm());
+  }
+
+  public static OkPayload.Status withLastTerm(OkPayload.Status status, long lastTerm) {
+    return with(status, status.conditions(), status.clusterId(), Optional.of(lastTerm));
+  }
+
+  private static OkPayload.Status with(
+      OkPayload.Status status,
+      Optional<List<StatusCondition>> conditions,
+      Optional<String> clusterId,
+      Optional<Long> lastTerm) {
     return new OkPayload.Status(
         status.servers(),
         status.primary(),
@@ -85,7 +99,9 @@ public final class TestPayloads {
         status.commitStall(),
         status.signUp(),
         conditions,
-        clusterId);
+        clusterId,
+        lastTerm,
+        status.signUpChosen());
   }
 
   public static OkPayload.LoggedIn loggedIn(

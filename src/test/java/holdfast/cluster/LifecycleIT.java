@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import holdfast.protocol.FreePorts;
+import holdfast.protocol.RawClient;
 import holdfast.util.Processes;
 import holdfast.util.Programs;
 import holdfast.util.RootSafe;
@@ -17,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +63,43 @@ final class LifecycleIT {
         Commands.ok(servers, "down");
       }
       servers.passed();
+    }
+  }
+
+  @Test
+  void openRestrictsSignUpOfAUsedClusterUnlessAModeWasChosen() throws Exception {
+    String web = "web.address=127.0.0.1:" + FreePorts.take(1).getFirst();
+    try (ServerProcesses servers = ServerProcesses.create(1, web, "web.url=http://localhost")) {
+      try {
+        assertFalse(Commands.ok(servers, "open").contains("/#/join/"));
+        assertEquals("OK", signUp(servers, "ann", ""));
+        Commands.ok(servers, "down");
+        for (String name : List.of("bob", "carol")) {
+          String printed = Commands.ok(servers, "open");
+          Matcher link = Pattern.compile("http://localhost/#/join/(\\S+)").matcher(printed);
+          assertTrue(link.find(), printed);
+          assertMentions(printed, "/register NAME " + link.group(1));
+          assertEquals("ERROR", signUp(servers, name, ""));
+          String code = ",'invite_code':'%s'".formatted(link.group(1));
+          assertEquals("OK", signUp(servers, name, code));
+          assertEquals("OK", signUp(servers, name + "2", code));
+        }
+        Commands.ok(servers, "registration", "open");
+        assertFalse(Commands.ok(servers, "open").contains("/#/join/"));
+        assertEquals("OK", signUp(servers, "dave", ""));
+      } finally {
+        Commands.ok(servers, "down");
+      }
+      servers.passed();
+    }
+  }
+
+  /// Returns the type of the response.
+  private static String signUp(ServerProcesses servers, String name, String more)
+      throws IOException {
+    try (RawClient client = RawClient.connect(servers.clientPort(1))) {
+      String payload = "{'username':'%s','password':'correct horse'%s}".formatted(name, more);
+      return client.ask("REGISTER", payload).path("type").asString();
     }
   }
 

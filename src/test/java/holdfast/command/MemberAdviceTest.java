@@ -316,6 +316,17 @@ final class MemberAdviceTest {
   }
 
   @Test
+  void laterEntryOutranksTheLongerLogOfADeposedPrimary() {
+    withoutPrimary(TERM, 60, TAKEOVER_NEEDS_OPERATOR, ONE);
+    withoutPrimary(TERM, 9, TAKEOVER_NEEDS_OPERATOR, TWO);
+    responses.compute(1, (_, one) -> TestPayloads.withLastTerm(one, TERM - 1));
+    responses.compute(2, (_, one) -> TestPayloads.withLastTerm(one, TERM));
+    assertMentions(run("status"), "survivor continue 2");
+    assertMentions(run("survivor continue 1 --yes"), "server 2", "more recent data");
+    assertFalse(run("survivor continue 2 --yes").contains("more recent data"));
+  }
+
+  @Test
   void survivorThatMissedTheQueryGetsAllWarnings() {
     String command = "survivor continue 1 --yes --set=local.server=3";
     withoutPrimary(TERM, 60, TAKEOVER_NEEDS_OPERATOR, new ServerId(3));

@@ -206,7 +206,9 @@ final class StatusCommandTest {
             Optional.of("writes time out"),
             Optional.empty(),
             Optional.of(List.of()),
-            Optional.empty());
+            Optional.empty(),
+            Optional.empty(),
+            false);
     serve(2, stalled);
     String config = "--config=" + temp.resolve("servers.properties");
     assertEquals(

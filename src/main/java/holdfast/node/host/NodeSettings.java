@@ -21,6 +21,7 @@ import java.util.Optional;
 /// @param preference the value of `primary.preference`
 /// @param commandVersion the newest command version that this server can read
 /// @param oldData describes older data next to this server's directory (`DirectoryContent`)
+/// @param isSecretComment see `ClusterSecret.isComment`
 public record NodeSettings(
     ServerId self,
     Membership configured,
@@ -34,7 +35,8 @@ public record NodeSettings(
     PrimaryPreference preference,
     String version,
     int commandVersion,
-    Optional<String> oldData) {
+    Optional<String> oldData,
+    boolean isSecretComment) {
   private static final Duration CLOCK_SKEW_MAX = Duration.ofSeconds(10);
   private static final long TICK_NANOS = 10_000_000;
 
@@ -45,7 +47,8 @@ public record NodeSettings(
       Membership configured,
       ChatLimits limits,
       String version,
-      Optional<String> oldData) {
+      Optional<String> oldData,
+      boolean isSecretComment) {
     return new NodeSettings(
         self,
         configured,
@@ -59,7 +62,8 @@ public record NodeSettings(
         config.primaryPreference(),
         version,
         CommandCodec.VERSION,
-        oldData);
+        oldData,
+        isSecretComment);
   }
 
   private static ReplicaSettings core(ServerConfig config) {

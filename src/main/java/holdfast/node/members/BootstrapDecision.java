@@ -20,9 +20,12 @@ sealed interface BootstrapDecision {
   /// `peer` belongs to a cluster, or did when it was last seen. An operator cannot override this.
   record ClusterExists(ServerId peer, ClusterPeer state) implements BootstrapDecision {}
 
-  /// The data directory of `server` is empty, but there is quarantined data or an unfinished
-  /// restore next to that directory.
+  /// The data directory of `server` is empty, but its machine has quarantined data or an unfinished
+  /// restore, or has lost its data.
   record OldDataPresent(ServerId server, String what) implements BootstrapDecision {}
+
+  /// A new cluster would get a secret that is easy to guess. An operator cannot override this.
+  record SecretIsComment() implements BootstrapDecision {}
 
   /// These servers are not connected, so it is unknown whether they already belong to a cluster.
   record PeersMissing(List<ServerId> servers) implements BootstrapDecision {}
@@ -43,6 +46,7 @@ sealed interface BootstrapDecision {
                   self, configured.member(self), peer, identity, rejection));
       case OldDataPresent(ServerId server, String what) ->
           Optional.of(new Condition.OldDataPresent(server, what));
+      case SecretIsComment _ -> Optional.of(new Condition.SecretIsComment(self));
       case PeersMissing(var servers) ->
           Optional.of(
               new Condition.AwaitingBootstrap(

@@ -52,6 +52,7 @@ public final class ClusterBootstrap {
   private final BootstrapEntry entry;
   private final PeerConditions conditions;
   private final Optional<String> oldData;
+  private final boolean isSecretComment;
   private final MonotonicClock monotonic;
   private final Map<ServerId, PeerIdentity> linked = new TreeMap<>();
 
@@ -77,6 +78,7 @@ public final class ClusterBootstrap {
       BootstrapEntry entry,
       PeerConditions conditions,
       Optional<String> oldData,
+      boolean isSecretComment,
       MonotonicClock monotonic) {
     this.self = self;
     this.store = store;
@@ -84,6 +86,7 @@ public final class ClusterBootstrap {
     this.entry = entry;
     this.conditions = conditions;
     this.oldData = oldData;
+    this.isSecretComment = isSecretComment;
     this.monotonic = monotonic;
   }
 
@@ -162,6 +165,9 @@ public final class ClusterBootstrap {
   }
 
   private BootstrapDecision decision() {
+    if (isSecretComment && clusterPeers.isEmpty()) {
+      return new BootstrapDecision.SecretIsComment();
+    }
     List<ServerId> others =
         replica.membership().members().stream()
             .map(Member::id)
@@ -215,6 +221,9 @@ public final class ClusterBootstrap {
     if (decision() instanceof BootstrapDecision.ClusterExists exists) {
       return Optional.of(
           text(exists) + ". If that cluster no longer exists, restart this server first");
+    }
+    if (isSecretComment) {
+      return whyWaiting().map(Condition::text);
     }
     Membership configured = replica.membership();
     long voters =

@@ -38,6 +38,8 @@ import java.util.stream.Stream;
 /// @param commitStall present if the primary cannot commit; see `CommitWatch`
 /// @param signUp who can sign up with a password or as a guest; `CLOSED` if single sign-on is
 ///   required
+/// @param isSignUpChosen whether the registration mode has ever been set
+/// @param lastTerm the term of the last log entry
 public record ClusterView(
     Role role,
     long term,
@@ -56,7 +58,9 @@ public record ClusterView(
     List<Warning> warnings,
     Map<ServerId, String> web,
     Optional<String> commitStall,
-    Registration signUp) {
+    Registration signUp,
+    boolean isSignUpChosen,
+    long lastTerm) {
   public ClusterView {
     retired = List.copyOf(retired);
     servers = List.copyOf(servers);
@@ -90,7 +94,9 @@ public record ClusterView(
         warnings,
         web,
         Optional.empty(),
-        signUp);
+        signUp,
+        isSignUpChosen,
+        lastTerm);
   }
 
   /// Returns the payload of STATUS.
@@ -114,7 +120,9 @@ public record ClusterView(
         commitStall,
         Optional.of(signUp.text()),
         Optional.of(conditions(all)),
-        clusterId);
+        clusterId,
+        Optional.of(lastTerm),
+        isSignUpChosen);
   }
 
   private List<StatusCondition> conditions(List<Warning> allWarnings) {

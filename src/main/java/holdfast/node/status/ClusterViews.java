@@ -104,7 +104,9 @@ public final class ClusterViews {
             List.of(),
             web(Map.of(), replica.membership(), List.of()),
             Optional.empty(),
-            Registration.CLOSED);
+            Registration.CLOSED,
+            false,
+            replica.last().term());
   }
 
   public ClusterView current() {
@@ -256,7 +258,8 @@ public final class ClusterViews {
     lastIndex = own.lastIndex();
     isLagging = diagnosis.lagging();
     hasRescuedWrites = rescue.waiting() > 0;
-    registration = Registration.ofPreference(store.chat().preference(0, Registration.PREFERENCE));
+    Optional<String> chosen = store.chat().preference(0, Registration.PREFERENCE);
+    registration = Registration.ofPreference(chosen);
     isSsoRequired = store.chat().ssoPolicy().required();
     commandVersion = Math.max(commandVersion, store.chat().commandVersion());
     countPrimary(replica);
@@ -302,7 +305,9 @@ public final class ClusterViews {
                 .toList(),
             web(current.web(), replica.membership(), rows),
             full.or(() -> stall).map(Condition::text),
-            isSsoRequired ? Registration.CLOSED : registration);
+            isSsoRequired ? Registration.CLOSED : registration,
+            chosen.isPresent(),
+            replica.last().term());
     log(new ArrayList<>(all), diagnosis.waiting().or(() -> noPrimary));
     return all;
   }

@@ -98,6 +98,7 @@ public sealed interface Condition {
       case ReplicaStalled _ -> ConditionCode.REPLICA_STALLED;
       case AwaitingBootstrap one ->
           one.areAllDown() ? ConditionCode.AWAITING_SERVERS : ConditionCode.AWAITING_LINKS;
+      case SecretIsComment _ -> ConditionCode.SECRET_IS_COMMENT;
       case OldDataPresent _ -> ConditionCode.OLD_DATA_PRESENT;
       case ClusterExists one ->
           one.rejection().isEmpty() ? ConditionCode.AWAITING_DATA : ConditionCode.NOT_ADMITTED;
@@ -743,6 +744,15 @@ public sealed interface Condition {
               .formatted(server, names(missing, ", "))
           : "no cluster yet: server %s cannot bootstrap a cluster until it is connected to every server in the config file; %s"
               .formatted(server, reasons(rejecting));
+    }
+  }
+
+  /// The server has no data, and a new cluster would get a comment as its secret.
+  record SecretIsComment(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "no cluster yet: the secret of server %s is a comment. The first line of cluster.secret must be the secret: delete the comment on all machines, and start the servers again"
+          .formatted(server);
     }
   }
 

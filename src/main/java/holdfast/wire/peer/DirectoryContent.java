@@ -13,7 +13,8 @@ import java.util.Optional;
 ///
 /// @param logEntries the index of the last log entry
 /// @param putAside describes any quarantined data or unfinished restore that was found next to the
-///   data directory. Present only if the data directory itself is empty
+///   data directory, or a sign that the data was lost. Present only if the data directory itself is
+///   empty
 /// @param databaseLost see `StoredLog.hasState`
 /// @param replaces the ids of the clusters that a restore has replaced by this one
 public record DirectoryContent(

@@ -75,7 +75,9 @@ final class ReplicaHeartbeatTest {
             List.of(),
             Map.of(),
             Optional.empty(),
-            Registration.OPEN);
+            Registration.OPEN,
+            false,
+            7);
     ClusterView stalled = view.stalled(new ServerId(7), 12_900_000_000L);
     assertEquals(Optional.empty(), stalled.primary());
     assertEquals(List.of(own.asUnreachable()), stalled.servers());

@@ -83,7 +83,9 @@ final class ServerHealthTest {
             Optional.empty(),
             Optional.empty(),
             Optional.of(List.of()),
-            Optional.empty());
+            Optional.empty(),
+            Optional.empty(),
+            false);
     ServerHealth health = ServerHealth.of(MEMBER, Optional.of(avoided), false);
     assertFalse(health.healthy());
     assertMentions(health.message(), "server 2", "behind");
