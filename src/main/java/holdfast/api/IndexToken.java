@@ -26,6 +26,11 @@ public final class IndexToken {
     return ClusterToken.read(KIND, text, 1).map(token -> token.numbers().getFirst());
   }
 
+  /// Returns the later one of two tokens of the same cluster.
+  public static String later(String one, String other) {
+    return id(one).orElse(0L) > id(other).orElse(0L) ? one : other;
+  }
+
   /// Returns the tag of the cluster that issued `text`, or empty if the token is malformed.
   public static Optional<String> clusterTag(String text) {
     return ClusterToken.read(KIND, text, 1).map(ClusterToken::tag);

@@ -782,12 +782,6 @@ public sealed interface OkPayload {
       this(room, topic, isPrivate, members, member, invited, options, false);
     }
 
-    /// Returns true if the room would close, and lose its messages, if the caller left it.
-    public boolean closesOnLeave() {
-      boolean isArchived = options.posting.equals(Optional.of(RoomOptions.Posting.NOBODY.text()));
-      return member && members == 1 && !isArchived;
-    }
-
     /// Returns the room's title, posting restriction and topic as one string, for clients that can
     /// show only one description per room.
     public String description() {

@@ -95,8 +95,8 @@ public final class ChatClient implements AutoCloseable {
     return requestPrefix;
   }
 
-  /// Returns the `index` of a command that the current server has applied, or empty if no server is
-  /// in use. Callers can put this index in the `since` field of a write request.
+  /// Returns the `index` of a command that the current or last server has applied, or empty if none
+  /// is known. Callers can put this index in the `since` field of a write request.
   public Optional<String> applied() {
     return loop.applied();
   }

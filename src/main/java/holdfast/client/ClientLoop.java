@@ -2,6 +2,7 @@ package holdfast.client;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.IndexToken;
 import holdfast.api.OkPayload;
 import holdfast.api.ServerAddress;
 import holdfast.api.ServerEvent;
@@ -124,8 +125,9 @@ final class ClientLoop {
 
   /// Returns the `index` of a command that the current server has recently applied. New writes
   /// carry this index in their `since` field. A server remembers request IDs only for a limited
-  /// time, and uses `since` to check that it would still recognize a duplicate of the write.
-  /// Thread-safe.
+  /// time, and uses `since` to check that it would still recognize a duplicate of the write. The
+  /// index outlasts a connection, so that a write made offline is rejected if its room has been
+  /// replaced by another of the same name. Thread-safe.
   Optional<String> applied() {
     return applied;
   }
@@ -354,10 +356,15 @@ final class ClientLoop {
 
   private void onPong(ServerConnection link, byte[] payload, long now) {
     try {
-      applied = ClientCodec.payload(OkPayload.Pong.class, payload).index();
+      ClientCodec.payload(OkPayload.Pong.class, payload).index().ifPresent(this::onApplied);
     } catch (FrameException e) {
       onConnectionLost(link, "invalid response from the server: " + e.getMessage(), now);
     }
+  }
+
+  /// Advances `applied`. A response to PING may lag behind that to a write.
+  private void onApplied(String index) {
+    applied = Optional.of(IndexToken.later(applied.orElse(index), index));
   }
 
   private void onOk(
@@ -397,6 +404,10 @@ final class ClientLoop {
 
   private void onWritten(ServerConnection link, PendingRequest<?> request, OkPayload response) {
     session.wrote(request.number, response, link);
+    if (request.request() instanceof ClientRequest.RoomWrite
+        && response instanceof OkPayload.Written written) {
+      onApplied(written.index()); // The next write may be for a room that is this new.
+    }
     if (request.request() instanceof ClientRequest.SetPassword asked
         && asked.username().isEmpty()
         && response instanceof OkPayload.PasswordSet set) {
@@ -510,6 +521,11 @@ final class ClientLoop {
       knownServers.learn(cluster.servers(), now);
       onPrimary(cluster.primary().isPresent(), now);
     }
+    if (event instanceof ServerEvent.Room room
+        && session.login().filter(login -> login.username().equals(room.username())).isPresent()) {
+      // Another device may have entered a new room, so `applied` is due.
+      appliedRequestedAt = now - timeouts.idlePing().toNanos();
+    }
     if (finder.loggingIn()) {
       held.add(event);
     } else {
@@ -591,7 +607,6 @@ final class ClientLoop {
     link.close();
     current = Optional.empty();
     connectedServer = Optional.empty();
-    applied = Optional.empty();
     if (finder.loggingIn()) {
       dropHeld();
     }

@@ -54,7 +54,7 @@ public final class FileSender {
   /// The result fails with an IOException if the file cannot be read, an InvalidRequestException if
   /// its size or name is not allowed, and a ChatException if a request fails.
   ///
-  /// @param message supplies the recipient and the header, which needs a `request_id`
+  /// @param message supplies the recipient, `seen` and the header, which needs a `request_id`
   /// @param expires whether the requests time out during an outage
   public static CompletableFuture<OkPayload.Sent> send(
       ChatClient client, ClientRequest.Send message, Path path, boolean expires) {
@@ -91,12 +91,13 @@ public final class FileSender {
     String name = path.getFileName().toString();
     ClientRequest.Send message =
         new ClientRequest.Send(
-            given.header(),
-            given.to(),
-            name,
-            Optional.empty(),
-            false,
-            List.of(new ClientRequest.SentFile(id, name, Optional.empty(), 0, 0)));
+                given.header(),
+                given.to(),
+                name,
+                Optional.empty(),
+                false,
+                List.of(new ClientRequest.SentFile(id, name, Optional.empty(), 0, 0)))
+            .withSeen(given.seen());
     for (int uploads = 1; ; uploads++) {
       upload(id, size);
       try {

@@ -14,10 +14,9 @@ import java.util.function.LongFunction;
 record AccountCommands(
     UserInterface ui, Requests requests, KnownNames names, Conversations conversations) {
   void users(String rest) {
-    var request =
-        new ClientRequest.Users(PLAIN, pattern(rest, '@'), Optional.empty(), Requests.ROWS);
     LongFunction<String> time = ui.dates()::dayAndTime;
-    requests.list(request, OkPayload.Users.class, page -> TextTable.users(names.learn(page), time));
+    Listing.users(pattern(rest, '@'))
+        .print(ui, requests, page -> TextTable.users(names.learn(page), time));
   }
 
   void whois(String rest) {

@@ -58,11 +58,12 @@ final class Activity {
   /// phone.
   CompletableFuture<?> markRead() {
     Unread here = conversations.unread(conversations.current());
+    List<CompletableFuture<?>> marks = new ArrayList<>();
+    conversations.allUnread().values().forEach(one -> marks.add(one.settle(isWatched())));
     if (!isWatched()) {
       return here.markRead(
           ui.isScript() ? conversations.get(conversations.current()).loadedSeq : 0);
     }
-    List<CompletableFuture<?>> marks = new ArrayList<>();
     marks.add(here.markRead(here.printedSeq()));
     conversations.allUnread().values().forEach(one -> marks.add(one.markSeen()));
     return CompletableFuture.allOf(marks.toArray(CompletableFuture<?>[]::new));

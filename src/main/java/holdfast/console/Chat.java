@@ -53,7 +53,7 @@ final class Chat {
   /// Must be called on the thread that will call `read`.
   ///
   /// @param saver saves the state that the next start restores
-  Chat(ChatClient client, UserInterface ui, SessionSaver saver) {
+  Chat(ChatClient client, UserInterface ui, SessionSaver saver, boolean isAdministrator) {
     this.ui = ui;
     this.saver = saver;
     connection = new Connection(ui, client);
@@ -65,7 +65,7 @@ final class Chat {
         new Conversations(ui, requests, preferences, names, selection, this::onDiscarded);
     var printer = new MessagePrinter(ui, requests, preferences, names, conversations, replyGuard);
     var search = new Search(ui, requests, printer, replyGuard);
-    withdrawals = new Withdrawals(ui, requests);
+    withdrawals = new Withdrawals(ui, lock, requests);
     outbox =
         new Outbox(
             ui, lock, requests, lookups, conversations, printer, lastSent, withdrawals, written);
@@ -109,7 +109,8 @@ final class Chat {
                 ui, requests, names, conversations, lookups, outbox, lastSent, written, questions),
             new JoinCommands(
                 ui, requests, selection, conversations, navigator, pager, nameLookups, input),
-            new LeaveCommand(ui, requests, selection, conversations, outbox, questions),
+            new LeaveCommand(
+                ui, requests, selection, conversations, outbox, questions, isAdministrator),
             new RoomCommands(ui, requests, names, conversations, nameLookups, questions),
             new AccountCommands(ui, requests, names, conversations),
             new PreferenceCommands(ui, requests, conversations, preferences),
@@ -164,14 +165,8 @@ final class Chat {
   private void restore(Saved saved, String opened) {
     if (ui.isTerminal()) {
       saved.drafts().forEach((name, text) -> conversations.get(name).draft = text);
-      requests.askQuietly(
-          new ClientRequest.Users(PLAIN, "*", Optional.empty(), Requests.ROWS),
-          OkPayload.Users.class,
-          names::learn);
-      requests.askQuietly(
-          new ClientRequest.Rooms(PLAIN, "*", Optional.empty(), Requests.ROWS),
-          OkPayload.Rooms.class,
-          names::learn);
+      var _ = Listing.users("*").forEach(requests::send, names::learn);
+      var _ = Listing.rooms("*").forEach(requests::send, names::learn);
     }
     outbox.restore(saved.unsent());
     saved.withdrawn().forEach(withdrawals::add);
@@ -200,7 +195,6 @@ final class Chat {
     ui.terminal()
         .ifPresent(
             full -> full.configure(names.completion(), input::editCommand, activity::onInput));
-    lock.run(withdrawals::search);
     Thread ticks = Thread.ofVirtual().name("console-ticks").start(this::runPeriodicTasks);
     lock.await(this::isReadyForLine);
     while (input.ended().isEmpty()) {
@@ -242,12 +236,11 @@ final class Chat {
 
     var _ = lock.succeeds(lock.call(lookups::drained), MARKS_TIMEOUT_MS);
     lock.run(() -> outbox.await(saver.keeps() ? QUIT_TIMEOUT_SAVED_MS : QUIT_TIMEOUT_MS));
-    lock.run(withdrawals::search);
     lock.await(withdrawals::isIdle, QUIT_TIMEOUT_SAVED_MS);
     save();
     // If this fails, the messages stay unread until a client shows them again.
     var _ = lock.succeeds(lock.call(activity::markRead), MARKS_TIMEOUT_MS);
-    if (!lock.succeeds(lock.call(preferences::listChanges), MARKS_TIMEOUT_MS)) {
+    if (!lock.succeeds(lock.call(preferences::lastListChange), MARKS_TIMEOUT_MS)) {
       ui.error("Your last /ignore or /highlight may not be stored. Check it at the next start.");
     }
     ui.flush();
@@ -279,6 +272,7 @@ final class Chat {
         case Notice.Connected(var found) -> {
           connection.onConnected(found.serverId());
           outbox.onConnected();
+          withdrawals.onConnected();
           // The events that were missed follow, and the settings decide how they are shown.
           var _ = requests.awaitBriefly(ui.isScript() ? Requests.DONE : preferences.load());
         }
@@ -297,7 +291,6 @@ final class Chat {
   /// Reloads the open conversation and the unread counts after events were missed.
   private void reload() {
     conversations.reset();
-    withdrawals.onEventsMissed();
     if (!ui.isScript() && !conversations.current().isEmpty()) {
       pager.show(conversations.current(), true);
     } else {
@@ -343,7 +336,6 @@ final class Chat {
         Thread.sleep(Activity.TICK_MS);
         var _ = lock.call(activity::markRead);
         lock.run(activity::sendTyping);
-        lock.run(withdrawals::search);
         save();
       }
       while (ui.screen() instanceof TerminalScreen terminal) {

@@ -125,11 +125,7 @@ record Commands(
               (to, a) -> to.messages.edit(to.references.edited(a).stream().toList(), a.get(1)),
               References.BEFORE_TEXT,
               TEXT.omissible()),
-          entry(
-              "delete",
-              (to, a) -> to.messages.delete(to.references.deleted(a), a.get(1)),
-              References.SEVERAL.optional(),
-              REASON),
+          entry("delete", Commands::delete, IN_ROOM, References.SEVERAL.optional(), REASON),
           entry("hide", (to, a) -> to.messages.hide(to.references.all(a)), References.SEVERAL),
           entry(
               "react",
@@ -143,7 +139,7 @@ record Commands(
               word("EMOJI")),
           entry("send", (to, a) -> to.send.sendFile(a.get(0)), text("FILE")),
           entry("retry", (to, _) -> to.send.retry()),
-          entry("yes", (to, _) -> to.questions.rejectYes()),
+          entry("yes", (to, _) -> to.questions.rejectYes(), TO_ROOM),
           entry("me", (to, a) -> to.send.me(a.get(0)), TEXT),
           entry("numbers", (to, _) -> to.threads.listNumbers()),
           entry(
@@ -171,6 +167,7 @@ record Commands(
               .opening()
               .withAliases("j"),
           entry("leave", (to, a) -> to.leave.leave(a.get(0)), ROOM.optional()).withAliases("part"),
+          entry("delete-room", (to, a) -> to.leave.delete(a.get(0)), matching("#ROOM", "#\\S+")),
           entry("topic", (to, a) -> to.rooms.topic(a.get(0), a.get(1)), IN_ROOM, TEXT.optional()),
           entry(
               "private",
@@ -242,11 +239,21 @@ record Commands(
           new Group("conversations", "conversations query room next last read"),
           new Group(
               "rooms",
-              "rooms create join leave topic private members invite code codes accept kick ban unban bans role pin unpin pins"),
+              "rooms create join leave delete-room topic private members invite code codes accept kick ban unban bans role pin unpin pins"),
           new Group("people", "users whois block unblock ignore unignore"),
           new Group("notifications", "mute dnd highlight unhighlight"),
           new Group("cluster", "status server switch"),
           new Group("account", "realname sessions logout quit help"));
+
+  private void delete(Values line) {
+    Values rest = new Values(line.command(), line.all(), line.values().subList(1, 3));
+    if (line.get(0).isEmpty()) {
+      messages.delete(references.deleted(rest), rest.get(1));
+    } else {
+      Arguments.check(!rest.get(0).isEmpty() && rest.get(1).isEmpty());
+      messages.deleteIn(Arguments.room(line.get(0)), References.signed(rest));
+    }
+  }
 
   private static Entry entry(String name, Action action, Parameter... parameters) {
     return new Entry(name, action, List.of(parameters), List.of(), false);

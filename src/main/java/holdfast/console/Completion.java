@@ -89,14 +89,15 @@ record Completion(
 
   private static List<Candidate> emoji(String word) {
     String start = Emoji.all().containsKey(word.substring(1)) ? word + ":" : word;
-    return Emoji.all().entrySet().stream()
-        .filter(entry -> (":" + entry.getKey() + ":").startsWith(start))
-        .limit(CANDIDATES_MAX)
-        .map(entry -> {
-          String value = ":" + entry.getKey() + ":";
-          return new Candidate(value, value + " " + entry.getValue(), null, null, null, null, true);
-        })
-        .toList();
+    return shortened(
+        Emoji.all().entrySet().stream()
+            .filter(entry -> (":" + entry.getKey() + ":").startsWith(start))
+            .sorted(Map.Entry.comparingByKey())
+            .map(entry -> {
+              String value = ":" + entry.getKey() + ":";
+              return new Candidate(
+                  value, value + " " + entry.getValue(), null, null, null, null, true);
+            }));
   }
 
   private List<Candidate> arguments(Parameter parameter, String word) {
@@ -114,17 +115,17 @@ record Completion(
     if (rooms.contains("#" + sought)) {
       return List.of(candidate("#" + sought, null));
     }
-    return rooms.stream()
-        .filter(room ->
-            room.startsWith("#" + sought)
-                || NameSyntax.foldForSearch(" " + titles.getOrDefault(room, ""))
-                    .contains(" " + sought))
-        .sorted()
-        .limit(CANDIDATES_MAX)
-        .map(room ->
-            candidate(
-                room, titles.containsKey(room) ? TerminalSanitizer.line(titles.get(room)) : null))
-        .toList();
+    return shortened(
+        rooms.stream()
+            .filter(room ->
+                room.startsWith("#" + sought)
+                    || NameSyntax.foldForSearch(" " + titles.getOrDefault(room, ""))
+                        .contains(" " + sought))
+            .sorted()
+            .map(room ->
+                candidate(
+                    room,
+                    titles.containsKey(room) ? TerminalSanitizer.line(titles.get(room)) : null)));
   }
 
   /// Returns the accounts whose name starts with `sought`. If there are none, matches the words of
@@ -146,11 +147,24 @@ record Completion(
   }
 
   private static List<Candidate> choices(Stream<String> choices, String start) {
-    return choices
-        .filter(choice -> choice.startsWith(start))
-        .sorted()
-        .limit(CANDIDATES_MAX)
-        .map(choice -> candidate(choice, null))
+    return shortened(
+        choices
+            .filter(choice -> choice.startsWith(start))
+            .sorted()
+            .map(choice -> candidate(choice, null)));
+  }
+
+  /// Omits the middle of a long, sorted list, and says so. The last candidate stays, so that the
+  /// common prefix is that of the whole list.
+  private static List<Candidate> shortened(Stream<Candidate> sorted) {
+    List<Candidate> all = sorted.toList();
+    if (all.size() <= CANDIDATES_MAX) {
+      return all;
+    }
+    String omitted = "and " + (all.size() - CANDIDATES_MAX) + " more: keep typing";
+    return Stream.concat(
+            all.stream().limit(CANDIDATES_MAX - 1),
+            Stream.of(candidate(all.getLast().value(), omitted)))
         .toList();
   }
 

@@ -193,7 +193,7 @@ public final class Console {
             .orElse(SavedSessions.Saved.empty(login.username()));
     SessionSaver saver = new SessionSaver(kept, () -> client.token().orElse(login.token()), saved);
     var ui = new UserInterface(login.username(), screen, output, clock, zone);
-    Chat chat = new Chat(client, ui, saver);
+    Chat chat = new Chat(client, ui, saver, login.administrator());
     greet(client, chat, login, isNew, saved);
     events.setChat(chat);
     login.announcements().stream()

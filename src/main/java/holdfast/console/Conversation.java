@@ -1,9 +1,13 @@
 package holdfast.console;
 
 import holdfast.api.OkPayload.HistoryMessage;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,6 +26,9 @@ final class Conversation {
   /// above the replies. A future completes with empty if the fetch failed.
   final NavigableMap<Long, CompletableFuture<Optional<HistoryMessage>>> parents = new TreeMap<>();
 
+  /// The text of this console's last edit of a message, by seq, until the edit's event arrives.
+  final Map<Long, String> edits = new HashMap<>();
+
   /// Whether a page of history has arrived.
   boolean loaded;
 
@@ -33,7 +40,7 @@ final class Conversation {
   boolean loading;
 
   /// The members of a room, if they were listed.
-  List<String> members = List.of();
+  final Set<String> members = new HashSet<>();
 
   /// The partly typed input line.
   String draft = "";
@@ -57,6 +64,7 @@ final class Conversation {
   void discardHistory() {
     messages.clear();
     parents.clear();
+    edits.clear();
     loadedSeq = 0;
   }
 

@@ -186,8 +186,10 @@ final class Conversations {
   }
 
   OkPayload.Members learn(String room, OkPayload.Members listed) {
-    get(room).members = listed.members().stream().map(OkPayload.MemberInfo::username).toList();
-    get(room).members.forEach(member -> names.learn("@" + member));
+    for (OkPayload.MemberInfo member : listed.members()) {
+      get(room).members.add(member.username());
+      names.learn("@" + member.username());
+    }
     return listed;
   }
 

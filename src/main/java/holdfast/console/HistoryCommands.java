@@ -25,27 +25,27 @@ record HistoryCommands(
   private static final int HISTORY_MAX = 200;
 
   void listConversations() {
-    requests.list(
-        new ClientRequest.Conversations(PLAIN, Optional.empty(), Requests.ROWS),
-        OkPayload.Conversations.class,
-        page -> {
-          // The list quotes each conversation's last message.
-          for (OkPayload.Conversation one : page.conversations()) {
-            boolean isForUser =
-                conversations.unread(one.conversation()).isPersonal() || one.mentions() > 0;
-            if (isForUser
-                && one.last().filter(last -> !last.sender().equals(ui.me())).isPresent()) {
-              replyGuard.onShown(one.conversation());
-            }
-          }
-          return TextTable.conversations(page, conversations::unreadCount);
-        });
+    Listing.conversations()
+        .print(
+            ui,
+            requests,
+            page -> {
+              // The list quotes each conversation's last message.
+              for (OkPayload.Conversation one : page.conversations()) {
+                boolean isForUser =
+                    conversations.unread(one.conversation()).isPersonal() || one.mentions() > 0;
+                if (isForUser
+                    && one.last().filter(last -> !last.sender().equals(ui.me())).isPresent()) {
+                  replyGuard.onShown(one.conversation());
+                }
+              }
+              return TextTable.conversations(page, conversations::unreadCount);
+            });
   }
 
   void markRead() {
     String name = conversations.requireOpen();
-    Unread unread = conversations.unread(name);
-    requests.change(unread.markRead(unread.lastSeq), name + " is marked as read.");
+    requests.change(conversations.unread(name).markAllRead(), name + " is marked as read.");
   }
 
   void history(String named, Optional<Long> count) {

@@ -1,5 +1,7 @@
 package holdfast.console;
 
+import holdfast.api.NameSyntax;
+import holdfast.console.Arguments.Words;
 import java.util.Optional;
 
 /// An input line, and the action that the user confirms with `/yes` (see [Questions]).
@@ -9,6 +11,7 @@ import java.util.Optional;
 final class InputLine {
   private final String text;
   private Optional<Runnable> action = Optional.empty();
+  private Words answer = Words.of("");
   private boolean isAbandoned;
 
   InputLine(String text) {
@@ -24,8 +27,9 @@ final class InputLine {
     isAbandoned = true;
   }
 
-  /// Stores the action. Returns false if this line was abandoned.
-  synchronized boolean awaitConfirmation(Runnable confirmed) {
+  /// Stores the action, and the line that confirms it. Returns false if this line was abandoned.
+  synchronized boolean awaitConfirmation(String expected, Runnable confirmed) {
+    answer = Words.of(expected);
     action = Optional.of(confirmed).filter(_ -> !isAbandoned);
     return action.isPresent();
   }
@@ -37,7 +41,7 @@ final class InputLine {
   /// Abandons this line, and returns its action if `next` confirms it.
   synchronized Optional<Runnable> onNextLine(String next) {
     Optional<Runnable> confirmed =
-        action.filter(_ -> !isAbandoned && next.strip().equalsIgnoreCase("/yes"));
+        action.filter(_ -> !isAbandoned && Words.of(NameSyntax.fold(next.strip())).equals(answer));
     abandon();
     return confirmed;
   }

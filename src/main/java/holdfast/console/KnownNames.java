@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 final class KnownNames {
   /// Maximum number of names kept for tab completion. The limit applies separately to accounts and
   /// to rooms.
-  private static final int NAMES_MAX = 2_000;
+  private static final int NAMES_MAX = Listing.ROWS_MAX;
 
   /// Maximum number of rooms that an error lists.
   private static final int LISTED_MAX = 10;

@@ -1,24 +1,28 @@
 package holdfast.console;
 
-import static holdfast.api.RequestHeader.LINEARIZABLE;
 import static holdfast.api.RequestHeader.PLAIN;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
+import holdfast.api.UserAdmin;
+import holdfast.client.ChatException;
 import holdfast.console.Arguments.BadLineException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// The command `/leave`, and its warnings.
+/// The commands `/leave` and `/delete-room`.
+///
+/// @param isAdministrator whether the user may delete any public room
 record LeaveCommand(
     UserInterface ui,
     Requests requests,
     OpenConversation selection,
     Conversations conversations,
     Outbox outbox,
-    Questions questions) {
+    Questions questions,
+    boolean isAdministrator) {
   /// Leaves a room. Except in a script, the user must first confirm any side effect.
   void leave(String rest) {
     if (rest.isEmpty() && conversations.current().startsWith("@")) {
@@ -32,95 +36,129 @@ record LeaveCommand(
       conversations.remove(conversations.current());
       return;
     }
-    leave(conversations.roomOr(rest), "");
+    leaveRoom(conversations.roomOr(rest));
   }
 
-  /// @param confirmed the warning that the user has confirmed, or an empty string
-  private void leave(String room, String confirmed) {
+  private void leaveRoom(String room) {
     long choice = selection.choice();
-    Runnable leaves =
+    Runnable leave =
         () ->
-            requests.ask(
-                header -> new ClientRequest.LeaveRoom(header, room),
-                OkPayload.Written.class,
-                _ -> {
-                  if (ui.isScript()) {
-                    conversations.onLeft(room);
-                  } else if (!selection.isChosenSince(choice, room)) {
-                    conversations.remove(room);
-                  }
-                  ui.info("You left " + room + ".");
-                });
+            exit(room, new ClientRequest.LeaveRoom(PLAIN, room), choice, "You left " + room + ".");
     if (ui.isScript()) {
-      conversations.onLeaving(room);
-      leaves.run();
+      leave.run();
       return;
     }
     InputLine line = questions.line();
     requests.reportWaiting("/leave " + room + ", for up to a minute");
     requests.handle(
-        leaveWarning(room),
-        warning -> {
+        leaveQuestion(room),
+        question -> {
           if (selection.isChosenSince(choice, room)) {
             ui.info("You stay in " + room + ", because you have opened it again.");
-          } else if (warning.isEmpty() || warning.equals(confirmed)) {
-            leaves.run();
+          } else if (question.isEmpty()) {
+            leave.run();
           } else {
-            // The room is checked again, because others may leave before the confirmation.
-            questions.confirm(line, warning, () -> leave(room, warning));
+            questions.confirm(line, question, leave);
           }
         });
   }
 
-  /// Returns the warning for a user who leaves `room` now, or an empty string if none is needed.
-  private CompletableFuture<String> leaveWarning(String room) {
-    var rooms = new ClientRequest.Rooms(LINEARIZABLE, room, Optional.empty(), 1);
-    return requests
-        .send(rooms, OkPayload.Rooms.class)
-        .thenCompose(page -> {
-          var joined = page.rooms().stream().filter(OkPayload.RoomInfo::member).findFirst();
-          return joined.filter(info -> info.members() > 1).isPresent()
-              ? membersWarning(joined.get(), Optional.empty())
-              : completedFuture(joined.map(LeaveCommand::lastMemberWarning).orElse(""));
-        });
-  }
-
-  /// Returns the warning about the members who would remain. Reads on while it finds only guests.
-  private CompletableFuture<String> membersWarning(
-      OkPayload.RoomInfo info, Optional<String> after) {
-    String room = info.room();
-    boolean isArchived = info.options().posting().equals(Optional.of("nobody"));
-    return requests
-        .send(new ClientRequest.Members(PLAIN, room, after, Requests.ROWS), OkPayload.Members.class)
-        .thenCompose(page -> {
-          var others = page.members().stream().filter(one -> !one.username().equals(ui.me()));
-          if (isArchived || !others.allMatch(OkPayload.MemberInfo::guest)) {
-            return completedFuture(after.isEmpty() ? ownerWarning(ui.me(), room, page) : "");
-          }
-          return page.more()
-              ? membersWarning(info, Optional.of(page.members().getLast().username()))
-              : completedFuture(
-                  "Only guests would remain in %s: when the last of them goes, the room is closed and its messages are deleted permanently."
-                      .formatted(room));
-        });
-  }
-
-  private static String lastMemberWarning(OkPayload.RoomInfo room) {
-    if (!room.closesOnLeave() && !room.isPrivate()) {
-      return "";
+  /// Sends a write that ends the user's membership, and closes the room.
+  ///
+  /// @param choice the choice of conversation when the command was entered
+  private void exit(String room, ClientRequest request, long choice, String done) {
+    if (ui.isScript()) {
+      conversations.onLeaving(room);
     }
-    String effect =
-        room.closesOnLeave()
-            ? "the room is closed and its messages are deleted permanently. To keep them, stay until someone else has joined: an invitation is not enough"
-            : "only an operator can restore access to this archived room";
-    return "You are the last member of %s: if you leave, %s.".formatted(room.room(), effect);
+    requests.ask(
+        request,
+        OkPayload.Written.class,
+        _ -> {
+          if (ui.isScript()) {
+            conversations.onLeft(room);
+          } else if (!selection.isChosenSince(choice, room)) {
+            conversations.remove(room);
+          }
+          ui.info(done);
+        });
   }
 
-  private static String ownerWarning(String me, String room, OkPayload.Members page) {
+  /// Returns the question for a user who leaves `room`, or an empty string if none is needed.
+  private CompletableFuture<String> leaveQuestion(String room) {
+    var hello = new ClientRequest.Hello(PLAIN, Optional.empty(), Optional.empty());
+    return requests
+        .send(hello, OkPayload.Hello.class)
+        .thenCompose(server ->
+            server.keepsRooms()
+                ? ownerQuestion(room)
+                : completedFuture(
+                    "Leave %s? Until the servers' upgrade is complete, a room's messages are deleted when its last member leaves."
+                        .formatted(room)));
+  }
+
+  private CompletableFuture<String> ownerQuestion(String room) {
+    var members = new ClientRequest.Members(PLAIN, room, Optional.empty(), Requests.ROWS);
+    return requests
+        .send(members, OkPayload.Members.class)
+        .thenApply(page -> ownerQuestion(room, page))
+        // An invited user cannot list a private room's members, but may decline by leaving.
+        .exceptionallyCompose(failure ->
+            Requests.cause(failure) instanceof ChatException.Rejected
+                ? completedFuture("")
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  private String ownerQuestion(String room, OkPayload.Members page) {
     var owners = page.members().stream().filter(one -> one.role().equals("owner"));
-    return page.more() || !owners.map(OkPayload.MemberInfo::username).toList().equals(List.of(me))
-        ? ""
-        : "You are the only owner of %s: if you leave, someone else becomes its owner. To choose who, first use /role NAME owner."
-            .formatted(room);
+    boolean isOnlyOwner =
+        !page.more()
+            && owners.map(OkPayload.MemberInfo::username).toList().equals(List.of(ui.me()));
+    return isOnlyOwner && page.members().size() > 1
+        ? "You are the only owner of %s: if you leave, someone else becomes its owner. To choose who, first use /role NAME owner."
+            .formatted(room)
+        : "";
+  }
+
+  /// The request that deletes a room, and the number of messages that go with it.
+  private record Deletion(ClientRequest request, long messages) {}
+
+  /// Deletes a room. A user confirms that with its name; a script's line has named it already.
+  void delete(String name) {
+    String room = Arguments.room(name);
+    long choice = selection.choice();
+    InputLine line = questions.line();
+    requests.reportWaiting("/delete-room " + room + ", for up to a minute");
+    requests.handle(
+        asAdministrator(room)
+            .thenCompose(found ->
+                found.map(CompletableFuture::completedFuture).orElseGet(() -> asOwner(room))),
+        deletion -> {
+          String what = room + " with its " + TextTable.count(deletion.messages(), "message");
+          Runnable delete = () -> exit(room, deletion.request(), choice, "Deleted " + what + ".");
+          if (ui.isScript()) {
+            delete.run();
+          } else {
+            String question = "Delete " + what + ", for everyone? This cannot be undone.";
+            questions.confirm(line, question, "/yes " + room, delete);
+          }
+        });
+  }
+
+  private CompletableFuture<Optional<Deletion>> asAdministrator(String room) {
+    if (!isAdministrator) {
+      return completedFuture(Optional.empty());
+    }
+    return requests
+        .send(new UserAdmin.AllRooms(PLAIN, room, Optional.empty(), 1), OkPayload.AllRooms.class)
+        .thenApply(page ->
+            page.rooms().stream()
+                .filter(one -> !one.isPrivate())
+                .findFirst()
+                .map(one -> new Deletion(new UserAdmin.RemoveRoom(PLAIN, room), one.messages())));
+  }
+
+  private CompletableFuture<Deletion> asOwner(String room) {
+    return RoomSizes.messages(room, requests::send)
+        .thenApply(messages -> new Deletion(new ClientRequest.DeleteRoom(PLAIN, room), messages));
   }
 }

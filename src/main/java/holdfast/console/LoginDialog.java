@@ -7,6 +7,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -305,8 +306,11 @@ final class LoginDialog {
     name = account.get();
     output.info("This permanently deletes " + name + "; its name cannot be registered again.");
     output.info(
-        "Rooms in which it is the last member are deleted with their messages, unless they are archived."
-            + " So are its notes to itself, and its direct messages with deleted accounts. Other messages stay.");
+        "Its notes to itself are deleted, and its direct messages with deleted accounts. Other messages stay.");
+    if (!keepsRooms()) {
+      output.info(
+          "Until the servers' upgrade is complete, rooms in which it is alone are deleted, too.");
+    }
     output.info("Type the name to confirm; anything else cancels.");
     Optional<String> sure = screen.readLine("name: ");
     if (sure.isEmpty()) {
@@ -319,9 +323,31 @@ final class LoginDialog {
     return signIn("password: ", this::delete).filter(Result.NoInput.class::isInstance);
   }
 
+  /// Returns true if a room is known to outlive its last member.
+  private boolean keepsRooms() {
+    try {
+      return call(
+              header -> new ClientRequest.Hello(header, Optional.empty(), Optional.empty()),
+              OkPayload.Hello.class)
+          .keepsRooms();
+    } catch (ChatException e) {
+      return false;
+    }
+  }
+
   private void delete(String password) {
     try {
-      call(header -> new ClientRequest.DeleteAccount(header, password), OkPayload.Written.class);
+      Optional<List<String>> rooms =
+          screen.echoes() && keepsRooms()
+              ? new SolitaryRooms(screen, output, client).choose()
+              : Optional.of(List.of());
+      if (rooms.isEmpty()) {
+        output.info("Cancelled: nothing was deleted.");
+        return;
+      }
+      call(
+          header -> new ClientRequest.DeleteAccount(header, Optional.of(password), rooms.get()),
+          OkPayload.Written.class);
       output.info(name + " was deleted.");
       name = "";
     } catch (ChatException e) {

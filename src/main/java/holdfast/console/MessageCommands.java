@@ -10,6 +10,7 @@ import holdfast.console.Arguments.BadLineException;
 import holdfast.console.SavedSessions.Unsent;
 import holdfast.util.Emoji;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -31,6 +32,8 @@ record MessageCommands(
     LastSent lastSent,
     ScriptMessages written,
     Questions questions) {
+  private static final String DELETE_QUESTION = "Delete for everyone? This cannot be undone.";
+
   void edit(List<Long> seqs, String typed) {
     String text = outbox.sendable(typed);
     String name = conversations.requireOpen();
@@ -48,9 +51,32 @@ record MessageCommands(
     }
     Optional<TargetMessage> delivered = outbox.withdraw(target);
     delivered.ifPresentOrElse(
-        sent -> requests.change(new ClientRequest.Edit(PLAIN, name, sent.seq(), text), ""),
+        sent -> sendEdit(sent, text),
         () -> outbox.send(name, text, target.unsent().orElseThrow().replyTo()));
     outbox.warnIfWithdrawn(target);
+  }
+
+  /// Replaces the text that the user has seen, or that of their edit in flight.
+  private void sendEdit(TargetMessage target, String text) {
+    String name = target.conversation();
+    long seq = target.seq();
+    Map<Long, String> edits = conversations.get(name).edits;
+    Optional<TargetMessage> seen =
+        ui.isScript() ? conversations.known(name, seq) : Optional.of(target);
+    Optional<String> old =
+        Optional.ofNullable(edits.get(seq)).or(() -> seen.map(TargetMessage::text));
+    var request = new ClientRequest.Edit(PLAIN, name, seq, text, old);
+    if (!old.equals(Optional.of(text))) {
+      edits.put(seq, text);
+    }
+    requests.reportWaiting("this change, for up to a minute");
+    requests.handle(
+        requests.send(request, OkPayload.Written.class),
+        _ -> {},
+        why -> {
+          edits.remove(seq, text);
+          requests.error(ConsoleTexts.failure(why) + "\nYou wrote: /edit ^" + seq + " " + text);
+        });
   }
 
   void delete(List<Long> seqs, String why) {
@@ -70,7 +96,6 @@ record MessageCommands(
           targets.forEach(outbox::warnIfWithdrawn);
           lastSent.forgetIf(last -> targets.stream().anyMatch(last::isSame));
         };
-    String question = "Delete for everyone? This cannot be undone.";
     if (seqs.isEmpty()
         && !ui.isScript()
         && outbox.failedIn(name).stream().anyMatch(outbox::isRestored)) {
@@ -79,9 +104,26 @@ record MessageCommands(
       var target =
           TargetMessage.of(
               ui.me(), outbox.newestUnsent(name).orElseGet(() -> outbox.failedIn(name).getLast()));
-      ask(questions.line(), List.of(target), question, delete);
+      ask(questions.line(), List.of(target), DELETE_QUESTION, delete);
     } else {
-      withTargets(name, seqs, question, delete);
+      withTargets(name, seqs, DELETE_QUESTION, delete);
+    }
+  }
+
+  /// Deletes messages of a room that the user may have left, and then can no longer read.
+  void deleteIn(String room, List<Long> seqs) {
+    var request = new ClientRequest.Delete(PLAIN, room, seqs, false);
+    String what =
+        seqs.stream().map(seq -> "^" + seq).collect(Collectors.joining(" ")) + " in " + room;
+    Runnable delete = () -> requests.change(request, ui.isScript() ? "" : "Deleted " + what + ".");
+    // A script that has left the room gets no event to wait for.
+    if (ui.isScript() && conversations.get(room).lacksAll(seqs)) {
+      delete.run();
+    } else if (ui.isScript() || conversations.unread(room).isOwn) {
+      fetchAndAsk(
+          room, seqs, DELETE_QUESTION, targets -> remove(request, quotes("Deleted ", targets)));
+    } else {
+      questions.confirm(questions.line(), DELETE_QUESTION + "\n  " + what, delete);
     }
   }
 

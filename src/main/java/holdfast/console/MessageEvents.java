@@ -66,8 +66,6 @@ record MessageEvents(
     Unread unread = conversations.unread(name);
     if (sentHere) {
       unread.onPrinted(message);
-      // Messages may have arrived while this one was waiting.
-      unread.keepBacklog();
     }
     if (event.sender().equals(ui.me())) {
       unread.onRead(event.seq());
@@ -107,6 +105,7 @@ record MessageEvents(
   }
 
   void onEdited(ServerEvent.MessageEdited e) {
+    conversations.get(e.conversation()).edits.remove(e.seq(), e.text());
     onChange(e.conversation(), e.seq(), m -> with(m, e.text(), Optional.of(e.edited()), false));
   }
 

@@ -34,9 +34,6 @@ record NameLookups(
   /// Maximum length of the `name` field of USERS in characters (PROTOCOL, Limits).
   private static final int REAL_NAME_MAX = 48;
 
-  /// Maximum number of rooms that are loaded in order to find a room by its title.
-  private static final int ROOMS_MAX = 20_000;
-
   /// Runs the action for a line of the form `NAME TEXT`, unless the recipient is ambiguous. The
   /// recipient is ambiguous if NAME and the first words of TEXT together form the real name of
   /// another account or the title of another room. Without this check, `Anna Schmidt hello` would
@@ -182,19 +179,13 @@ record NameLookups(
 
   /// Loads the visible rooms whose names match `pattern`. Returns a map from room name to title.
   CompletableFuture<Map<String, String>> rooms(String pattern) {
-    return rooms(pattern, Optional.empty(), new HashMap<>());
-  }
-
-  private CompletableFuture<Map<String, String>> rooms(
-      String pattern, Optional<String> after, Map<String, String> titles) {
-    return requests
-        .send(new ClientRequest.Rooms(PLAIN, pattern, after, Requests.ROWS), OkPayload.Rooms.class)
-        .thenCompose(page -> {
-          names.learn(page);
-          page.rooms().forEach(room -> titles.put(room.room(), room.options().title().orElse("")));
-          return page.more() && titles.size() < ROOMS_MAX
-              ? rooms(pattern, Optional.of(page.rooms().getLast().room()), titles)
-              : CompletableFuture.completedFuture(titles);
-        });
+    Map<String, String> titles = new HashMap<>();
+    Consumer<OkPayload.Rooms> add =
+        page ->
+            names
+                .learn(page)
+                .rooms()
+                .forEach(room -> titles.put(room.room(), room.options().title().orElse("")));
+    return Listing.rooms(pattern).forEach(requests::send, add).thenApply(_ -> titles);
   }
 }

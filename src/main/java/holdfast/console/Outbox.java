@@ -137,7 +137,6 @@ final class Outbox {
           given.withRequestId(
               requests.client().requestPrefix() + "c" + ++lastNumber,
               requests.client().applied().orElse(""));
-      withdrawals.onSending(message.requestId());
     }
     sending.put(message.requestId(), message);
     return message;
@@ -204,18 +203,23 @@ final class Outbox {
   private void transmit(String requestId) {
     if (sending.containsKey(requestId) && !requests.isClosed()) {
       Unsent message = sending.get(requestId);
-      conversations.unread(message.conversation()).keepBacklog();
+      Unread unread = conversations.unread(message.conversation());
+      long seen = unread.onSending();
+      ClientRequest.Send request = request(message).withSeen(Optional.of(seen));
       // Only the library's own future can cancel the retries.
       var reply =
           message.kind() == Kind.FILE
-              ? FileSender.send(
-                  requests.client(), request(message), Path.of(message.text()), ui.isScript())
-              : requests.client().ask(request(message), OkPayload.Sent.class, ui.isScript());
+              ? FileSender.send(requests.client(), request, Path.of(message.text()), ui.isScript())
+              : requests.client().ask(request, OkPayload.Sent.class, ui.isScript());
       replies.put(requestId, reply);
       TargetMessage queued = TargetMessage.of(ui.me(), message);
       lastSent.onQueued(queued);
       var _ =
-          reply.whenComplete((done, failure) -> lock.run(() -> onOutcome(queued, done, failure)));
+          reply.whenComplete((done, failure) ->
+              lock.run(() -> {
+                unread.onSendEnded(failure == null ? done.seq() : 0);
+                onOutcome(queued, done, failure);
+              }));
     }
   }
 
@@ -233,6 +237,10 @@ final class Outbox {
         confirm(requestId, done.seq());
         lastSent.onAcknowledged(queued, done);
       }
+      case ChatException.Rejected why when why.code() == ErrorCode.WITHDRAWN ->
+          ui.info(
+              "Not sent, because you have deleted it in another console: "
+                  + ConsoleTexts.quoted(message.text()));
       case ChatException why -> onNotSent(message, why);
       case CancellationException _ -> {}
       case InvalidRequestException e ->
@@ -283,8 +291,7 @@ final class Outbox {
     }
   }
 
-  /// Tells the user which recipients of a sent message were not notified. This requires a server of
-  /// release 1.2 or later.
+  /// Tells the user which recipients of a sent message were not notified.
   private void reportUnreached(Unsent message, long seq) {
     String name = message.conversation();
     // Ask the server about notifications only when needed. For a room, ask if the message is a
@@ -356,7 +363,6 @@ final class Outbox {
   /// withdrawn or a later one is in flight.
   void onOwnMessage(String conversation, OkPayload.HistoryMessage message) {
     boolean wasWithdrawn = message.requestId().filter(withdrawals::contains).isPresent();
-    message.requestId().ifPresent(id -> withdrawals.onArrived(id, message));
     if (sending.isEmpty() && !wasWithdrawn) {
       lastSent.onOwnMessage(conversation, message);
     }
@@ -391,25 +397,24 @@ final class Outbox {
     if (delivered.containsKey(requestId)) {
       return Optional.of(target.deliveredAs(delivered.get(requestId)));
     }
-    if (!requestId.isEmpty()) {
-      withdrawals.add(new Withdrawn(target.conversation(), requestId));
-    }
-    if (!sending.containsKey(requestId)) {
-      failed.removeIf(target.unsent().get()::isSame);
-      return Optional.empty();
-    }
-    var reply = Optional.ofNullable(replies.get(requestId));
-    if (reply.isEmpty()) {
+    String since = sending.getOrDefault(requestId, target.unsent().get()).since();
+    failed.removeIf(target.unsent().get()::isSame);
+    if (replies.containsKey(requestId)) {
+      replies.get(requestId).cancel(false);
+    } else {
       sending.remove(requestId);
     }
-    reply.ifPresent(one -> one.cancel(false));
+    if (!requestId.isEmpty()) {
+      withdrawals.add(new Withdrawn(target.conversation(), requestId, since));
+    }
     return Optional.empty();
   }
 
   /// Tells the user if `target` was withdrawn before its outcome was known.
   void warnIfWithdrawn(TargetMessage target) {
     if (target.unsent().map(Unsent::requestId).filter(withdrawals::contains).isPresent()) {
-      ui.info("The withdrawn text may still arrive. It is deleted when this console finds it.");
+      ui.info(
+          "If the servers already have the text, others may see it until they get the withdrawal.");
     }
   }
 

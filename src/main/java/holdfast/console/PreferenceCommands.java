@@ -58,17 +58,26 @@ record PreferenceCommands(
     updateWordList(HIGHLIGHT, word, false, "\"%s\" is no longer a highlight word.");
   }
 
+  /// Returns a list. A script has not loaded the account's settings.
+  private CompletableFuture<Optional<String>> list(String preference) {
+    return ui.isScript()
+        ? preferences.read(preference)
+        : CompletableFuture.completedFuture(preferences.value(preference));
+  }
+
   private void printWordList(String preference, String head, String ifNone) {
-    var known = CompletableFuture.completedFuture(preferences.value(preference));
-    var list = ui.isScript() ? preferences.read(preference) : known;
     requests.handle(
-        list.thenApply(Preferences::words),
+        list(preference).thenApply(Preferences::words),
         words -> ui.info(words.isEmpty() ? ifNone : head + String.join(", ", words) + "."));
   }
 
   /// Adds a word to, or removes it from, a word list that is stored in the account's preferences,
   /// such as the list of ignored accounts.
   private void updateWordList(String preference, String word, boolean added, String done) {
-    requests.change(preferences.setWord(preference, word, added), done.formatted(word));
+    requests.handle(
+        list(preference),
+        known ->
+            requests.change(
+                preferences.setWord(preference, known, word, added), done.formatted(word)));
   }
 }

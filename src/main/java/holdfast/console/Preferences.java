@@ -44,8 +44,8 @@ final class Preferences {
   /// meanwhile take precedence over the pages.
   private Map<String, Optional<String>> loaded = stored;
 
-  /// Completes when all changes of lists have ended.
-  private CompletableFuture<?> listChanges = CompletableFuture.completedFuture(null);
+  /// Completes when the last change of a list has ended.
+  private CompletableFuture<?> lastListChange = CompletableFuture.completedFuture(null);
 
   /// Whether "do not disturb" is on. This applies only to this console.
   private boolean quiet;
@@ -62,8 +62,8 @@ final class Preferences {
     quiet = on;
   }
 
-  CompletableFuture<?> listChanges() {
-    return listChanges;
+  CompletableFuture<?> lastListChange() {
+    return lastListChange;
   }
 
   Optional<String> value(String name) {
@@ -121,36 +121,40 @@ final class Preferences {
 
   /// Stores a setting, or removes it if `value` is empty.
   CompletableFuture<?> set(String name, Optional<String> value) {
-    return track(new Change(name, _ -> value), write(name, value));
+    return track(new Change(name, _ -> value), new ClientRequest.SetPreference(PLAIN, name, value));
   }
 
-  /// Adds a word to a list, or removes it. The list is read again first, after all earlier changes.
-  CompletableFuture<?> setWord(String name, String word, boolean isListed) {
+  /// Adds a word to a list, or removes it.
+  ///
+  /// @param known the list as this console knows it
+  CompletableFuture<?> setWord(String name, Optional<String> known, String word, boolean isListed) {
     UnaryOperator<Optional<String>> edit =
         list -> {
           List<String> words = new ArrayList<>(words(list));
-          words.removeAll(words(Optional.of(word)));
+          words.removeIf(word::equals);
           String text = String.join(" ", words) + (isListed ? " " + word : "");
           return Optional.of(text.strip()).filter(_ -> !text.isEmpty());
         };
-    var current = listChanges.thenCompose(_ -> read(name));
-    var written = current.thenCompose(list -> write(name, edit.apply(list)));
-    listChanges = written.exceptionally(_ -> null);
-    return track(new Change(name, edit), written);
-  }
-
-  private CompletableFuture<OkPayload.Written> write(String name, Optional<String> value) {
-    if (value.orElse("").length() > VALUE_MAX) {
+    String expected = edit.apply(known).orElse("");
+    if (expected.codePointCount(0, expected.length()) > VALUE_MAX) {
       throw new BadLineException(
           "Your %s list is full. Remove an entry with /un%<s first.".formatted(name));
     }
-    ClientRequest request = new ClientRequest.SetPreference(PLAIN, name, value);
-    // An unread mark must wait as long as the message that it precedes.
-    return requests.send(request, OkPayload.Written.class, !name.startsWith(UNREAD));
+    var request =
+        new ClientRequest.SetPreference(
+            PLAIN,
+            name,
+            Optional.of(expected),
+            Optional.of(word).filter(_ -> isListed),
+            Optional.of(word).filter(_ -> !isListed));
+    CompletableFuture<?> written = track(new Change(name, edit), request);
+    lastListChange = written.exceptionally(_ -> null);
+    return written;
   }
 
-  private CompletableFuture<?> track(Change change, CompletableFuture<?> written) {
+  private CompletableFuture<?> track(Change change, ClientRequest.SetPreference request) {
     String name = change.name();
+    var written = requests.send(request, OkPayload.Written.class);
     pending.add(change);
     return written.whenComplete((_, failure) -> {
       // Responses are handled in any order, so this one also stands for earlier changes.

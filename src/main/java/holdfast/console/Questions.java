@@ -34,7 +34,7 @@ final class Questions {
   /// Handles a `/yes` that confirms nothing.
   void rejectYes() {
     throw new Arguments.BadLineException(
-        "Nothing was done: no question is open. /yes confirms only the line before it.");
+        "Nothing was done: no question is open, or it asked for another answer.");
   }
 
   /// Reports that the user has not confirmed a large text.
@@ -45,11 +45,16 @@ final class Questions {
 
   /// Prints `question`, and runs `action` if the line after `asked` is `/yes`.
   void confirm(InputLine asked, String question, Runnable action) {
+    confirm(asked, question, "/yes", action);
+  }
+
+  /// @param answer the line that confirms, which starts with `/yes`
+  void confirm(InputLine asked, String question, String answer, Runnable action) {
     lastSent.onLineFailed();
     // A line that was entered before the question appeared cannot confirm it.
     ui.info(() ->
-        !ui.screen().hasUnreadInput() && asked.awaitConfirmation(action)
-            ? question + "\nType /yes to confirm."
+        !ui.screen().hasUnreadInput() && asked.awaitConfirmation(answer, action)
+            ? question + "\nType " + answer + " to confirm."
             : question
                 + "\nNot done: you had moved on before this question appeared. You typed: "
                 + asked.text());

@@ -34,6 +34,14 @@ record References(
     return line.numbers(0);
   }
 
+  /// Returns the numbers of messages that need not be in the open conversation.
+  static List<Long> signed(Values line) {
+    if (Stream.of(line.get(0).split("\\p{javaWhitespace}+", -1)).anyMatch(References::isBare)) {
+      throw new BadLineException("Not done: after a room, write ^ before each number, like ^17.");
+    }
+    return line.numbers(0);
+  }
+
   private static boolean isBare(String word) {
     return !word.isEmpty() && !word.startsWith("^");
   }

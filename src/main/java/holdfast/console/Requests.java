@@ -25,7 +25,7 @@ import java.util.function.Function;
 /// Sends requests, counts those in flight, and reports their errors. The futures that this class
 /// returns complete under the [SessionLock], so their callbacks may use the session's state.
 final class Requests {
-  /// Maximum number of rows in a list.
+  /// Maximum number of rows in a page.
   static final int ROWS = 200;
 
   static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
@@ -51,6 +51,11 @@ final class Requests {
   private int inFlight;
 
   private volatile boolean isClosed;
+
+  /// Sends a request: [#send] in a session, or the client library outside one.
+  interface Sender {
+    <T extends OkPayload> CompletableFuture<T> send(ClientRequest request, Class<T> type);
+  }
 
   /// @param onError runs whenever a line is reported to have failed
   Requests(

@@ -6,7 +6,6 @@ import static holdfast.console.Arguments.pattern;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.NameSyntax;
-import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.chat.model.InviteCode;
 import holdfast.console.Arguments.BadLineException;
@@ -23,16 +22,15 @@ record RoomCommands(
     NameLookups nameLookups,
     Questions questions) {
   void rooms(String rest) {
-    var request =
-        new ClientRequest.Rooms(PLAIN, pattern(rest, '#'), Optional.empty(), Requests.ROWS);
-    requests.list(request, OkPayload.Rooms.class, page -> TextTable.rooms(names.learn(page)));
+    Listing.rooms(pattern(rest, '#'))
+        .print(ui, requests, page -> TextTable.rooms(names.learn(page)));
   }
 
   void members(String rest) {
     String in = conversations.roomOr(rest);
-    var request = new ClientRequest.Members(PLAIN, in, Optional.empty(), Requests.ROWS);
-    requests.list(
-        request, OkPayload.Members.class, page -> TextTable.members(conversations.learn(in, page)));
+    conversations.get(in).members.clear();
+    Listing.members(in)
+        .print(ui, requests, page -> TextTable.members(conversations.learn(in, page)));
   }
 
   void topic(String room, String text) {
@@ -82,10 +80,8 @@ record RoomCommands(
   void codes(String rest) {
     String in = conversations.roomOr(rest);
     String none = "There is no invite code for " + in + ". /code creates one.";
-    requests.ask(
-        new ClientRequest.InviteCodes(PLAIN, in, Optional.empty(), Requests.ROWS),
-        OkPayload.InviteCodes.class,
-        response -> ui.rows(TextTable.codes(response, none, ui.dates()::dayAndTime)));
+    Listing.codes(in)
+        .print(ui, requests, page -> TextTable.codes(page, none, ui.dates()::dayAndTime));
   }
 
   void kick(String rest) {
@@ -104,10 +100,8 @@ record RoomCommands(
   void bans(String rest) {
     String in = conversations.roomOr(rest);
     String none = "Nobody is banned from " + in + ".";
-    requests.ask(
-        new ClientRequest.Bans(PLAIN, in, Optional.empty(), Requests.ROWS),
-        OkPayload.Bans.class,
-        response -> ui.rows(TextTable.bans(response, none, ui.dates()::dayAndTime)));
+    Listing.bans(in)
+        .print(ui, requests, page -> TextTable.bans(page, none, ui.dates()::dayAndTime));
   }
 
   void role(String name, String role) {

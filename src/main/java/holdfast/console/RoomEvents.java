@@ -26,6 +26,11 @@ record RoomEvents(
       requests.handle(nameLookups.rooms(room), _ -> print.run(), _ -> print.run());
       return;
     }
+    if (event.deleted()) {
+      ui.info(
+          room + " was deleted" + (event.by().equals(ui.me()) ? "." : " by " + event.by() + "."));
+      return;
+    }
     boolean isShown =
         isGone
             ? event.change().equals("kicked")

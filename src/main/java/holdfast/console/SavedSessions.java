@@ -4,6 +4,7 @@ import static com.fasterxml.jackson.annotation.Nulls.AS_EMPTY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonSetter;
+import holdfast.api.IndexToken;
 import holdfast.api.NameSyntax;
 import holdfast.client.HostPort;
 import holdfast.console.SavedSessions.Saved;
@@ -103,10 +104,19 @@ final class SavedSessions {
   }
 
   /// A message that the user withdrew before its outcome was known. Its text is never saved.
-  record Withdrawn(String conversation, String requestId) {
+  ///
+  /// @param since as in [Unsent]. It is absent in files from before 1.5, so the message may be of
+  ///   any age.
+  record Withdrawn(String conversation, String requestId, String since) {
+    private static final String START_OF_LOG = IndexToken.text("0".repeat(32), 0);
+
     Withdrawn {
       checkConversation(conversation);
       Objects.requireNonNull(requestId);
+      since = Objects.requireNonNullElse(since, START_OF_LOG);
+      if (!since.isEmpty()) {
+        IndexToken.check("since", since);
+      }
     }
   }
 
@@ -122,7 +132,8 @@ final class SavedSessions {
   /// @param conversation the conversation that was open, or an empty string
   /// @param drafts partly typed lines by conversation
   /// @param unsent unacknowledged messages
-  /// @param withdrawn the messages to delete if they arrive; absent in files from before 1.4
+  /// @param withdrawn the messages that no server has withdrawn yet; absent in files from before
+  ///   1.4
   record Saved(
       String username,
       String token,
@@ -161,7 +172,8 @@ final class SavedSessions {
       // Another console may still list a withdrawn message as unsent.
       List<Unsent> allUnsent =
           changed(unsent, before.unsent, now.unsent).stream()
-              .filter(one -> !allWithdrawn.contains(new Withdrawn(one.conversation, one.requestId)))
+              .filter(one ->
+                  allWithdrawn.stream().noneMatch(gone -> gone.requestId.equals(one.requestId)))
               .toList();
       return new Saved(
           now.username, now.token, now.conversation, allDrafts, allUnsent, allWithdrawn);

@@ -3,6 +3,7 @@ package holdfast.console;
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.ServerEvent;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
@@ -60,7 +61,7 @@ record Script(
       var ui =
           new UserInterface(
               login.username(), errors, output, InstantSource.system(), ZoneId.systemDefault());
-      Chat chat = new Chat(client, ui, SessionSaver.none());
+      Chat chat = new Chat(client, ui, SessionSaver.none(), login.administrator());
       events.setChat(chat);
       if (to.isPresent()) {
         post(client, to.get(), output);
@@ -82,7 +83,10 @@ record Script(
     try {
       var input = new VerbatimText(in, ClientRequest.TEXT_CHARACTERS_MAX);
       for (var text = input.next(); text.isPresent(); text = input.next()) {
-        output.response("SEND", ChatClient.await(client.send(to, text.get())));
+        var message =
+            new ClientRequest.Send(RequestHeader.PLAIN, to, text.get(), Optional.empty())
+                .withSeen(Optional.of(0L));
+        output.response("SEND", ChatClient.await(client.ask(message, OkPayload.Sent.class)));
       }
     } catch (ChatException e) {
       output.error("Stopped sending to " + to + ". " + ConsoleTexts.failure(e));

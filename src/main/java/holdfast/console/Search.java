@@ -156,7 +156,8 @@ final class Search {
                   .toList());
           String none =
               onlyUnread ? "No unread mentions. /mentions all lists earlier ones." : "No mentions.";
-          ui.info(page.messages().isEmpty() ? none : "/show 1 prints the first in context.");
+          String more = page.more() ? "Only the newest are listed. " : "";
+          ui.info(page.messages().isEmpty() ? none : more + "/show 1 prints the first in context.");
         });
   }
 

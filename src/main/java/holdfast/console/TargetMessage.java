@@ -7,12 +7,13 @@ import java.util.Optional;
 /// The message that a command acts on.
 ///
 /// @param seq 0 if the message is `unsent`
+/// @param text empty if the message is deleted
 /// @param unsent present if no server had acknowledged the message when it was chosen
 record TargetMessage(
     String conversation, long seq, String sender, String text, Optional<Unsent> unsent) {
   static TargetMessage of(String conversation, HistoryMessage message) {
-    String text = Conversation.text(message);
-    return new TargetMessage(conversation, message.seq(), message.sender(), text, Optional.empty());
+    return new TargetMessage(
+        conversation, message.seq(), message.sender(), message.text(), Optional.empty());
   }
 
   static TargetMessage of(String me, Unsent message) {
@@ -36,6 +37,10 @@ record TargetMessage(
     String kind = isRestored ? "the unconfirmed message" : "the pending message";
     String which = unsent.isPresent() ? kind : "message ^" + seq;
     return "%s from %s in %s: \"%s\""
-        .formatted(which, sender, names.label(conversation), ConsoleTexts.quoted(text));
+        .formatted(
+            which,
+            sender,
+            names.label(conversation),
+            text.isEmpty() ? "(deleted)" : ConsoleTexts.quoted(text));
   }
 }

@@ -4,14 +4,14 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.api.TermText;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 
 /// Formats accounts, rooms, conversations and servers as tables.
 public final class TextTable {
-  private static final String MORE = "… and more";
-
   private TextTable() {}
 
   public static List<String> users(OkPayload.Users users, LongFunction<String> time) {
@@ -24,7 +24,7 @@ public final class TextTable {
               user.online() ? "online" : seen,
               user.guest() ? "guest" : user.name().orElse("")));
     }
-    return listed(rows, users.more(), "No account found.");
+    return listed(rows, "No account found.");
   }
 
   public static List<String> rooms(OkPayload.Rooms rooms) {
@@ -37,7 +37,7 @@ public final class TextTable {
               (room.member() ? "joined" : "") + (room.isPrivate() ? " private" : ""),
               room.description()));
     }
-    return listed(rows, rooms.more(), "No room found. /create #NAME creates one.");
+    return listed(rows, "No room found. /create #NAME creates one.");
   }
 
   public static List<String> members(OkPayload.Members members) {
@@ -50,7 +50,7 @@ public final class TextTable {
                   + (member.guest() ? " guest" : ""),
               member.online() ? "online" : ""));
     }
-    return listed(rows, members.more(), "No members.");
+    return listed(rows, "No members.");
   }
 
   public static List<String> bans(OkPayload.Bans bans, String none, LongFunction<String> date) {
@@ -58,7 +58,7 @@ public final class TextTable {
     for (OkPayload.BanInfo ban : bans.bans()) {
       rows.add(List.of("@" + ban.username(), "by " + ban.by(), date.apply(ban.time())));
     }
-    return listed(rows, bans.more(), none);
+    return listed(rows, none);
   }
 
   public static List<String> codes(
@@ -72,7 +72,7 @@ public final class TextTable {
               "until " + date.apply(code.until()),
               "by " + code.by().orElse("an operator")));
     }
-    return listed(rows, codes.more(), none);
+    return listed(rows, none);
   }
 
   public static List<String> sessions(
@@ -86,7 +86,7 @@ public final class TextTable {
               "since " + date.apply(session.begin()),
               session.current() ? "here" : "last seen " + date.apply(session.lastSeen())));
     }
-    return listed(rows, false, none);
+    return listed(rows, none);
   }
 
   public static List<String> conversations(
@@ -99,7 +99,7 @@ public final class TextTable {
               unread.applyAsLong(c) == 0 ? "" : unread.applyAsLong(c) + " unread",
               c.last().map(last -> last.sender() + ": " + last.text()).orElse("")));
     }
-    return listed(rows, conversations.more(), "No conversations yet. @NAME TEXT starts one.");
+    return listed(rows, "No conversations yet. @NAME TEXT starts one.");
   }
 
   /// Formats a summary of the unread messages: their total, followed by the count for each
@@ -153,15 +153,8 @@ public final class TextTable {
     return number + " " + what + (number == 1 ? "" : "s");
   }
 
-  private static List<String> listed(List<List<String>> rows, boolean more, String ifNone) {
-    if (rows.isEmpty()) {
-      return List.of(ifNone);
-    }
-    List<String> lines = new ArrayList<>(table(rows));
-    if (more) {
-      lines.add(MORE);
-    }
-    return lines;
+  private static List<String> listed(List<List<String>> rows, String ifNone) {
+    return rows.isEmpty() ? List.of(ifNone) : table(rows);
   }
 
   /// Aligns cells in columns, two spaces apart. Cells are sanitized before they are measured,
@@ -169,12 +162,17 @@ public final class TextTable {
   public static List<String> table(List<List<String>> rows) {
     List<List<String>> safe =
         rows.stream().map(row -> row.stream().map(TerminalSanitizer::line).toList()).toList();
+    Map<Integer, Integer> widths = new HashMap<>();
+    for (List<String> row : safe) {
+      for (int column = 0; column < row.size(); column++) {
+        widths.merge(column, Graphemes.width(row.get(column)), Math::max);
+      }
+    }
     List<String> lines = new ArrayList<>();
     for (List<String> row : safe) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < row.size(); column++) {
-        int at = column;
-        int widest = safe.stream().mapToInt(r -> Graphemes.width(r.get(at))).max().orElse(0);
+        int widest = widths.get(column);
         String cell = row.get(column);
         line.append(cell);
         if (widest > 0) {

@@ -17,14 +17,16 @@ import java.util.concurrent.CompletableFuture;
 /// What is unread in one conversation.
 ///
 /// The read position advances only over messages that were printed without a gap. Sending moves the
-/// servers' position to the end, so a mark in the preferences then keeps the rest unread (PROTOCOL,
-/// Threads and mentions).
+/// servers' position to the end, so they then keep the rest unread with a mark in the preferences
+/// (PROTOCOL, Threads and mentions).
 final class Unread {
   /// Maximum number of printed ranges, and of printed mentions. Further ones stay unread.
   private static final int PRINTED_MAX = 1_000;
 
   /// Maximum number of messages in one MARK_SEEN (PROTOCOL, Requests).
   private static final int SEEN_MAX = 64;
+
+  private static final long NOT_HELD = Long.MAX_VALUE;
 
   private final UserInterface ui;
   private final Requests requests;
@@ -56,6 +58,18 @@ final class Unread {
   private long mentions;
 
   private long mentionsSeq;
+
+  /// The lowest `seen` of the messages sent since the last `settle`. The servers may set a mark
+  /// just after it, so the position stays there, and what is printed meanwhile is remembered.
+  private long heldSeq = NOT_HELD;
+
+  /// Number of messages in flight, and of those acknowledged since the last `settle`.
+  private int sending;
+
+  private int sent;
+
+  /// The seq of the last message that was acknowledged.
+  private long sentSeq;
 
   Unread(UserInterface ui, Requests requests, Preferences preferences, String name) {
     this.ui = ui;
@@ -122,7 +136,7 @@ final class Unread {
 
   /// Returns the seq after which messages are unread.
   long position() {
-    return Math.min(readSeq, mark().orElse(Long.MAX_VALUE) - 1);
+    return Math.min(Math.min(readSeq, heldSeq), mark().orElse(Long.MAX_VALUE) - 1);
   }
 
   /// Returns the seq up to which every message is read or was printed.
@@ -165,14 +179,41 @@ final class Unread {
     return preferences.isMuted(name) ? 0 : mentions > 0 ? 3 : notifiesAll() ? 2 : 1;
   }
 
-  /// Keeps the backlog unread although the user sends a message.
-  void keepBacklog() {
-    if (backlog() > 0 && mark().isEmpty()) {
-      requests.handle(
-          setMark(printedSeq() + 1),
-          _ -> {},
-          why -> requests.error(name + " could not be kept unread. " + ConsoleTexts.failure(why)));
+  /// Records that a message is being sent, and returns its `seen`.
+  long onSending() {
+    sending++;
+    if (ui.isScript()) {
+      return 0; // A script marks only the history that it loads.
     }
+    long seen = printedSeq();
+    heldSeq = isListed ? Math.min(heldSeq, seen) : heldSeq;
+    return seen;
+  }
+
+  /// @param seq the message's seq, or 0 if it has failed
+  void onSendEnded(long seq) {
+    sending--;
+    if (seq > heldSeq) {
+      sent++;
+      sentSeq = Math.max(sentSeq, seq);
+      onPrinted(seq, seq);
+    }
+  }
+
+  /// Releases the position once no message is in flight. If the user `isWatching`, moves the mark
+  /// that sending has set past the messages that were printed meanwhile.
+  CompletableFuture<?> settle(boolean isWatching) {
+    if (heldSeq == NOT_HELD || sending > 0) {
+      return Requests.DONE;
+    }
+    long seq = printedSeq();
+    // The mark's event may still be on its way.
+    boolean isMarkStale = sentSeq - heldSeq > sent && seq > heldSeq && mark().isEmpty();
+    heldSeq = NOT_HELD;
+    sent = 0;
+    return isWatching
+        ? CompletableFuture.allOf(isMarkStale ? setMark(seq + 1) : Requests.DONE, markRead(seq))
+        : Requests.DONE;
   }
 
   private CompletableFuture<?> setMark(long seq) {
@@ -185,10 +226,20 @@ final class Unread {
     if (seq <= position()) {
       return Requests.DONE;
     }
+    if (heldSeq != NOT_HELD) {
+      onPrinted(position() + 1, seq); // `settle` marks them.
+      return Requests.DONE;
+    }
     CompletableFuture<?> moved = mark().isPresent() ? setMark(seq + 1) : Requests.DONE;
     onRead(seq);
     ClientRequest request = new ClientRequest.MarkRead(PLAIN, name, seq);
     return CompletableFuture.allOf(moved, requests.send(request, OkPayload.Written.class));
+  }
+
+  /// Marks all messages as read. A script knows of no mark, so it removes any.
+  CompletableFuture<?> markAllRead() {
+    return CompletableFuture.allOf(
+        ui.isScript() ? setMark(lastSeq + 1) : Requests.DONE, markRead(lastSeq));
   }
 
   /// Reports the printed mentions as seen.

@@ -6,7 +6,7 @@
 ///   store what the servers have reported.
 /// - [References] reads message numbers, and rejects those that have two readings.
 /// - [Questions] holds a command until it is confirmed. [ReplyGuard] and [LastSent] decide when.
-/// - [Withdrawals] deletes a pending message that arrives after the user has deleted it.
+/// - [Withdrawals] cancels a pending message that the user has deleted.
 /// - [MessagePrinter], [Pager] and [Search] print messages, through [LineRenderer] to a [Screen].
 /// - [Script] runs without a terminal, and [SavedSessions] keeps users signed in between runs.
 ///

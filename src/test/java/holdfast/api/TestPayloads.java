@@ -20,6 +20,20 @@ public final class TestPayloads {
       List<ServerAddress> servers,
       boolean solo,
       Optional<String> index) {
+    return hello(protocol, cluster, serverId, role, term, primary, servers, solo, index, false);
+  }
+
+  public static OkPayload.Hello hello(
+      int protocol,
+      String cluster,
+      String serverId,
+      String role,
+      long term,
+      Optional<String> primary,
+      List<ServerAddress> servers,
+      boolean solo,
+      Optional<String> index,
+      boolean keepsRooms) {
     return new OkPayload.Hello(
         protocol,
         cluster,
@@ -35,7 +49,7 @@ public final class TestPayloads {
         Optional.empty(),
         false,
         Optional.empty(),
-        false);
+        keepsRooms);
   }
 
   public static OkPayload.Status status(

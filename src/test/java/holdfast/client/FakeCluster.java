@@ -33,6 +33,7 @@ public final class FakeCluster implements AutoCloseable {
   private final Map<String, String> preferences = new HashMap<>();
   private boolean tokensVoid;
   private boolean cursorsExpired;
+  private volatile boolean keepsRooms = true;
 
   public FakeCluster() {
     this(ID);
@@ -55,6 +56,11 @@ public final class FakeCluster implements AutoCloseable {
   /// Stores a preference, or removes it, without an event.
   public synchronized void preference(String name, Optional<String> value) {
     preferences.compute(name, (_, _) -> value.orElse(null));
+  }
+
+  /// Makes the servers respond as they do until the upgrade to release 1.5 is complete.
+  public void beginUpgrade() {
+    keepsRooms = false;
   }
 
   synchronized void revokeTokens() {
@@ -87,7 +93,8 @@ public final class FakeCluster implements AutoCloseable {
         primary,
         members,
         false,
-        Optional.of(IndexToken.text(clusterId, messages.size())));
+        Optional.of(IndexToken.text(clusterId, messages.size())),
+        keepsRooms);
   }
 
   synchronized void login(FakeServer.Peer peer, ClientRequest.Login login) {
@@ -230,6 +237,8 @@ public final class FakeCluster implements AutoCloseable {
           peer.ok(
               request,
               new OkPayload.Users(List.of(TestPayloads.user("bob", true, NOON, false)), false));
+      case ClientRequest.Members _ ->
+          peer.ok(request, new OkPayload.Members(List.of(), false, Optional.empty()));
       case ClientRequest.Preferences _ ->
           peer.ok(request, new OkPayload.Preferences(preferences, Optional.empty()));
       case ClientRequest.SetPreference set -> {

@@ -413,7 +413,7 @@ final class ConsoleIT {
   }
 
   @Test
-  void leaveThatIsRepeatedBeforeItsWarningConfirmsNothing() throws Exception {
+  void answerThatIsTypedBeforeItsQuestionConfirmsNothing() throws Exception {
     try (ServerProcesses one = ServerProcesses.create(1)) {
       one.startAll();
       one.awaitPrimary();
@@ -421,13 +421,12 @@ final class ConsoleIT {
         signUp(plain, "hasty");
         plain.await("No messages");
         one.signal(1, "STOP");
-        plain.type("/help part\r/leave\r");
+        plain.type("/help part\r/delete-room #general\r");
         plain.await("Also: /part");
-        plain.line("/leave");
+        plain.line("/yes #general");
         one.signal(1, "CONT");
-        plain.await(
-            "two warnings",
-            lines -> lines.stream().filter(line -> line.contains("last member")).count() == 2);
+        plain.await("you had moved on");
+        plain.await("Nothing was done");
       }
       one.passed();
     }

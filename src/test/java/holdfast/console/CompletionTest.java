@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.util.Emoji;
+import holdfast.util.Facts;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jline.reader.Candidate;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
@@ -38,6 +40,15 @@ class CompletionTest {
     assertEquals(List.of("@here"), offered("lunch @here"));
     assertEquals(List.of("#tea"), offered("see #tea"));
     assertEquals(List.of(":smile:"), offered("well :smile"));
+  }
+
+  @Test
+  void longListSaysWhatItOmitsAndKeepsItsCommonPrefix() {
+    List<String> people = IntStream.range(100, 300).mapToObj(i -> "user" + i).toList();
+    List<Candidate> offered =
+        new Completion(people, Map.of(), List.of(), Map.of()).candidates("hi", false, "@us");
+    assertEquals("@user299", offered.getLast().value());
+    Facts.assertMentions(offered.getLast().descr(), "" + (200 - offered.size()));
   }
 
   @Test

@@ -318,20 +318,6 @@ final class ConfirmationTest {
   }
 
   @Test
-  void leavingARoomToGuestsAsks() throws Exception {
-    start(Mode.PLAIN);
-    try (RawClient guest = servers.client(1)) {
-      guest.ok("LOGIN", "{'username':'visitor','guest':true}");
-      guest.ok("JOIN_ROOM", "{'room':'%s'}".formatted(other));
-      enter("/room " + other, "No messages");
-      assertFalse(enter("/leave", QUESTION).contains("guests"));
-      bob.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(other));
-      assertMentions(askAbandonAndAsk("/leave"), "guests", other, "deleted");
-      enter("/yes", "You left");
-    }
-  }
-
-  @Test
   void pipeIsNeverAsked() throws Exception {
     start(Mode.PIPE);
     arrive("@" + annName, "salary?");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.IndexToken;
 import holdfast.api.TestPayloads;
 import holdfast.client.Availability;
 import holdfast.client.FakeCluster;
@@ -176,6 +177,63 @@ final class OutageTest {
         console.await("marker");
         console.type("/yes");
         assertEquals(2, server.next(ClientRequest.Edit.class).seq());
+      }
+    }
+  }
+
+  @Test
+  void messageWrittenOfflineCarriesAnIndexFromBeforeTheOutage() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (RunningConsole console =
+          new RunningConsole(server.address().port(), "alice", RunningConsole.Mode.TERMINAL)) {
+        console.type("/room #plans");
+        console.await("No messages");
+        server.script((peer, request) -> {
+          peer.fail(request, ErrorCode.BUSY);
+          return true;
+        });
+        server.dropAll();
+        console.await("no server");
+        console.type("secret");
+        console.await("1 unsent");
+        world.add("#other", "bob", "later", Optional.empty());
+        server.hasPrimary(true);
+        assertEquals(
+            Optional.of(IndexToken.text(FakeCluster.ID, 0)),
+            server.next(ClientRequest.Send.class).header().since());
+      }
+    }
+  }
+
+  @Test
+  void editsNameTheTextThatTheyReplaceAndAStaleOneIsShown() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (RunningConsole console =
+          new RunningConsole(server.address().port(), "alice", RunningConsole.Mode.TERMINAL)) {
+        console.type("/room #plans");
+        console.await("No messages");
+        console.type("at five");
+        console.await("alice: at five");
+        server.script((peer, request) -> {
+          boolean isStale =
+              request instanceof ClientRequest.Edit edit && edit.text().equals("at seven");
+          if (isStale) {
+            peer.fail(request, ErrorCode.CONFLICT);
+          }
+          return isStale;
+        });
+        // The fake server sends no event for an edit.
+        console.type("/edit at six", "/edit at seven");
+        console.await("/edit ^1 at seven");
+        assertEquals(
+            List.of("at five", "at six"),
+            server.all(ClientRequest.Edit.class).stream()
+                .map(edit -> edit.oldText().orElseThrow())
+                .toList());
       }
     }
   }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
+import holdfast.api.IndexToken;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.client.ClientFixture;
@@ -34,10 +35,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -208,87 +206,55 @@ class SavedSessionsTest {
     assertEquals(List.of(), sessions.find("alice").orElseThrow().unsent());
   }
 
-  /// Deletes a message that gets no response, quits, and returns the message's request ID.
-  private Optional<String> withdrawAndQuit() {
-    server.script((_, request) -> request instanceof ClientRequest.Send);
+  /// Deletes a message that gets no response, quits, and returns the message's header.
+  private RequestHeader withdrawAndQuit() {
+    server.hasPrimaryThatCannotCommit();
     run("alice", "/room #plans", "the door code", "/delete", "/quit");
     server.awaitDisconnections();
-    server.script((_, _) -> false);
-    return Optional.of(withdrawn().getFirst().requestId());
+    server.hasPrimary(true);
+    SavedSessions.Withdrawn saved = withdrawn().getFirst();
+    assertTrue(IndexToken.idIn(FakeCluster.ID, saved.since()).isPresent());
+    return RequestHeader.of(saved.requestId(), Optional.of(saved.since()));
   }
 
   private List<SavedSessions.Withdrawn> withdrawn() {
     return sessions.find("alice").orElseThrow().withdrawn();
   }
 
-  private List<List<Long>> deletions() {
-    return server.all(ClientRequest.Delete.class).stream().map(ClientRequest.Delete::seqs).toList();
+  private void rejectWithdrawals(ErrorCode code) {
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.Withdraw) {
+        peer.fail(request, code);
+      }
+      return request instanceof ClientRequest.Withdraw;
+    });
   }
 
+  @Tag("slow")
   @Test
-  void deletedPendingMessageIsDeletedAtTheNextStartUnderManyLaterOnes() {
-    Optional<String> requestId = withdrawAndQuit();
+  void withdrawalOutlastsARestartAnotherAccountAndAnUpgrade() {
+    RequestHeader header = withdrawAndQuit();
     assertMentions(out.toString(), "may still arrive in #plans");
     assertFalse(sessions.find("alice").orElseThrow().toString().contains("door"));
-    world.add("#plans", "alice", "the door code", Optional.of("another"));
-    long seq = world.add("#plans", "alice", "the door code", requestId).seq();
-    for (int i = 0; i < 2 * Requests.ROWS; i++) {
-      world.add("#plans", "bob", "later", Optional.empty());
-    }
-    run("alice", "/quit");
-    assertEquals(List.of(List.of(seq)), deletions());
-    assertEquals(List.of(), withdrawn());
-    assertEquals("later", world.texts().getLast());
-  }
-
-  @Test
-  void withdrawalOutlastsAnotherAccountAStartWithoutPrimaryAndASearchThatIsTooEarly() {
-    Optional<String> requestId = withdrawAndQuit();
     world.account("bob", "correct horse");
     run("bob", "/quit");
-    server.hasPrimary(false);
-    run("alice", "/quit");
+    rejectWithdrawals(ErrorCode.UNKNOWN_TYPE);
+    runUntil(() -> out.toString().contains("upgrade"), "");
+    assertEquals(1, withdrawn().size());
+
     server.hasPrimary(true);
-    run("alice", "/quit");
-    world.add("#plans", "alice", "the door code", requestId);
-    run("alice", "/quit");
-    assertEquals(List.of(List.of(1L)), deletions());
+    runUntil(() -> withdrawn().isEmpty(), "");
+    assertEquals(header, server.all(ClientRequest.Withdraw.class).getLast().header());
+    assertEquals(List.of(), world.texts());
   }
 
+  @Tag("slow")
   @Test
-  void withdrawnMessageThatArrivesJustAfterTheSearchIsDeleted() {
-    Optional<String> requestId = withdrawAndQuit();
-    server.script((_, request) -> {
-      if (request instanceof ClientRequest.Send) {
-        world.add("#plans", "alice", "the door code", requestId);
-      }
-      return false;
-    });
-    runUntil(() -> withdrawn().isEmpty(), "/msg #other hello");
-    assertEquals(List.of(List.of(1L)), deletions());
-  }
-
-  @Test
-  void failedDeletionIsReportedAlthoughTheSearchEndsBeforeIt() {
-    Optional<String> requestId = withdrawAndQuit();
-    AtomicReference<ClientRequest> search = new AtomicReference<>();
-    server.script((peer, request) -> {
-      if (request instanceof ClientRequest.History
-          && request.header().equals(RequestHeader.LINEARIZABLE)) {
-        search.set(request);
-        world.add("#plans", "alice", "the door code", requestId);
-        return true;
-      }
-      if (request instanceof ClientRequest.Delete) {
-        // The search sees the last page before the message arrived, and asks for no other.
-        peer.ok(search.get(), new OkPayload.History(List.of(), false));
-        CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS)
-            .execute(() -> peer.fail(request, ErrorCode.FORBIDDEN));
-        return true;
-      }
-      return false;
-    });
+  void failedWithdrawalIsReported() {
+    withdrawAndQuit();
+    rejectWithdrawals(ErrorCode.FORGOTTEN);
     runUntil(() -> out.toString().contains("may still be in #plans"), "");
+    assertEquals(List.of(), withdrawn());
   }
 
   /// Saves a message for the next start that is older than any on the server.
@@ -368,27 +334,10 @@ class SavedSessionsTest {
     assertEquals(List.of("see you at 5"), left.stream().map(SavedSessions.Unsent::text).toList());
   }
 
-  /// A stalled server can pass on the withdrawn message after another has served the later one.
-  @Test
-  void withdrawalIsSavedAlthoughALaterMessageOfTheSameConsoleHasArrived() {
-    server.script(
-        (_, request) -> request instanceof ClientRequest.Send send && send.text().contains("door"));
-    runUntil(() -> world.texts().contains("hello"), "/room #plans\nthe door code\n/delete\nhello");
-    assertEquals(1, withdrawn().size());
-  }
-
-  @Test
-  void withdrawalOfAnEarlierStartIsForgottenOnceALaterMessageHasArrived() {
-    withdrawAndQuit();
-    runUntil(() -> withdrawn().isEmpty(), "/msg #other hello");
-    assertEquals(List.of(), deletions());
-    assertEquals(List.of("hello"), world.texts());
-  }
-
   @Test
   void messageThatOneConsoleHasWithdrawnIsNotKeptForResendingByAnother() throws IOException {
     SavedSessions.Saved nothing = SavedSessions.Saved.empty("alice");
-    var withdrawn = List.of(new SavedSessions.Withdrawn("@anna", "a-1"));
+    var withdrawn = List.of(new SavedSessions.Withdrawn("@anna", "a-1", ""));
     sessions.change(
         nothing, new SavedSessions.Saved("alice", "h1.x", "", Map.of(), List.of(), withdrawn));
     sessions.change(
@@ -408,6 +357,22 @@ class SavedSessionsTest {
           {"username":"alice","token":"h1.alice","conversation":"","drafts":{},"unsent":[]}
           """);
     }
+    assertEquals(List.of(), withdrawn());
+  }
+
+  @Test
+  void withdrawalOfAnEarlierReleaseAsksForTheWholeLog() throws IOException {
+    run("alice", "/quit");
+    Files.writeString(
+        stateFile("*.json"),
+        """
+        {"username":"alice","token":"h1.alice","conversation":"","drafts":{},"unsent":[],
+         "withdrawn":[{"conversation":"#plans","requestId":"old-1"}]}
+        """);
+    run("alice", "/quit");
+    RequestHeader header = server.next(ClientRequest.Withdraw.class).header();
+    assertEquals(Optional.of("old-1"), header.requestId());
+    assertEquals(Optional.of(0L), IndexToken.idIn("0".repeat(32), header.since().orElseThrow()));
     assertEquals(List.of(), withdrawn());
   }
 

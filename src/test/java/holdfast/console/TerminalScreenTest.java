@@ -464,12 +464,11 @@ class TerminalScreenTest {
   }
 
   @Test
-  void listIsReadAgainBeforeEachChange() throws Exception {
-    world.preference("ignore", Optional.of("troll"));
-    type("/ignore bob\r/ignore eve\r");
-    server.next(ClientRequest.SetPreference.class);
-    assertEquals(
-        Optional.of("troll bob eve"), server.next(ClientRequest.SetPreference.class).value());
+  void listIsChangedByAddingAndRemovingAWord() throws Exception {
+    type("/ignore bob\r/ignore eve\r/unignore bob\r");
+    assertEquals(Optional.of("bob"), server.next(ClientRequest.SetPreference.class).add());
+    assertEquals(Optional.of("bob eve"), server.next(ClientRequest.SetPreference.class).value());
+    assertEquals(Optional.of("bob"), server.next(ClientRequest.SetPreference.class).remove());
   }
 
   @Test

@@ -2,6 +2,7 @@ package holdfast.console;
 
 import static holdfast.util.Facts.assertMentions;
 
+import holdfast.console.RunningConsole.Mode;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import java.nio.file.Path;
@@ -45,6 +46,29 @@ final class UnreadTest {
     }
     try (RunningConsole console = new RunningConsole(servers.port(1), bob)) {
       console.await("No unread");
+    }
+  }
+
+  @Test
+  void messageSentWithoutReadingLeavesTheOthersUnread() throws Exception {
+    TestServers.TestUser fay = servers.newUser("fay");
+    TestServers.TestUser gil = servers.newUser("gil");
+    try (RawClient writer = servers.as(fay, 1)) {
+      writer.ok("SEND", "{'to':'@%s','text':'urgent'}".formatted(gil.name()));
+    }
+    String unread = "@" + fay.name() + " 2";
+    try (RunningConsole pipe = new RunningConsole(servers.port(1), gil.name(), Mode.PIPE)) {
+      pipe.type("/msg @" + fay.name() + " backup done");
+      pipe.await("backup done");
+    }
+    try (RunningConsole console = new RunningConsole(servers.port(1), gil.name())) {
+      console.await(unread);
+      // The backlog is printed while the message is in flight.
+      console.type("/msg " + fay.name() + " sorry");
+      console.await("urgent");
+    }
+    try (RunningConsole console = new RunningConsole(servers.port(1), gil.name())) {
+      assertMentions(console.await("unread"), "No unread");
     }
   }
 

@@ -45,41 +45,23 @@ class IrcTest {
   }
 
   @Test
-  void partThatWouldDeleteMessagesMustBeRepeated() throws Exception {
+  void lastMemberPartsWithoutAQuestionAndCanStillRedact() throws Exception {
     TestServers.TestUser alice = servers.newUser("alice");
     String room = "#" + alice.name();
-    try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "echo-message");
+    try (IrcSocket client = IrcSocket.signIn(irc, alice.name(), "echo-message message-tags");
         RawClient other = servers.as(alice, 1)) {
-      client.send("JOIN " + room, "PRIVMSG " + room + " :minutes", "PART " + room + "," + room);
-      client.until(" 404 " + alice.name() + " " + room);
-      Facts.assertMentions(
-          client.until("/part " + room).getLast(), "NOTICE " + alice.name(), "deletes");
-      // Joining reopens the window, and withdraws the question.
-      client.send("JOIN " + room, "PART " + room);
-      client.until(" JOIN " + room);
-      client.until("/part " + room);
-      other.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
+      client.send("JOIN " + room, "PRIVMSG " + room + " :minutes", "PRIVMSG " + room + " :slip");
+      String msgid = client.until("slip").getLast().replaceAll(".*msgid=([^; ]+).*", "$1");
       client.send("PART " + room);
       client.until(" PART " + room);
-      other.error("NOT_A_MEMBER", "HISTORY", "{'conversation':'%s'}".formatted(room));
-    }
-  }
+      client.send("REDACT " + room + " " + msgid, "JOIN " + room);
+      client.until(" JOIN " + room);
+      var page = other.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
+      assertEquals("minutes", page.at("/messages/0/text").asString());
+      assertTrue(page.at("/messages/1/deleted").asBoolean(false));
 
-  @Test
-  void partFromAnEmptySharedOrArchivedRoomNeedsNoConfirmation() throws Exception {
-    String alice = servers.newUser("alice").name();
-    String room = "#" + alice;
-    try (IrcSocket client = IrcSocket.signIn(irc, alice, "echo-message");
-        RawClient bob = servers.as(servers.newUser("bob"), 1)) {
-      client.send("JOIN " + room, "PART " + room);
-      client.until(" PART " + room);
-      bob.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
-      client.send("JOIN " + room, "PRIVMSG " + room + " :minutes", "PART " + room);
-      client.until(" PART " + room);
-      bob.ok("SET_ROOM", "{'room':'%s','posting':'nobody'}".formatted(room));
-      bob.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(room));
-      client.send("JOIN " + room, "PART " + room);
-      client.until(" PART " + room);
+      other.ok("DELETE_ROOM", "{'room':'%s'}".formatted(room));
+      Facts.assertMentions(client.until(" PART " + room).getLast(), "deleted");
     }
   }
 

@@ -440,7 +440,7 @@ public final class TestServers implements AutoCloseable {
 
   /// Returns a connection to server `number` that is logged in as `user`. It first waits until that
   /// server has caught up, so that the connection gets no events of earlier writes.
-  RawClient as(TestUser user, int number) throws IOException {
+  public RawClient as(TestUser user, int number) throws IOException {
     try (RawClient before = client(number)) {
       before.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
       before.ok("ROOMS", "{}", "'read':'linearizable'");

@@ -147,7 +147,7 @@ record EventLines(
                       "KICK",
                       room,
                       event.username(),
-                      event.banned() ? "banned" : event.reason().orElse(event.by())));
+                      event.banned() ? "banned" : reason(event).orElse(event.by())));
           case "invited" -> List.of(new ServerLine(by, "INVITE", event.username(), room));
           case "topic" -> List.of(new ServerLine(by, "TOPIC", room, event.topic().orElse("")));
           case "private" -> List.of(new ServerLine(by, "MODE", room, "+i"));
@@ -176,9 +176,13 @@ record EventLines(
     if (event.gone()) {
       return new ServerLine(who, "QUIT", event.reason().orElse("has left"));
     }
-    return event.reason().isEmpty()
+    return reason(event).isEmpty()
         ? new ServerLine(who, "PART", event.room())
-        : new ServerLine(who, "PART", event.room(), event.reason().get());
+        : new ServerLine(who, "PART", event.room(), reason(event).get());
+  }
+
+  private static Optional<String> reason(ServerEvent.Room event) {
+    return event.deleted() ? Optional.of("the room was deleted") : event.reason();
   }
 
   private static Map<String, String> timeTag(long time) {

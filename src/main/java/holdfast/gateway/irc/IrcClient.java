@@ -59,8 +59,8 @@ final class IrcClient {
   /// each.
   private final Set<String> rooms = ConcurrentHashMap.newKeySet();
 
-  /// The rooms whose PART awaits confirmation, each with the `System.nanoTime` from which it is
-  /// accepted. Every PART first removes the entries that are not in `rooms`, which bounds this map.
+  /// The rooms whose PART awaits confirmation, each with the `System.nanoTime` of its question.
+  /// Every PART first removes the entries that are not in `rooms`, which bounds this map.
   private final Map<String, Long> partWarnings = new ConcurrentHashMap<>();
 
   /// The nicks that the client watches with MONITOR.

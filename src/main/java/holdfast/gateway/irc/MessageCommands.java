@@ -156,11 +156,10 @@ final class MessageCommands {
     }
     String target = line.param(0).orElse("*");
     String msgid = line.params().get(1);
-    Optional<String> conversation =
-        conversation(target).filter(name -> name.startsWith("@") || client.rooms().contains(name));
+    Optional<String> conversation = conversation(target);
     Optional<Long> seq = conversation.flatMap(name -> seq(msgid, name));
     if (conversation.isEmpty()) {
-      reply.fail("REDACT", "INVALID_TARGET", target, "You are not in this conversation");
+      reply.fail("REDACT", "INVALID_TARGET", target, "This is not a nick or a room");
       return;
     }
     if (seq.isEmpty()) {

@@ -23,10 +23,6 @@ final class RoomCommands {
   /// How long after a warning a second PART confirms it. A later one may be another closed window.
   private static final Duration CONFIRM_TIMEOUT = Duration.ofMinutes(5);
 
-  /// If a warning is delayed by more than this, PART is ignored for this long afterwards. The user
-  /// may have repeated it only because nothing happened.
-  private static final long SLOW_WARNING_NANOS = Duration.ofSeconds(2).toNanos();
-
   /// A LIST condition on the number of members (ELIST=U).
   private static final Pattern USERS = Pattern.compile("([<>])(\\d{1,5})");
 
@@ -183,8 +179,8 @@ final class RoomCommands {
     }
   }
 
-  /// Handles PART. Clients send it when a window is closed, so a PART that would delete messages
-  /// takes effect only if it is repeated.
+  /// Handles PART. Clients send it when a window is closed, so until an upgrade to release 1.5 is
+  /// complete, it takes effect only if it is repeated: it may delete the room's messages.
   void part(ClientLine line) {
     Optional<String> reason = line.param(1).flatMap(ClientLine::reason);
     client.partWarnings().keySet().retainAll(client.rooms());
@@ -202,43 +198,23 @@ final class RoomCommands {
   }
 
   private void part(String room, Optional<String> reason) throws RejectedException {
-    long begun = System.nanoTime();
-    Optional<Long> age =
-        Optional.ofNullable(client.partWarnings().get(room)).map(from -> begun - from);
-    if (age.orElse(0L) < 0) {
-      return;
-    }
-    boolean isConfirmed = age.orElse(Long.MAX_VALUE) < CONFIRM_TIMEOUT.toNanos();
-    if (client.isGuest() || isConfirmed || !deletesMessages(room)) {
-      client.partWarnings().remove(room);
+    long now = System.nanoTime();
+    Long asked = client.partWarnings().remove(room);
+    boolean isConfirmed = asked != null && now - asked < CONFIRM_TIMEOUT.toNanos();
+    if (isConfirmed || client.isGuest() || !client.rooms().contains(room) || keepsRooms()) {
       write(new ClientRequest.LeaveRoom(client.newWrite(), room, reason), room, client.nick());
       return;
     }
-    long now = System.nanoTime();
-    client
-        .partWarnings()
-        .put(room, now - begun > SLOW_WARNING_NANOS ? now + SLOW_WARNING_NANOS : now);
-    // Clients show the notice only in the server's window, but the room's may still be open.
-    reply.numeric(
-        Numeric.CANNOT_SEND,
-        room,
-        "You are the last member: parting again, or closing this window, deletes all messages");
+    client.partWarnings().put(room, now);
     reply.notice(
-        ("You are still in %s: you are its last member, so leaving deletes its messages permanently."
-                + " Repeat /part %<s within %2$d minutes to confirm. To keep them, stay until someone"
-                + " else has joined; /join %1$s reopens the window.")
+        ("You are still in %s. Until the servers' upgrade is complete, a room's messages are deleted"
+                + " when its last member leaves. Repeat /part %<s within %2$d minutes to confirm.")
             .formatted(room, CONFIRM_TIMEOUT.toMinutes()));
   }
 
-  /// Returns true if leaving closes a room that has messages. The first read is linearizable,
-  /// because a lagging server would still count members who have left.
-  private boolean deletesMessages(String room) throws RejectedException {
-    var info = new ClientRequest.Rooms(RequestHeader.LINEARIZABLE, room, Optional.empty(), 1);
-    var newest =
-        new ClientRequest.History(RequestHeader.PLAIN, room, Optional.empty(), Optional.empty(), 1);
-    return reply.request(info, OkPayload.Rooms.class).rooms().stream()
-            .anyMatch(OkPayload.RoomInfo::closesOnLeave)
-        && !reply.request(newest, OkPayload.History.class).messages().isEmpty();
+  private boolean keepsRooms() throws RejectedException {
+    var hello = new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
+    return reply.request(hello, OkPayload.Hello.class).keepsRooms();
   }
 
   // ---- room information

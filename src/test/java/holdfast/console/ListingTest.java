@@ -1,0 +1,48 @@
+package holdfast.console;
+
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.TestPayloads;
+import holdfast.client.FakeCluster;
+import holdfast.client.FakeServer;
+import holdfast.console.RunningConsole.Mode;
+import holdfast.protocol.TestServers;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+
+final class ListingTest {
+  private static OkPayload.Users page(ClientRequest.Users request) {
+    List<OkPayload.User> rest =
+        IntStream.range(1_000, 1_450)
+            .mapToObj(i -> TestPayloads.user(i < 1_449 ? "user" + i : "zora", true, 0, false))
+            .filter(user -> user.username().compareTo(request.after().orElse("")) > 0)
+            .toList();
+    return new OkPayload.Users(
+        rest.stream().limit(request.limit()).toList(), rest.size() > request.limit());
+  }
+
+  @Test
+  void listsAndCompletionReachBeyondTheFirstPage() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      server.script((peer, request) -> {
+        if (request instanceof ClientRequest.Users users) {
+          peer.ok(request, page(users));
+        }
+        return request instanceof ClientRequest.Users;
+      });
+      try (var console = new RunningConsole(server.address().port(), "alice", Mode.TERMINAL)) {
+        while (page(server.next(ClientRequest.Users.class)).more()) {
+          // The console loads every page at its start.
+        }
+        console.type("/users");
+        console.await("@zora");
+        console.type("#team hi @zo\t");
+        Awaitility.await().until(world::texts, List.of("hi @zora")::equals);
+      }
+    }
+  }
+}
