@@ -31,7 +31,7 @@ All commands (see `./setup_distributed.sh COMMAND --help` for details):
 
   this machine    up down restart supervise status health open chat demo server
   the cluster     init add join remove replace move transfer certificate bootstrap survivor
-  data            backup restore check import export
+  data            backup restore check import export retention
   users           user room registration sso
   the program     build       build without starting anything
                   package     a release in target/package: archive, Debian package, SBOM, licences, checksums

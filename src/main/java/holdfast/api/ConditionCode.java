@@ -28,6 +28,7 @@ public enum ConditionCode {
   BACKUPS_NOT_PRUNED(Level.WARNING),
   BACKUP_OVERDUE(Level.WARNING),
   READ_ONLY(Level.WARNING),
+  RETENTION_PAUSED(Level.WARNING),
 
   // ---- uploaded files
   FILES_LOST(Level.WARNING),

@@ -442,12 +442,18 @@ public sealed interface OkPayload {
   /// A page of messages. If the request set `timeline`, the server skips thread replies, and ends
   /// the page early once it has skipped a fixed number of them. A page can therefore be empty even
   /// though `more` is true. `next` is then the seq at which to continue.
-  record History(List<HistoryMessage> messages, boolean more, Optional<Long> next)
+  ///
+  /// @param expired the seq of the last message that retention has deleted, or 0 if there is none
+  record History(
+      List<HistoryMessage> messages,
+      boolean more,
+      Optional<Long> next,
+      @JsonInclude(NON_DEFAULT) long expired)
       implements OkPayload {
     /// Creates a page without `next`. The client derives the start of the next page from the seqs
     /// of the returned messages.
     public History(List<HistoryMessage> messages, boolean more) {
-      this(messages, more, Optional.empty());
+      this(messages, more, Optional.empty(), 0);
     }
   }
 
@@ -469,7 +475,8 @@ public sealed interface OkPayload {
       List<HistoryMessage> messages,
       boolean more,
       @JsonInclude(NON_DEFAULT) boolean muted,
-      @JsonInclude(NON_DEFAULT) boolean canBroadcast)
+      @JsonInclude(NON_DEFAULT) boolean canBroadcast,
+      @JsonInclude(NON_DEFAULT) long expired)
       implements OkPayload {}
 
   /// A summary of a thread.
@@ -703,7 +710,17 @@ public sealed interface OkPayload {
       Optional<List<Long>> sources,
       Optional<String> registration,
       @JsonInclude(NON_DEFAULT) boolean upgraded,
-      @JsonInclude(NON_DEFAULT) boolean groups)
+      @JsonInclude(NON_DEFAULT) boolean groups,
+      Optional<Long> expiresBefore)
+      implements OkPayload {}
+
+  /// The response to RETENTION.
+  ///
+  /// @param days the current setting, or 0 if retention is off
+  /// @param paused `restore` or `time_jump`, if retention waits for an operator
+  /// @param before the time before which the previewed age deletes messages
+  /// @param messages the number of those messages
+  record Retention(long days, Optional<String> paused, Optional<Long> before, long messages)
       implements OkPayload {}
 
   /// An imported account or conversation.
@@ -711,6 +728,7 @@ public sealed interface OkPayload {
   /// @param name as in IMPORT_LOOKUP
   /// @param locked whether the conversation is still being imported
   /// @param needsClaim whether the account is enabled, unclaimed and has never had a claim link
+  /// @param expired as in [History]
   record ImportItem(
       long source,
       long item,
@@ -719,7 +737,8 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) int members,
       @JsonInclude(NON_DEFAULT) int pins,
       @JsonInclude(NON_DEFAULT) boolean locked,
-      @JsonInclude(NON_DEFAULT) boolean needsClaim) {}
+      @JsonInclude(NON_DEFAULT) boolean needsClaim,
+      @JsonInclude(NON_DEFAULT) long expired) {}
 
   /// The response to IMPORT_LOOKUP. `person` is set if the name belongs to the account of a
   /// registered or imported user, as opposed to a guest, a bot or a deleted account. An imported

@@ -5,6 +5,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Preferences;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.Retention;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.StoredFile;
 import java.util.Base64;
@@ -505,6 +506,12 @@ final class Rules {
 
   static void syncPage(int limit) {
     integer("limit", limit, 1, SYNC_PAGE_MAX);
+  }
+
+  static void retentionDays(long days) {
+    if (days != 0) {
+      integer("days", days, Retention.DAYS_MIN, Retention.DAYS_MAX);
+    }
   }
 
   static void announcementSeconds(long seconds) {

@@ -121,6 +121,9 @@ public sealed interface ServerEvent {
       String conversation, List<Long> seqs, String by, Optional<String> reason, String cursor)
       implements ServerEvent {}
 
+  /// Retention has deleted the conversation's messages up to `seq`.
+  record Expired(String conversation, long seq, String cursor) implements ServerEvent {}
+
   record Reaction(
       String conversation, long seq, String username, String emoji, boolean removed, String cursor)
       implements ServerEvent {}

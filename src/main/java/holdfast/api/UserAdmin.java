@@ -100,6 +100,21 @@ public sealed interface UserAdmin extends ClientRequest.Operator {
     }
   }
 
+  /// Sets the age in days beyond which messages are deleted, or 0 to keep them.
+  record SetRetention(RequestHeader header, long days) implements Change {
+    public SetRetention {
+      Rules.retentionDays(days);
+    }
+  }
+
+  /// Returns the setting of [SetRetention], and counts the messages that it deletes, or that `days`
+  /// would delete instead.
+  record Retention(RequestHeader header, Optional<Long> days) implements UserAdmin {
+    public Retention {
+      days.ifPresent(Rules::retentionDays);
+    }
+  }
+
   /// Stops all writes, or allows them again.
   record SetReadOnly(RequestHeader header, boolean readOnly) implements Change {}
 

@@ -3,6 +3,7 @@ package holdfast.chat;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.AdminAction.Kind;
+import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
@@ -84,6 +85,7 @@ final class AdministratorRules {
           Command.RemoveAccount _,
           Command.RemoveMessages _,
           Command.SetReadOnly _,
+          Command.SetRetention _,
           Command.SsoPolicyWrite _ ->
           forbidden(change, "only an operator can do that");
     };
@@ -243,13 +245,16 @@ final class AdministratorRules {
           new Entry(c.required() ? Kind.REQUIRE_SSO : Kind.LIFT_SSO, "");
       case Command.SetSsoExempt c ->
           new Entry(c.remove() ? Kind.END_SSO_EXEMPTION : Kind.EXEMPT_FROM_SSO, c.account());
+      case Command.SetRetention c ->
+          new Entry(Kind.SET_RETENTION, Long.toString(c.ageMs() / ChatLimits.DAY_MS));
       case Command.SetReadOnly c ->
           new Entry(c.readOnly() ? Kind.STOP_WRITES : Kind.RESUME_WRITES, "");
     };
   }
 
   private Entry deletedRoom(long room) {
-    long messages = state.lastSeq(ConversationId.room(room));
+    ConversationId conversation = ConversationId.room(room);
+    long messages = state.lastSeq(conversation) - state.expired(conversation).seq();
     return new Entry(Kind.DELETE_ROOM, 0, room, Long.toString(messages));
   }
 

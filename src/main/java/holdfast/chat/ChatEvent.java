@@ -4,6 +4,8 @@ import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.MessageContent;
+import holdfast.chat.model.Room;
+import holdfast.chat.model.RoomOptions;
 import java.util.List;
 import java.util.Optional;
 
@@ -190,6 +192,11 @@ public sealed interface ChatEvent {
     }
   }
 
+  /// Retention has deleted the conversation's messages up to `seq`. The event is sent to both
+  /// accounts of a direct conversation, or to the room's members. A client that catches up later
+  /// receives only the last such event, and none about those messages.
+  record Expired(long id, int part, ConversationId conversation, long seq) implements ChatEvent {}
+
   /// A reaction was added to a message, or removed from it. The event is sent to both accounts of a
   /// direct conversation, or to the room's members.
   record Reacted(
@@ -209,7 +216,7 @@ public sealed interface ChatEvent {
 
   /// A room or its membership has changed. `by` made the change, and `account` is the affected
   /// account. The event is sent to `account`, and to everyone who was a member before or after the
-  /// change.
+  /// change. A client that catches up later receives no topic or title that has been replaced.
   record RoomChanged(
       long id,
       int part,
@@ -219,7 +226,16 @@ public sealed interface ChatEvent {
       long by,
       RoomChangeDetail detail,
       long time)
-      implements ChatEvent {}
+      implements ChatEvent {
+    /// Returns a copy of this change of a topic or title, with the room's current one.
+    public RoomChanged withTextOf(Room current, RoomOptions options) {
+      RoomChangeDetail text =
+          change == RoomChange.TOPIC
+              ? new RoomChangeDetail.NewTopic(current.topic())
+              : new RoomChangeDetail.NewTitle(options.title());
+      return new RoomChanged(id, part, room, change, account, by, text, time);
+    }
+  }
 
   /// An account's tokens have been revoked: all tokens with a generation lower than `generation`
   /// are now invalid. The event is not sent to clients. Servers handle it by signing out the
@@ -249,6 +265,11 @@ public sealed interface ChatEvent {
     CLOSED,
     /// An invitation was declined, withdrawn or revoked. Requires command version 5.
     UNINVITED;
+
+    /// Returns whether the change replaces a text of the room.
+    public boolean replacesText() {
+      return this == TOPIC || this == TITLE;
+    }
 
     /// Returns whether the change makes the account a member.
     public boolean isArrival() {

@@ -10,6 +10,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Retention;
 import holdfast.chat.model.Timelines;
 import holdfast.util.Check;
 import java.util.List;
@@ -87,6 +88,15 @@ public final class ChatMachine {
           rules.purge(id, conversation, messages, since);
         }
         yield done(id);
+      }
+      case Command.Expire(long time, List<Long> messages) -> {
+        ChatChange change = new ChatChange(id, advanceTime(time));
+        // As for a purge.
+        if (!state.dedupFreeze().outside()) {
+          rules.expire(
+              change, messages, state.dedupFreeze().retentionStart(change.time(), requestAgeMs));
+        }
+        yield new ApplyResult(change.done(), false, change.events());
       }
       case Command.Write write -> applyWrite(id, advanceTime(write.time()), write);
     };
@@ -255,6 +265,9 @@ public final class ChatMachine {
     long now = Math.max(before, commandTime);
     if (now > before) {
       state.setTime(now);
+    }
+    if (now - before > Retention.TIME_JUMP_MS) {
+      rules.onTimeJump();
     }
     return now;
   }

@@ -39,6 +39,7 @@ final class ChatRules {
   private final AdministratorRules administrators;
   private final CredentialRules credentials;
   private final SsoRules sso;
+  private final RetentionRules retention;
   private final PreferenceRules preferences;
 
   /// Whether the cluster is read-only. This caches the preference `SetReadOnly.PREFERENCE`, because
@@ -58,6 +59,7 @@ final class ChatRules {
     this.administrators = new AdministratorRules(state, credentials);
     this.sso = new SsoRules(state, credentials);
     this.preferences = new PreferenceRules(state, limits);
+    this.retention = new RetentionRules(state, imports);
     this.isReadOnly = state.preference(0, Command.SetReadOnly.PREFERENCE).isPresent();
   }
 
@@ -129,6 +131,7 @@ final class ChatRules {
       case Command.CreateAdministrator create -> accounts.createAdministrator(change, create);
       case Command.SetAdministrator set -> administrators.set(change, set);
       case Command.SetRegistration set -> invites.setRegistration(change, set);
+      case Command.SetRetention set -> retention.set(change, set);
       case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());
       case Command.GiveRoom give -> rooms.give(change, give);
       case Command.RemoveRoom remove -> rooms.delete(change, actor, remove.room());
@@ -222,6 +225,18 @@ final class ChatRules {
   /// See [MessageRules#purge].
   void purge(long id, ConversationId conversation, List<Long> purged, long since) {
     messages.purge(id, conversation, purged, since);
+  }
+
+  /// See [RetentionRules#expire]. Nothing expires while all writes are stopped.
+  void expire(ChatChange change, List<Long> expired, long since) {
+    if (!isReadOnly) {
+      retention.expire(change, expired, since);
+    }
+  }
+
+  /// See [RetentionRules#onTimeJump].
+  void onTimeJump() {
+    retention.onTimeJump();
   }
 
   /// Sets the last-seen time of the accounts.

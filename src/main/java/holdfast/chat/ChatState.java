@@ -7,6 +7,7 @@ import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.ExpiredPrefix;
 import holdfast.chat.model.Identity;
 import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.InviteCode;
@@ -18,6 +19,7 @@ import holdfast.chat.model.MessageFlag;
 import holdfast.chat.model.MessageHeader;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
+import holdfast.chat.model.Retention;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomBan;
 import holdfast.chat.model.Room.RoomMember;
@@ -178,6 +180,11 @@ public interface ChatState {
 
   /// Appends an action to the audit log.
   void addAdminAction(AdminAction action);
+
+  /// Returns the newest entry of this kind in the audit log.
+  Optional<AdminAction> lastAdminAction(AdminAction.Kind kind);
+
+  void setAdminActionDetail(long id, String detail);
 
   /// Trims the audit log after an action has been added. Deletes the one action, if any, that the
   /// addition has pushed out of the newest `AdminAction.NEWEST_KEPT` actions. Permanent actions
@@ -463,6 +470,21 @@ public interface ChatState {
 
   /// Deletes the row and the reactions of a message that no account can read any more.
   void purgeMessage(long message);
+
+  default Retention retention() {
+    return Retention.ofPreference(preference(0, Retention.PREFERENCE));
+  }
+
+  /// Returns the conversation's messages that retention has deleted. They count as read.
+  ExpiredPrefix expired(ConversationId conversation);
+
+  /// Deletes the row and the reactions of a conversation's oldest message. Its replies stay in
+  /// their thread. The same command must then call [#setExpired].
+  void expireMessage(Message message);
+
+  /// Extends the conversation's [#expired] messages up to the one with the id `message`, and keeps
+  /// `event` for clients that catch up.
+  void setExpired(ChatEvent.Expired event, long message);
 
   /// Records a change to a message, so that offline clients can catch up.
   void addChange(MessageChange change);

@@ -95,6 +95,15 @@ public sealed interface Command {
     }
   }
 
+  /// Permanently deletes messages that are older than the `Retention` allows (see
+  /// `RetentionRules`). The primary proposes this command.
+  @Since(VERSION_1_5)
+  record Expire(long time, List<Long> messages) implements Command {
+    public Expire {
+      messages = List.copyOf(messages);
+    }
+  }
+
   /// A client's write. `time` is set by the primary, in milliseconds since the epoch, and never
   /// decreases along the log.
   sealed interface Write extends Command {
@@ -246,6 +255,10 @@ public sealed interface Command {
     /// 0, which represents the cluster.
     public static final String PREFERENCE = "read-only";
   }
+
+  /// Sets the age beyond which messages are deleted, or 0 to keep them. This also ends a pause.
+  @Since(VERSION_1_5)
+  record SetRetention(long time, RequestKey request, long ageMs) implements OperatorWrite {}
 
   /// A write that changes the `SsoPolicy`.
   sealed interface SsoPolicyWrite extends OperatorWrite {}

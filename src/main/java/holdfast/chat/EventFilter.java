@@ -27,6 +27,7 @@ public record EventFilter(long account, Map<Long, Long> joined) {
       case ChatEvent.MessageEdited e -> accepts(e.conversation(), e.id());
       case ChatEvent.MessagesDeleted d ->
           (!d.hidden() || d.account() == account) && accepts(d.conversation(), d.id());
+      case ChatEvent.Expired e -> accepts(e.conversation(), e.id());
       case ChatEvent.Reacted r -> accepts(r.conversation(), r.id());
       // Joining a room also moves the account's read position, but no `ReadMoved` event should be
       // sent for that. The filter therefore requires that the account was already a member before

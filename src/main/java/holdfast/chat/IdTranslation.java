@@ -202,9 +202,9 @@ public final class IdTranslation {
   }
 
   /// Translates an operator's write, or returns empty if it must not be replayed. A write is
-  /// replayed only if it restricts access, or if later writes by users may depend on it. All other
-  /// writes are dropped, because replaying them could overwrite a password or a setting that has
-  /// been changed since. The operator has to issue them again.
+  /// replayed only if it restricts access or stops deletions, or if later writes by users may
+  /// depend on it. All other writes are dropped, because replaying them could overwrite a password
+  /// or a setting that has been changed since. The operator has to issue them again.
   private Optional<Command.Write> operatorWrite(Command.OperatorWrite command, RequestKey key) {
     return switch (command) {
       case Command.DisableAccount c when c.disabled() ->
@@ -213,6 +213,8 @@ public final class IdTranslation {
       case Command.SetAdministrator c when c.remove() ->
           ids.apply(c.account())
               .map(target -> new Command.SetAdministrator(c.time(), key, target, true));
+      case Command.SetRetention c when c.ageMs() == 0 ->
+          Optional.of(new Command.SetRetention(c.time(), key, 0));
       case Command.SetSsoRequired c when c.required() ->
           Optional.of(new Command.SetSsoRequired(c.time(), key, true));
       case Command.SetSsoExempt c when c.remove() ->
@@ -248,6 +250,7 @@ public final class IdTranslation {
           Command.ResetPassword _,
           Command.SetRegistration _,
           Command.SetReadOnly _,
+          Command.SetRetention _,
           Command.SsoPolicyWrite _,
           Command.Announce _ ->
           Optional.empty();

@@ -37,6 +37,10 @@ final class ImportRules {
     this.locked = new HashSet<>(state.lockedConversations());
   }
 
+  boolean isLocked(ConversationId conversation) {
+    return locked.contains(conversation);
+  }
+
   /// Rejects a write that would change a conversation while it is being imported.
   Optional<Outcome> checkLock(ChatChange change, Command.Write write) {
     return locked.isEmpty() || target(write).filter(locked::contains).isEmpty()

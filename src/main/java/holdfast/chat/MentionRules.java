@@ -122,13 +122,14 @@ final class MentionRules {
     return change.done();
   }
 
-  /// Mutes or unmutes a thread. This works even if the thread's first message is deleted, because
-  /// the replies remain.
+  /// Mutes or unmutes a thread. This works even if the thread's first message is deleted or has
+  /// expired, because the replies remain.
   Outcome muteThread(ChatChange change, long account, Command.MuteThread mute) {
     if (state
-        .messageHeader(mute.root())
-        .filter(root -> root.conversation().equals(mute.conversation()))
-        .isEmpty()) {
+            .messageHeader(mute.root())
+            .filter(root -> root.conversation().equals(mute.conversation()))
+            .isEmpty()
+        && !isExpired(mute)) {
       return MessageRules.noSuchMessage(change);
     }
     if (mute.remove()) {
@@ -137,5 +138,9 @@ final class MentionRules {
       state.addFlag(account, MessageFlag.MUTED, mute.root());
     }
     return change.done();
+  }
+
+  private boolean isExpired(Command.MuteThread mute) {
+    return mute.root() > 0 && mute.root() <= state.expired(mute.conversation()).message();
   }
 }

@@ -451,6 +451,11 @@ final class RoomRules {
   /// @param last the member that left last or the account that deleted the room, or else 0
   void close(ChatChange change, long room, long last) {
     state.closeRoom(room, change.time());
+    if (state.commandVersion() >= Command.VERSION_1_5) {
+      // The room's row stays, so erase its texts.
+      state.setTopic(room, "");
+      state.setRoomOptions(room, RoomOptions.DEFAULT);
+    }
     emitChange(change, room, RoomChange.CLOSED, last, last);
   }
 

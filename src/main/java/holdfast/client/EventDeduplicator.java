@@ -60,6 +60,7 @@ final class EventDeduplicator {
         yield fresh;
       }
       case ServerEvent.FilesRemoved removed -> advance(removed.cursor());
+      case ServerEvent.Expired expired -> advance(expired.cursor());
       case ServerEvent.MessageEdited edited -> advance(edited.cursor());
       case ServerEvent.MessageDeleted deleted -> advance(deleted.cursor());
       case ServerEvent.Reaction reaction -> advance(reaction.cursor());

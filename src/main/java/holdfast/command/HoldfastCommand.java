@@ -68,6 +68,7 @@ public final class HoldfastCommand implements Runnable {
           CheckCommand.class,
           ImportCommand.class,
           ExportCommand.class,
+          RetentionCommand.class,
           UserCommand.class,
           RoomCommand.class,
           UserCommand.RegistrationCommand.class,

@@ -155,6 +155,11 @@ final class ImportCommand extends ConfiguredCommand {
         "Space needed on each server: about %s for messages and %s for files"
             .formatted(
                 HumanUnits.size(importer.databaseBytes()), HumanUnits.size(importer.fileBytes())));
+    if (importer.messagesExpiring() > 0) {
+      printLine(
+          "Retention would delete %d of these messages a day after the import; see `retention --help`"
+              .formatted(importer.messagesExpiring()));
+    }
     List<String> errors = errors(importer);
     List<String> risks = risks(importer);
     errors.forEach(this::printError);

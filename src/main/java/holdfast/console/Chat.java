@@ -322,6 +322,7 @@ final class Chat {
             ServerEvent.Seen _,
             ServerEvent.CaughtUp _,
             ServerEvent.Preference _,
+            ServerEvent.Expired _,
             ServerEvent.FilesRemoved _,
             ServerEvent.Cluster _ -> {}
       }

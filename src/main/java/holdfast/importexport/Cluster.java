@@ -28,12 +28,14 @@ public final class Cluster {
   /// @param fileBytes the space left under `files.limit`
   /// @param diskBytes the usable disk space
   /// @param sources the IDs of all imported exports
+  /// @param expiresBefore the time before which retention deletes messages, if it is on
   record Status(
       Map<Long, ImportItem> items,
       long fileBytes,
       long diskBytes,
       List<Long> sources,
-      Optional<String> registration) {}
+      Optional<String> registration,
+      Optional<Long> expiresBefore) {}
 
   public Cluster(OperatorClient client) {
     this.client = client;
@@ -72,7 +74,8 @@ public final class Cluster {
             first.fileBytes(),
             first.diskBytes(),
             first.sources().orElse(List.of()),
-            first.registration());
+            first.registration(),
+            first.expiresBefore());
       }
     }
   }

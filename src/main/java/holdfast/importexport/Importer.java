@@ -61,6 +61,7 @@ public final class Importer implements Closeable {
   private ImportPlan plan;
   private MessagePass planned;
   private long messagesLeft;
+  private long messagesExpiring;
   private long databaseBytes;
   private long fileBytes;
   private long filesNotDownloaded;
@@ -182,15 +183,16 @@ public final class Importer implements Closeable {
       ImportItem item = before.items().get(message.item());
       if (item == null || (item.locked() && message.seq() > item.lastSeq())) {
         messagesLeft++;
+        messagesExpiring += message.time() < before.expiresBefore().orElse(0L) ? 1 : 0;
         filesNotDownloaded += notDownloaded;
         databaseBytes += MESSAGE_BYTES + 2L * message.text().length();
         for (FileRef file : origins) {
           files.verify(file);
           fileBytes += StoredFile.charge(files.size(file));
         }
-      } else {
+      } else if (message.seq() > item.expired()) {
         StoredPart part = storedParts.computeIfAbsent(message.item(), _ -> new StoredPart());
-        part.messages++;
+        part.lastSeq = message.seq();
         part.files += origins.size() + notDownloaded;
         part.hasLinks |= notDownloaded > 0 || origins.stream().anyMatch(files::isDownloaded);
       }
@@ -198,7 +200,7 @@ public final class Importer implements Closeable {
     for (Map.Entry<Long, StoredPart> stored : storedParts.entrySet()) {
       StoredPart part = stored.getValue();
       if (part.hasLinks) {
-        filesTooLate += Math.max(0, part.files - readBack(stored.getKey(), part.messages).files());
+        filesTooLate += Math.max(0, part.files - readBack(stored.getKey(), part.lastSeq).files());
       }
     }
     table.saveProposal();
@@ -206,7 +208,7 @@ public final class Importer implements Closeable {
 
   /// Counts the part of a conversation that was already imported by an earlier run.
   private static final class StoredPart {
-    long messages;
+    long lastSeq;
 
     /// The number of files attached to these messages in the export, counting both included and
     /// linked files.
@@ -297,6 +299,11 @@ public final class Importer implements Closeable {
     return messagesLeft;
   }
 
+  /// Returns how many of the remaining messages are so old that retention would delete them.
+  public long messagesExpiring() {
+    return messagesExpiring;
+  }
+
   /// Returns the space that the remaining messages need on each server, excluding their files.
   public long databaseBytes() {
     return databaseBytes;
@@ -369,10 +376,14 @@ public final class Importer implements Closeable {
   }
 
   private Tally readBack(long item, long last) throws IOException, InterruptedException {
+    long expired =
+        Optional.ofNullable(before.items().get(item)).map(ImportItem::expired).orElse(0L);
     Tally all = Tally.NONE;
-    while (all.messages() < last) {
+    while (expired + all.messages() < last) {
       Tally page =
-          cluster.ask(new ImportAdmin.ImportTally(PLAIN, item, all.messages(), last), Tally.class);
+          cluster.ask(
+              new ImportAdmin.ImportTally(PLAIN, item, expired + all.messages(), last),
+              Tally.class);
       if (page.messages() == 0) {
         break;
       }

@@ -431,7 +431,7 @@ public final class ReplicaDriver {
           views.onBootstrapped(bootstrapCommand.clusterId(), bootstrapCommand.tokenKey());
       case Command.Noop noop -> {}
       case Command.Members members -> {}
-      case Command.Seen _, Command.Sessions _, Command.Purge _ -> {}
+      case Command.Seen _, Command.Sessions _, Command.Purge _, Command.Expire _ -> {}
     }
     clients.onApplied(entry);
   }

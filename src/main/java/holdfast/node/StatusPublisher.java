@@ -1,6 +1,7 @@
 package holdfast.node;
 
 import holdfast.api.ServerEvent;
+import holdfast.chat.model.Retention;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.log.Applier;
@@ -119,6 +120,11 @@ final class StatusPublisher {
       if (applier.machine().isReadOnly()) {
         warnings.add(new Condition.ReadOnly(self));
       }
+      Retention retention = store.chat().retention();
+      retention
+          .pause()
+          .ifPresent(reason ->
+              warnings.add(new Condition.RetentionPaused(self, reason, retention.days())));
     }
     warnings.addAll(driver.members().warnings(now));
     warnings.addAll(driver.retirement().warnings());

@@ -19,6 +19,7 @@ import holdfast.service.login.PasswordHasher;
 import holdfast.service.oidc.OidcProvider;
 import holdfast.service.purge.IdleTick;
 import holdfast.service.purge.MessagePurge;
+import holdfast.service.purge.RetentionPurge;
 import holdfast.service.push.PushSender;
 import holdfast.service.push.WebPush;
 import holdfast.service.token.FileLinks;
@@ -43,6 +44,7 @@ public final class Services {
   private final LoginHandler logins;
   private final AdminHandler admin;
   private final MessagePurge purge;
+  private final RetentionPurge retention;
   private final IdleTick tick;
   private final PushSender push;
   private final Optional<OidcProvider> provider;
@@ -113,6 +115,8 @@ public final class Services {
             certificates,
             config.missingSecret());
     purge = new MessagePurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
+    retention =
+        new RetentionPurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
     tick = new IdleTick(node.views(), node.executor()::propose);
     WebPush webPush =
         new WebPush(node.views()::tokenKey, settings.push().isService(), config.web().url());
@@ -167,6 +171,7 @@ public final class Services {
   public void start() throws IOException {
     files.start();
     workers.add(WorkerThread.start("purge", purge));
+    workers.add(WorkerThread.start("retention", retention));
     workers.add(WorkerThread.start("tick", tick));
     workers.add(WorkerThread.start("push", push));
     provider.ifPresent(poll -> workers.add(WorkerThread.start("oidc", poll)));

@@ -88,6 +88,10 @@ public final class EventEncoder {
                   Account.originalName(accountName.apply(d.account())),
                   Optional.of(d.reason()).filter(reason -> !reason.isEmpty()),
                   cursor));
+      case ChatEvent.Expired e ->
+          shared(
+              new ServerEvent.Expired(
+                  conversationName(e.conversation(), receiver), e.seq(), cursor));
       case ChatEvent.Reacted r ->
           shared(
               new ServerEvent.Reaction(

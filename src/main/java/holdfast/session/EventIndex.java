@@ -94,6 +94,7 @@ final class EventIndex {
       case ChatEvent.MessageEdited e -> parties(e.conversation());
       case ChatEvent.MessagesDeleted d ->
           d.hidden() ? List.of(Party.account(d.account())) : parties(d.conversation());
+      case ChatEvent.Expired e -> parties(e.conversation());
       case ChatEvent.Reacted r -> parties(r.conversation());
       case ChatEvent.ReadMoved r ->
           r.conversation().isRoom()

@@ -132,7 +132,8 @@ final class EventPublisher {
     if (!recent.coversAfter(client.position(), parties)) {
       return false;
     }
-    List<ChatEvent> missed = withCurrentTexts(recent.after(client.position(), parties));
+    List<ChatEvent> missed =
+        ErasedTexts.removeFrom(recent.after(client.position(), parties), state);
     Set<Long> hidden = hiddenBy(login.account(), missed);
     EventFilter filter = new EventFilter(login.account(), joined(login.account(), rooms, missed));
     long size = 0;
@@ -223,33 +224,6 @@ final class EventPublisher {
     return joined;
   }
 
-  /// Returns `missed` with the current message text in each edit event, and without the edits of
-  /// messages that were deleted later. `MessageSent` events need no change, because
-  /// `RecentEvents.revise` updates them.
-  private static List<ChatEvent> withCurrentTexts(List<ChatEvent> missed) {
-    Map<Long, ChatEvent.MessageEdited> newest = new HashMap<>();
-    Set<Long> deleted = new HashSet<>();
-    List<ChatEvent> newestFirst = new ArrayList<>();
-    for (ChatEvent event : missed.reversed()) {
-      switch (event) {
-        case ChatEvent.MessageEdited e -> {
-          ChatEvent.MessageEdited last = newest.computeIfAbsent(e.message(), _ -> e);
-          if (!deleted.contains(e.message())) {
-            newestFirst.add(e.withText(last.text(), last.edited()));
-          }
-        }
-        case ChatEvent.MessagesDeleted d -> {
-          if (!d.hidden()) {
-            deleted.addAll(d.messages());
-          }
-          newestFirst.add(d);
-        }
-        default -> newestFirst.add(event);
-      }
-    }
-    return newestFirst.reversed();
-  }
-
   /// Returns the ids of the messages that `account` has hidden, according to the events in
   /// `missed`. A hidden message is deleted for that account only, and must not be sent to it.
   private static Set<Long> hiddenBy(long account, List<ChatEvent> missed) {
@@ -284,6 +258,7 @@ final class EventPublisher {
           recent.revise(e.message(), sent -> sent.withFilesRemoved(e.files()));
           toParties(event, e.conversation(), ANY_RECEIVER);
         }
+        case ChatEvent.Expired e -> toParties(event, e.conversation(), ANY_RECEIVER);
         case ChatEvent.Reacted r -> toParties(event, r.conversation(), ANY_RECEIVER);
         case ChatEvent.ReadMoved r -> {
           if (r.conversation().isRoom() || isFromBlocker(r, r.conversation().other(r.account()))) {

@@ -195,7 +195,8 @@ public final class DatabaseCheck {
     TableDigests digests = new TableDigests(sqlite);
     long applied = digests.begin();
     List<String> names = new ArrayList<>(SnapshotTables.MUTABLE);
-    names.add("reaction");
+    names.addAll(List.of("reaction", "expired_reply"));
+    names.removeIf(table -> !digests.has(table));
     for (String table : names) {
       Slice all = digests.read(table, Long.MIN_VALUE, Long.MAX_VALUE, _ -> false);
       tables.add(new Table(table, applied, all.rows(), all.digest()));

@@ -42,6 +42,7 @@ import holdfast.storage.chat.MissedEvents;
 import holdfast.storage.chat.MissedEventsScan;
 import holdfast.storage.chat.Page;
 import holdfast.storage.chat.PushReads;
+import holdfast.storage.chat.RetentionReads;
 import holdfast.storage.chat.RoomReads;
 import holdfast.storage.chat.SearchReads;
 import holdfast.storage.chat.SearchReads.SearchPage;
@@ -373,6 +374,22 @@ public final class Reads {
   public Optional<Message> messageWithFile(String id) {
     return indexed((main, rows) ->
         new FileRows(main).message(id).filter(new VerifiedMessages(main, rows)::isConfirmed));
+  }
+
+  /// Runs queries for retention, all in one read transaction.
+  public <T> T retention(Function<RetentionReads, T> work) {
+    return indexed((main, rows) -> work.apply(new RetentionReads(main, rows)));
+  }
+
+  /// Returns the seq of the last message that retention has deleted, or 0 if there is none.
+  public long expiredSeq(ConversationId conversation) {
+    return indexed((_, rows) -> rows.expired(conversation).seq());
+  }
+
+  /// See `ThreadReads.oldestReplyToExpired`.
+  public Optional<Message> oldestReplyToExpired(ConversationId conversation, long seq) {
+    return indexed(
+        (main, rows) -> new ThreadReads(main, rows).oldestReplyToExpired(conversation, seq));
   }
 
   /// Runs queries for an import, all in one read transaction.

@@ -1,6 +1,7 @@
 package holdfast.storage;
 
 import holdfast.chat.model.Digest;
+import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.RawRow;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
@@ -73,6 +74,9 @@ public final class TableDigests implements AutoCloseable {
   /// @param isEnd the table is treated as ending just before the first key that matches this
   ///   predicate
   Slice read(String table, long from, long bytesMax, LongPredicate isEnd) {
+    if (!has(table)) {
+      return new Hasher(bytesMax, 0).slice();
+    }
     // The columns are looked up each time, because this connection may outlive a migration.
     List<String> key = keyColumns(table);
     List<String> selected = new ArrayList<>(List.of(key.getFirst()));
@@ -99,6 +103,11 @@ public final class TableDigests implements AutoCloseable {
   /// the default.
   private static String unlessDefault(String column, String defaultValue) {
     return "iif(%1$s IS %2$s, NULL, concat('%1$s=', %1$s))".formatted(column, defaultValue);
+  }
+
+  /// Returns whether the schema has the table. One that a migration has yet to add counts as empty.
+  boolean has(String table) {
+    return SnapshotTables.exists(table, Schema.versionOf(sqlite));
   }
 
   Sqlite sqlite() {

@@ -32,6 +32,9 @@ public final class TableRows {
   /// Returns one page of rows from a range of `table`. The range consists of `count` rows, starting
   /// at the key `from`. The page omits the first `skip` rows of the range.
   public List<Row> page(String table, long from, long skip, long count) {
+    if (!digests.has(table)) {
+      return List.of();
+    }
     List<String> key = digests.keyColumns(table);
     List<String> columns = digests.hashedColumns(table);
     List<Row> rows = new ArrayList<>();

@@ -268,6 +268,8 @@ public final class SampleRequests {
         new UserAdmin.SetRegistration(header, "invite"),
         new UserAdmin.SetRegistration(header, "guests"),
         new UserAdmin.SetReadOnly(header, true),
+        new UserAdmin.SetRetention(header, 365),
+        new UserAdmin.Retention(header, Optional.of(7L)),
         new UserAdmin.SetSsoRequired(header, true),
         new UserAdmin.SetSsoExempt(header, "bob", true),
         new UserAdmin.AllInviteCodes(header, Optional.of("id-00ff00ff00ff00ff"), 10),

@@ -135,6 +135,7 @@ final class IdTranslationTest {
             new Command.SetRegistration(9, OPERATOR, Registration.CLOSED),
             new Command.CreateAdministrator(9, OPERATOR, "anna", "hash"),
             new Command.SetReadOnly(9, OPERATOR, true),
+            new Command.SetRetention(9, OPERATOR, 1),
             new Command.SetSsoRequired(9, OPERATOR, false),
             new Command.SetSsoExempt(9, OPERATOR, 2, false),
             TestCommands.announce(9, OPERATOR, "soon"));
@@ -145,6 +146,8 @@ final class IdTranslationTest {
 
   @Test
   void stricterSingleSignOnIsReplayed() {
+    Command.Write keep = new Command.SetRetention(9, OPERATOR, 0);
+    assertEquals(Optional.of(keep), translated(keep, Optional::of));
     Command.Write require = new Command.SetSsoRequired(9, OPERATOR, true);
     assertEquals(Optional.of(require), translated(require, Optional::of));
     assertEquals(

@@ -7,6 +7,7 @@ import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.ExpiredPrefix;
 import holdfast.chat.model.Identity;
 import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.InviteCode;
@@ -52,6 +53,8 @@ public final class MemoryChatState implements ChatState {
 
   /// A row of `addMention`.
   public record Mention(long message, long account, ConversationId room, long seq) {}
+
+  private record Place(ConversationId conversation, long seq) {}
 
   private record Reader(long account, ConversationId conversation) {}
 
@@ -109,6 +112,11 @@ public final class MemoryChatState implements ChatState {
   private final List<Message> messages = new ArrayList<>();
   private final Map<String, Long> sentFiles = new HashMap<>();
   private final Map<Long, Message> messageById = new HashMap<>();
+  private final Map<ConversationId, ExpiredPrefix> expiredPrefixes = new HashMap<>();
+
+  /// The seq of the root of each expired message.
+  private final Map<Place, Long> expiredRoots = new HashMap<>();
+
   private final Map<ConversationId, Long> lastSeqs = new HashMap<>();
   private final Map<Reader, Long> readSeqs = new HashMap<>();
   private final List<Mark> marks = new ArrayList<>();
@@ -145,6 +153,8 @@ public final class MemoryChatState implements ChatState {
     copy.messages.addAll(messages);
     copy.sentFiles.putAll(sentFiles);
     copy.messageById.putAll(messageById);
+    copy.expiredPrefixes.putAll(expiredPrefixes);
+    copy.expiredRoots.putAll(expiredRoots);
     copy.lastSeqs.putAll(lastSeqs);
     copy.readSeqs.putAll(readSeqs);
     copy.marks.addAll(marks);
@@ -191,6 +201,7 @@ public final class MemoryChatState implements ChatState {
         closedAt,
         members,
         messages,
+        expiredPrefixes,
         marks,
         mentions,
         changes,
@@ -253,7 +264,7 @@ public final class MemoryChatState implements ChatState {
         .findFirst()
         .flatMap(Message::replyToSeq)
         .map(parent -> threadRoot(conversation, parent))
-        .orElse(seq);
+        .orElse(expiredRoots.getOrDefault(new Place(conversation, seq), seq));
   }
 
   /// Returns the changes to messages, in log order.
@@ -791,6 +802,26 @@ public final class MemoryChatState implements ChatState {
     }
   }
 
+  @Override
+  public ExpiredPrefix expired(ConversationId conversation) {
+    return expiredPrefixes.getOrDefault(conversation, ExpiredPrefix.NONE);
+  }
+
+  @Override
+  public void expireMessage(Message message) {
+    insert(
+        expiredRoots,
+        new Place(message.conversation(), message.seq()),
+        threadRoot(message.conversation(), message.seq()));
+    purgeMessage(message.id());
+  }
+
+  @Override
+  public void setExpired(ChatEvent.Expired event, long message) {
+    Check.that(event.seq() > expired(event.conversation()).seq(), "%s extends nothing", event);
+    put(expiredPrefixes, event.conversation(), new ExpiredPrefix(event.seq(), message));
+  }
+
   private void replace(Message message) {
     int at = Collections.binarySearch(messages, message, Comparator.comparingLong(Message::id));
     Message old = messages.set(at, message);
@@ -859,7 +890,8 @@ public final class MemoryChatState implements ChatState {
 
   @Override
   public long readSeq(long account, ConversationId conversation) {
-    return readSeqs.getOrDefault(new Reader(account, conversation), 0L);
+    return Math.max(
+        readSeqs.getOrDefault(new Reader(account, conversation), 0L), expired(conversation).seq());
   }
 
   @Override
@@ -1153,6 +1185,20 @@ public final class MemoryChatState implements ChatState {
   @Override
   public void addAdminAction(AdminAction action) {
     insert(actions, action.id(), action);
+  }
+
+  @Override
+  public Optional<AdminAction> lastAdminAction(AdminAction.Kind kind) {
+    return adminActions().reversed().stream().filter(action -> action.kind() == kind).findFirst();
+  }
+
+  @Override
+  public void setAdminActionDetail(long id, String detail) {
+    AdminAction old = existing(actions, id);
+    put(
+        actions,
+        id,
+        new AdminAction(id, old.time(), old.by(), old.kind(), old.account(), old.room(), detail));
   }
 
   @Override

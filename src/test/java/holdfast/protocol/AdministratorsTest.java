@@ -50,6 +50,8 @@ final class AdministratorsTest {
       STORED_FILES | {}
       REMOVE_FILES | {'files':['0123456789abcdef0123456789abcdef']}
       ADMIN_ACTIONS | {}
+      ALL_ROOMS | {}
+      REMOVE_ROOM | {'room':'#<target>'}
       """;
 
   /// The requests that only an operator may send. Even an administrator gets FORBIDDEN.
@@ -82,6 +84,10 @@ final class AdministratorsTest {
       CREATE_ADMINISTRATOR
       SET_ADMINISTRATOR
       SET_READ_ONLY
+      REMOVE_ACCOUNT
+      REMOVE_MESSAGES
+      RETENTION
+      SET_RETENTION
       SET_SSO_REQUIRED
       SET_SSO_EXEMPT
       SURVIVE

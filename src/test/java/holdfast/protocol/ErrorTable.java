@@ -539,6 +539,12 @@ public final class ErrorTable {
       GIVE_ROOM | operator | {'room':'#over','username':'bob'} | NO_SUCH_ROOM
       GIVE_ROOM | operator | {'room':'#secret','username':'no-such'} | NO_SUCH_USER
 
+      RETENTION | alice | {} | FORBIDDEN
+      RETENTION | operator | {'days':6} | BAD_REQUEST
+      SET_RETENTION | alice | {'days':7} | FORBIDDEN
+      SET_RETENTION | operator | {'days':6} | BAD_REQUEST
+      SET_RETENTION | operator | {} | BAD_REQUEST
+
       ALL_ROOMS | alice | {} | FORBIDDEN
       ALL_ROOMS | operator | {'limit':0} | BAD_REQUEST
       REMOVE_ROOM | alice | {'room':'#open'} | FORBIDDEN

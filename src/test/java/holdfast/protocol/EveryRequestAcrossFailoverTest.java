@@ -51,6 +51,8 @@ final class EveryRequestAcrossFailoverTest {
           "ALL_INVITE_CODES",
           "ACCOUNTS",
           "GIVE_ROOM",
+          "RETENTION",
+          "SET_RETENTION",
           "ALL_ROOMS",
           "REMOVE_ROOM",
           "REMOVE_ACCOUNT",

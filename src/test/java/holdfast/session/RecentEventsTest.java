@@ -95,6 +95,7 @@ final class RecentEventsTest {
     return switch (event) {
       case ChatEvent.MessageSent m -> isOf(m.conversation(), parties);
       case ChatEvent.FilesRemoved e -> isOf(e.conversation(), parties);
+      case ChatEvent.Expired e -> isOf(e.conversation(), parties);
       case ChatEvent.MessageEdited e -> isOf(e.conversation(), parties);
       case ChatEvent.Reacted r -> isOf(r.conversation(), parties);
       case ChatEvent.MessagesDeleted d ->

@@ -391,6 +391,11 @@ final class Client {
   }
 
   private Request randomWrite(long self) {
+    if (world.plan().expires() && made % 12 == 1 && hasVersion(Command.VERSION_1_5)) {
+      // Usually so short that only the deduplication table protects a message.
+      long ageMs = made % 5 == 0 ? 0 : 1;
+      return request(0, "retention", key -> time -> new Command.SetRetention(time, key, ageMs));
+    }
     if (made % 3 == 2 && hasVersion(Command.VERSION_1_1)) {
       AdminWorkload.Draft draft = admin.next(self, hasVersion(Command.VERSION_1_2));
       return request(

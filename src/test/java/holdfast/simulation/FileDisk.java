@@ -11,6 +11,7 @@ import holdfast.storage.StoreSettings;
 import holdfast.storage.snapshot.RescuedWrites;
 import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.snapshot.SnapshotTables;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.wire.CommandCodec;
 import java.io.IOException;
@@ -240,7 +241,7 @@ final class FileDisk extends Disk {
   @Override
   List<Object> contents() {
     List<Object> contents = new ArrayList<>();
-    for (String table : SnapshotTables.ALL) {
+    for (String table : SnapshotTables.existing(SnapshotTables.ALL, Schema.versionOf(store.main))) {
       if (!table.equals("state")) {
         contents.add(store.main.query("SELECT * FROM " + table).list(FileDisk::valuesOf));
       }

@@ -1,5 +1,6 @@
 package holdfast.simulation;
 
+import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
@@ -70,6 +71,9 @@ abstract class Invariants {
 
   /// The ids of the messages that each write has stored, in any timeline.
   private final Map<String, Set<Long>> stored = new HashMap<>();
+
+  /// The outcome of each stored message, by its id.
+  private final Map<Long, Outcome.Sent> sentById = new HashMap<>();
 
   private int commandVersion;
   private long acknowledged;
@@ -403,6 +407,9 @@ abstract class Invariants {
       commandVersion = members.commandVersion();
       effective.add(MIGRATION);
     }
+    if (appliedEntry.command() instanceof Command.Expire expire) {
+      applied.events().forEach(event -> checkExpired(expire, (ChatEvent.Expired) event));
+    }
     if (appliedEntry.command() instanceof Command.Write write) {
       if (!(applied.outcome() instanceof Outcome.Rejected)) {
         effective.add(write.getClass().getSimpleName());
@@ -415,6 +422,7 @@ abstract class Invariants {
           entry);
       if (applied.outcome() instanceof Outcome.Sent sent) {
         stored.computeIfAbsent(request.name(), _ -> new HashSet<>()).add(sent.id());
+        sentById.put(sent.id(), sent);
       }
       firstApplied(request, entry, applied);
     }
@@ -423,6 +431,23 @@ abstract class Invariants {
           .trace()
           .line(world.scheduler().now(), "%s applies %s: %s", process.id(), entry, applied);
     }
+  }
+
+  /// Checks that the last expired message was listed, and that no retry can ask for it any more.
+  private void checkExpired(Command.Expire expire, ChatEvent.Expired event) {
+    effective.add("Expire");
+    long before = world.trueMs() + AHEAD_MS_MAX - world.plan().limits().requestAgeMs();
+    ViolationException.unless(
+        expire.messages().stream()
+            .filter(sentById::containsKey)
+            .map(sentById::get)
+            .anyMatch(sent ->
+                sent.conversation().equals(event.conversation())
+                    && sent.seq() == event.seq()
+                    && sent.time() < before),
+        "%s deletes a message that is too new, or that it does not list: %s",
+        expire,
+        event);
   }
 
   /// Checks that all servers have the same running digest at `position`.

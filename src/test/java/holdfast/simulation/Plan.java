@@ -58,6 +58,7 @@ record Plan(
 
   private static final int FEW = 5;
   private static final int REQUESTS_KEPT = 20;
+  private static final long REQUEST_AGE_MS = 3_000;
   private static final long ELECTION_US = 600_000;
   private static final long HEARTBEAT_US = 100_000;
 
@@ -104,6 +105,12 @@ record Plan(
     return thinkUs / Scheduler.MS % 3 == 2;
   }
 
+  /// Returns whether operators set a retention, and servers propose to delete messages. Requests
+  /// are then remembered only for seconds, so that messages expire within the run.
+  boolean expires() {
+    return forgets() && (files || readPercent % 2 == 0);
+  }
+
   /// Returns whether servers that crash may lose their database.
   boolean losesDatabases() {
     return chaosUs / Scheduler.MS % 3 == 0 && !files && !survivor() && !membersChange();
@@ -130,7 +137,7 @@ record Plan(
     ChatLimits limits = ChatLimits.defaults();
     return forgets()
         ? new ChatLimits(
-            limits.requestAgeMs(),
+            expires() ? REQUEST_AGE_MS : limits.requestAgeMs(),
             REQUESTS_KEPT + (int) (thinkUs / Scheduler.MS % REQUESTS_KEPT) + 2 * clients * window,
             limits.roomMembersMax(),
             limits.roomsPerAccountMax())

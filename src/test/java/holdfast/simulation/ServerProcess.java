@@ -3,6 +3,7 @@ package holdfast.simulation;
 import holdfast.api.ServerEvent;
 import holdfast.api.ServerStats;
 import holdfast.api.TestPayloads;
+import holdfast.chat.Command;
 import holdfast.node.PeerLinkHandler;
 import holdfast.node.ReplicaDriver;
 import holdfast.node.ReplicaLoop;
@@ -21,6 +22,7 @@ import holdfast.session.AppliedEntry;
 import holdfast.session.LocalClients;
 import holdfast.transport.PeerLinks;
 import holdfast.util.MonotonicClock;
+import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
@@ -62,6 +64,8 @@ final class ServerProcess implements Peers, LocalClients, Host {
   private final Map<ServerId, Link> linked = new TreeMap<>();
 
   private record Link(ServerProcess to, String memberKey) {}
+
+  private Predicate<byte[]> propose = _ -> false;
 
   private boolean alive = true;
   private boolean paused;
@@ -382,7 +386,14 @@ final class ServerProcess implements Peers, LocalClients, Host {
   public void pushCluster(ServerEvent.Cluster event, boolean isPrimary) {}
 
   @Override
-  public void onTime(long nowNanos, Predicate<byte[]> propose, long roundTripNanos) {}
+  public void onTime(long nowNanos, Predicate<byte[]> propose, long roundTripNanos) {
+    this.propose = propose;
+  }
+
+  /// Proposes a command on behalf of this server. Call it on the replica thread.
+  void propose(Command command) {
+    var _ = propose.test(CommandCodec.body(command));
+  }
 
   @Override
   public void flushPresence() {}

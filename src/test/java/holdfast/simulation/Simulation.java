@@ -92,6 +92,7 @@ final class Simulation {
   private final Chaos chaos;
   private final ClockFaults clocks;
   private final DiskSpaceFaults fullDisks;
+  private final ExpiryProposals expiries;
   private final RandomGenerator random;
   private final Set<LivenessCheck> checks = EnumSet.noneOf(LivenessCheck.class);
 
@@ -108,6 +109,7 @@ final class Simulation {
     random = root.split();
     clocks = new ClockFaults(world, root.split());
     fullDisks = new DiskSpaceFaults(world, root.split());
+    expiries = new ExpiryProposals(world, root.split());
   }
 
   /// Runs `seed`. Throws a `ViolationException`, or the product's own `Check.InvariantException`,
@@ -147,6 +149,7 @@ final class Simulation {
     }
     chaos.begin();
     fullDisks.begin();
+    expiries.begin();
     operator.begin();
     clocks.begin();
     world.scheduler().runUntil(plan.chaosUs());
@@ -162,6 +165,7 @@ final class Simulation {
     world.upgradeAll();
     chaos.heal(world.servers());
     requireProgress();
+    expiries.stop();
     world.clients().forEach(Client::stop);
     requireConvergence();
     // Check quorum looks at the past, so a primary may still step down for up to one election

@@ -32,6 +32,7 @@ final class SurvivorSimulation {
   private final TimelineInvariants invariants;
   private final Chaos chaos;
   private final DiskSpaceFaults fullDisks;
+  private final ExpiryProposals expiries;
   private final RandomGenerator random;
   private boolean chaotic = true;
 
@@ -44,6 +45,7 @@ final class SurvivorSimulation {
     chaos = new Chaos(world, new Operator(world, root.split()), root.split());
     random = root.split();
     fullDisks = new DiskSpaceFaults(world, root.split());
+    expiries = new ExpiryProposals(world, root.split());
   }
 
   static Simulation.Report run(long seed, Trace trace) {
@@ -77,6 +79,7 @@ final class SurvivorSimulation {
     phase("chaos");
     chaos.begin();
     fullDisks.begin();
+    expiries.begin();
     force();
     world.scheduler().runUntil(world.scheduler().now() + plan.chaosUs());
     chaotic = false;
@@ -86,6 +89,7 @@ final class SurvivorSimulation {
     world.upgradeAll();
     chaos.heal(world.servers());
     requireProgress();
+    expiries.stop();
     world.clients().forEach(Client::stop);
     requireConvergence();
     killAllButOne();

@@ -102,6 +102,7 @@ public final class RandomChat {
       }
       case 28, 29 -> ban(request, roomOf(actor), pick(model.accountIds()));
       case 33, 34 -> purge();
+      case 40, 41 -> expire();
       case 35 -> session(request, actor);
       case 30, 31, 32 -> random.nextInt(3) == 0 ? byOperator() : inviteCode(request, roomOf(actor));
       default -> TestCommands.send(time, request, conversation(actor), text(), Optional.empty());
@@ -172,6 +173,25 @@ public final class RandomChat {
             .limit(1 + random.nextInt(5))
             .toList();
     return new Command.Purge(time, conversation, oldest);
+  }
+
+  /// Returns an expiry of the oldest messages of two conversations, or sets the retention.
+  private Command expire() {
+    if (model.state().commandVersion() < Command.VERSION_1_5
+        || model.state().messages().isEmpty()) {
+      return new Command.Noop();
+    }
+    if (!model.state().retention().isActive()) {
+      return new Command.SetRetention(time, request(0), 1);
+    }
+    List<Message> all = model.state().messages();
+    List<Long> oldest = new ArrayList<>();
+    for (Message some : List.of(all.getFirst(), all.get(random.nextInt(all.size())))) {
+      model.messagesOf(some.conversation()).stream()
+          .limit(1 + random.nextInt(5))
+          .forEach(message -> oldest.add(message.id()));
+    }
+    return new Command.Expire(time, oldest);
   }
 
   private Command session(RequestKey request, long account) {

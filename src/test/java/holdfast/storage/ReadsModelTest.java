@@ -218,6 +218,10 @@ final class ReadsModelTest {
           reads.mainView(account, row.conversation(), none, OptionalLong.of(0), limit).messages();
       Page<ShownMessage> last =
           reads.mainView(account, row.conversation(), none, none, limit).messages();
+      all =
+          all.stream()
+              .map(m -> row.conversation().isRoom() && model.standsIn(m) ? m.asBroadcast() : m)
+              .toList();
       int count = Math.min(limit, all.size());
       assertEquals(
           all.subList(0, count), first.items().stream().map(ShownMessage::message).toList(), where);
@@ -326,17 +330,19 @@ final class ReadsModelTest {
   private void checkHistory(ConversationId conversation) {
     Reads reads = fixture.reads();
     long account = model.readers().get(random.nextInt(model.readers().size()));
-    int last = model.messagesOf(conversation).size();
+    long last = model.state().lastSeq(conversation);
     assertEquals(last, reads.lastSeq(conversation), where);
     long seq = random.nextLong(-1, last + 3);
-    Optional<Message> at =
-        seq >= 1 && seq <= last
-            ? Optional.of(model.messagesOf(conversation).get((int) seq - 1))
-            : Optional.empty();
+    List<Message> all = model.messagesOf(conversation);
+    Optional<Message> at = all.stream().filter(message -> message.seq() == seq).findFirst();
+    boolean isThread =
+        at.isPresent()
+            || all.stream()
+                .anyMatch(message -> model.state().threadRoot(conversation, message.seq()) == seq);
     assertEquals(at, reads.messageAt(conversation, seq), where);
     OptionalLong none = OptionalLong.empty();
     assertEquals(
-        at.map(_ -> model.thread(account, conversation, seq)),
+        Optional.of(model.thread(account, conversation, seq)).filter(_ -> isThread),
         reads
             .thread(account, conversation, seq, none, none, 200)
             .map(page -> page.replies().items()),

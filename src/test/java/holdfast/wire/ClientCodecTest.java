@@ -331,14 +331,25 @@ class ClientCodecTest {
             new OkPayload.BackupPiece("Bw=="),
             new OkPayload.Uploaded(9, 131_072, 1, 2),
             new OkPayload.ImportItems(
-                List.of(new OkPayload.ImportItem(1, 2, "#r", 3, 4, 5, true, false)),
+                List.of(new OkPayload.ImportItem(1, 2, "#r", 3, 4, 5, true, false, 0)),
                 true,
                 6,
                 7,
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                false),
+                false,
+                Optional.empty()),
+            new OkPayload.ImportItems(
+                List.of(new OkPayload.ImportItem(1, 2, "#r", 3, 4, 5, false, false, 2)),
+                false,
+                6,
+                7,
+                Optional.empty(),
+                none(),
+                true,
+                true,
+                Optional.of(8L)),
             new OkPayload.ImportName(true, false),
             new OkPayload.Tally(6, 5, 4, 3, 2, 1),
             new OkPayload.Links(List.of(new OkPayload.Link("a".repeat(32), "/f/x"))),
@@ -354,6 +365,20 @@ class ClientCodecTest {
 
   private static Stream<OkPayload> moreOperatorsPayloads() {
     return Stream.of(
+        new OkPayload.AllRooms(
+            List.of(
+                new OkPayload.RoomState(
+                    "#r",
+                    true,
+                    false,
+                    new OkPayload.RoomAccounts(0, 0, List.of()),
+                    new OkPayload.RoomAccounts(1, 1, List.of("anna")),
+                    3,
+                    Optional.of(5L))),
+            false),
+        new OkPayload.Retention(7, Optional.of("restore"), Optional.of(5L), 3),
+        new OkPayload.History(List.of(), false, Optional.empty(), 4),
+        new OkPayload.RemovedMessages("anna", 3, Optional.of("next")),
         new OkPayload.Checked(
             1_012,
             1_000,
@@ -466,11 +491,12 @@ class ClientCodecTest {
             Optional.empty(),
             List.of());
     return Stream.of(
-        new OkPayload.Replies(Optional.of(root), List.of(reply), false, true, false),
-        new OkPayload.Replies(Optional.empty(), List.of(broadcast()), false, false, true),
+        new OkPayload.Replies(Optional.of(root), List.of(reply), false, true, false, 0),
+        new OkPayload.Replies(Optional.empty(), List.of(broadcast()), false, false, true, 0),
+        new OkPayload.Replies(Optional.empty(), List.of(), false, false, true, 3),
         new OkPayload.Mentions(
             List.of(new OkPayload.Mention("#r", broadcast(), false, true)), none(), false, 0),
-        new OkPayload.History(List.of(), true, Optional.of(7L)),
+        new OkPayload.History(List.of(), true, Optional.of(7L), 0),
         new OkPayload.Unreached(List.of(new OkPayload.UnreachedAccount("bob", "disabled"))),
         new OkPayload.Conversations(List.of(mainView()), false, Optional.empty()),
         new OkPayload.Mentions(
@@ -537,18 +563,6 @@ class ClientCodecTest {
             false,
             none(),
             false),
-        new OkPayload.AllRooms(
-            List.of(
-                new OkPayload.RoomState(
-                    "#r",
-                    true,
-                    false,
-                    new OkPayload.RoomAccounts(0, 0, List.of()),
-                    new OkPayload.RoomAccounts(1, 1, List.of("anna")),
-                    3,
-                    Optional.of(5L))),
-            false),
-        new OkPayload.RemovedMessages("anna", 3, Optional.of("next")),
         new OkPayload.LoggedIn(
             "anna",
             "h1.t",
@@ -685,6 +699,7 @@ class ClientCodecTest {
             false,
             CURSOR),
         new ServerEvent.Message("#r", 4, "bob", "", 5, none(0), none(), none(0), true, CURSOR),
+        new ServerEvent.Expired("#r", 4, CURSOR),
         new ServerEvent.FilesRemoved("#r", 4, List.of("a".repeat(32)), CURSOR),
         new ServerEvent.MessageEdited("#r", 4, "hi!", 9, "c2.3fa9c012.5.0"),
         new ServerEvent.MessageDeleted("@bob", List.of(4L, 7L), "bob", none(), "c2.3fa9c012.5.0"),
@@ -785,6 +800,12 @@ class ClientCodecTest {
             "CREATE_ADMINISTRATOR",
             "SET_REGISTRATION",
             "SET_READ_ONLY",
+            "ALL_ROOMS",
+            "REMOVE_ROOM",
+            "REMOVE_ACCOUNT",
+            "REMOVE_MESSAGES",
+            "RETENTION",
+            "SET_RETENTION",
             "SET_SSO_REQUIRED",
             "SET_SSO_EXEMPT",
             "ALL_INVITE_CODES",

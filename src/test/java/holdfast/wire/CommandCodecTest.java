@@ -196,6 +196,7 @@ public class CommandCodecTest {
             0,
             true),
         new Command.SetRegistration(TIME, BY_OPERATOR, Registration.GUESTS),
+        new Command.SetRetention(TIME, BY_OPERATOR, 604_800_000),
         new Command.SetSsoRequired(TIME, BY_OPERATOR, true),
         new Command.SetSsoExempt(TIME, BY_OPERATOR, 7, false),
         new Command.SetReadOnly(TIME, BY_OPERATOR, true));

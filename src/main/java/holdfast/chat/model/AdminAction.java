@@ -43,6 +43,10 @@ public record AdminAction(
     REMOVE_FILES,
     STOP_WRITES,
     RESUME_WRITES,
+    /// `detail` is the age in days, or 0 if retention was turned off.
+    SET_RETENTION,
+    /// `detail` is the number of messages that retention deleted in the day that began at `time`.
+    EXPIRE_MESSAGES,
     REQUIRE_SSO,
     LIFT_SSO,
     EXEMPT_FROM_SSO,

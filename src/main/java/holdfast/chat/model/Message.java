@@ -45,6 +45,25 @@ public record Message(
     return content.files();
   }
 
+  /// Returns a copy of this reply that also appears in the room's main view.
+  public Message asBroadcast() {
+    MessageContent shown = new MessageContent(text(), content.notice(), files(), true);
+    return new Message(
+        id,
+        conversation,
+        seq,
+        sender,
+        time,
+        shown,
+        replyTo,
+        replyToSeq,
+        request,
+        edited,
+        deleted,
+        toAll,
+        originalTime);
+  }
+
   /// Returns the fields that the rules check.
   public MessageHeader header() {
     return new MessageHeader(id, conversation, seq, sender, deleted);

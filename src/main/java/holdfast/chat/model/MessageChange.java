@@ -24,6 +24,8 @@ public record MessageChange(
     HIDDEN,
     REACTED,
     UNREACTED,
-    FILES_REMOVED
+    FILES_REMOVED,
+    /// Retention has deleted the message's row.
+    EXPIRED
   }
 }

@@ -119,7 +119,11 @@ final class EventStream {
         client.replay().end();
         yield NOTHING;
       }
-      case ServerEvent.FilesRemoved _, ServerEvent.Seen _, ServerEvent.Preference _ -> NOTHING;
+      case ServerEvent.Expired _,
+          ServerEvent.FilesRemoved _,
+          ServerEvent.Seen _,
+          ServerEvent.Preference _ ->
+          NOTHING;
     };
   }
 

@@ -33,6 +33,9 @@ final class History {
   private final Reply reply;
   private final String conversation;
 
+  /// Whether a search for older messages has reached those that retention has deleted.
+  private boolean hasReachedExpired;
+
   /// A position in a conversation: either a message or a time.
   ///
   /// @param seq the message's `seq`, or empty if the position is a time
@@ -106,12 +109,17 @@ final class History {
     }
     try {
       EventLines lines = EventLines.of(reply.client());
-      List<HistoryMessage> found = new History(reply, conversation.get()).find(what, from, limit);
+      History history = new History(reply, conversation.get());
+      List<HistoryMessage> found = history.find(what, from, limit);
       reply.client().markers().onSent(conversation.get(), found);
       batch(
           reply,
           List.of("chathistory", target),
           found.stream().flatMap(message -> lines.message(conversation.get(), message).stream()));
+      // Clients may ask once more before the oldest message, and must not get the line twice.
+      if (history.hasReachedExpired && (!found.isEmpty() || what.equals("LATEST"))) {
+        reply.notice("Older messages in %s were deleted automatically".formatted(target));
+      }
     } catch (RejectedException e) {
       reply.fail(COMMAND, "INVALID_TARGET", what, target, e.getMessage());
     }
@@ -258,6 +266,7 @@ final class History {
         }
         next = message.seq();
       }
+      hasReachedExpired = !more && after < page.expired();
     }
     return found.reversed();
   }

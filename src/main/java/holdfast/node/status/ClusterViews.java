@@ -3,6 +3,7 @@ package holdfast.node.status;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.Retention;
 import holdfast.node.log.Applier;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;
@@ -43,6 +44,7 @@ public final class ClusterViews {
   private volatile int commandVersion;
   private volatile Registration registration = Registration.OPEN;
   private volatile boolean isSsoRequired;
+  private volatile Retention retention = Retention.OFF;
   private volatile long appliedTime;
   private volatile long lastIndex;
   private volatile boolean isLagging;
@@ -153,6 +155,10 @@ public final class ClusterViews {
     return time.now();
   }
 
+  public Retention retention() {
+    return retention;
+  }
+
   /// Returns the time of the last applied command.
   public long appliedTime() {
     return appliedTime;
@@ -260,6 +266,7 @@ public final class ClusterViews {
     hasRescuedWrites = rescue.waiting() > 0;
     Optional<String> chosen = store.chat().preference(0, Registration.PREFERENCE);
     registration = Registration.ofPreference(chosen);
+    retention = store.chat().retention();
     isSsoRequired = store.chat().ssoPolicy().required();
     commandVersion = Math.max(commandVersion, store.chat().commandVersion());
     countPrimary(replica);

@@ -2,6 +2,7 @@ package holdfast.node.status;
 
 import holdfast.api.ConditionCode;
 import holdfast.api.StatusCondition;
+import holdfast.chat.model.Retention;
 import holdfast.config.ConfigParsers;
 import holdfast.config.MemberReader;
 import holdfast.node.log.Applier;
@@ -66,6 +67,7 @@ public sealed interface Condition {
       case BackupsNotPruned _ -> ConditionCode.BACKUPS_NOT_PRUNED;
       case BackupOverdue _ -> ConditionCode.BACKUP_OVERDUE;
       case ReadOnly _ -> ConditionCode.READ_ONLY;
+      case RetentionPaused _ -> ConditionCode.RETENTION_PAUSED;
       case FilesLost _ -> ConditionCode.FILES_LOST;
       case FilesMissing _ -> ConditionCode.FILES_MISSING;
       case FilesQuarantined _ -> ConditionCode.FILES_QUARANTINED;
@@ -298,6 +300,20 @@ public sealed interface Condition {
     @Override
     public String text() {
       return "all writes are stopped, because an operator requested the last backup of this cluster (`backup --last`); run `restore` to create a new cluster from that backup, or `backup --resume` to let this cluster accept writes again";
+    }
+  }
+
+  record RetentionPaused(ServerId server, Retention.Pause reason, long days)
+      implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "retention is paused, because %s; run `retention %d` to see what would be deleted and to resume it, or `retention off`"
+          .formatted(
+              switch (reason) {
+                case RESTORE -> "this cluster was restored";
+                case TIME_JUMP -> "the cluster's time jumped by more than a week";
+              },
+              days);
     }
   }
 

@@ -68,6 +68,7 @@ public final class AdminHandler {
   private final MemberRequests members;
   private final SurvivorRequests survivor;
   private final UserRequests users;
+  private final RetentionRequests retention;
   private final DeletionRequests deletions;
   private final FileRequests storage;
   private final ImportRequests imports;
@@ -106,7 +107,8 @@ public final class AdminHandler {
     this.deletions = new DeletionRequests(replicaExecutor, consistency, store.reads());
     this.storage =
         new FileRequests(consistency, store.reads(), clients.names(), files.limitBytes());
-    this.imports = new ImportRequests(replicaExecutor, consistency, store.reads(), files);
+    this.imports = new ImportRequests(replicaExecutor, consistency, store.reads(), files, views);
+    this.retention = new RetentionRequests(consistency, store.reads(), views);
     this.users =
         new UserRequests(
             replicaExecutor,
@@ -173,6 +175,7 @@ public final class AdminHandler {
       case UserAdmin.AdminActions actions -> users.actions(by, actions);
       case UserAdmin.AllRooms rooms -> deletions.rooms(by, rooms);
       case UserAdmin.RemoveMessages remove -> deletions.removeMessages(connection, remove);
+      case UserAdmin.Retention preview -> retention.preview(preview);
       case UserAdmin.FileUsage _ -> storage.usage();
       case UserAdmin.StoredFiles list -> storage.list(by, list);
       case UserAdmin.Accounts accounts -> users.accounts(by, accounts);

@@ -24,6 +24,7 @@ import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
+import holdfast.node.status.ClusterViews;
 import holdfast.service.files.FileService;
 import holdfast.service.write.WriteFuture;
 import holdfast.session.ClientConnection;
@@ -63,13 +64,16 @@ final class ImportRequests {
   private final ReadConsistency consistency;
   private final Reads reads;
   private final FileService files;
+  private final ClusterViews views;
   private final AtomicLong nonces = new AtomicLong(new SecureRandom().nextLong());
 
   ImportRequests(
       ReplicaExecutor replicaExecutor,
       ReadConsistency consistency,
       Reads reads,
-      FileService files) {
+      FileService files,
+      ClusterViews views) {
+    this.views = views;
     this.replicaExecutor = replicaExecutor;
     this.consistency = consistency;
     this.reads = reads;
@@ -116,7 +120,8 @@ final class ImportRequests {
           request.after() == 0 ? Optional.of(rows.sources(SOURCES_MAX)) : Optional.empty(),
           Optional.of(rows.registration().text()),
           true,
-          true);
+          true,
+          rows.retention().sentBefore(views.time()));
     });
   }
 
@@ -125,7 +130,7 @@ final class ImportRequests {
       Account account = rows.rows().account(item.account()).orElseThrow();
       boolean needsClaim = account.isUnclaimed() && !account.isReset() && !account.isDisabled();
       return new OkPayload.ImportItem(
-          item.source(), item.id(), account.username(), 0, 0, 0, false, needsClaim);
+          item.source(), item.id(), account.username(), 0, 0, 0, false, needsClaim, 0);
     }
     ConversationId conversation = item.conversation().get();
     return new OkPayload.ImportItem(
@@ -138,7 +143,8 @@ final class ImportRequests {
             ? rows.rows().room(conversation.roomId()).orElseThrow().pins().size()
             : 0,
         item.locked(),
-        false);
+        false,
+        rows.expiredSeq(conversation));
   }
 
   private static OkPayload lookUp(ImportReads rows, String name) {

@@ -12,6 +12,7 @@ import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
+import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Registration;
@@ -166,6 +167,8 @@ final class UserRequests {
       case UserAdmin.SetSsoExempt set ->
           new Command.SetSsoExempt(
               WriteHandler.UNSTAMPED, key, account(set.username()).id(), set.remove());
+      case UserAdmin.SetRetention set ->
+          new Command.SetRetention(WriteHandler.UNSTAMPED, key, set.days() * ChatLimits.DAY_MS);
       case UserAdmin.SetReadOnly set ->
           new Command.SetReadOnly(WriteHandler.UNSTAMPED, key, set.readOnly());
       case UserAdmin.IssueInviteCode issue ->

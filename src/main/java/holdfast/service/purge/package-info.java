@@ -1,2 +1,3 @@
-/// Deletes, in the background, the messages that no user can read any more. See [MessagePurge].
+/// Deletes, in the background, the messages that no user can read any more ([MessagePurge]), and
+/// those that are older than the retention allows ([RetentionPurge]).
 package holdfast.service.purge;

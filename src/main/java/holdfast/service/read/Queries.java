@@ -217,7 +217,8 @@ public final class Queries {
                 Optional.empty());
     names.requireParty(conversation, request.conversation(), login);
     OkPayload.History shown = trimToFrame(page.messages(), after.isPresent(), 0, login);
-    return new OkPayload.History(shown.messages(), shown.more(), page.next());
+    return new OkPayload.History(
+        shown.messages(), shown.more(), page.next(), reads.expiredSeq(conversation));
   }
 
   /// Handles UNREACHED: lists the users for whom a message is intended but who cannot receive it. A
@@ -282,7 +283,8 @@ public final class Queries {
             request.after().isPresent(),
             root.map(budget::bytesOf).orElse(0L),
             login);
-    return new OkPayload.Replies(root, page.messages(), page.more(), thread.muted(), true);
+    return new OkPayload.Replies(
+        root, page.messages(), page.more(), thread.muted(), true, reads.expiredSeq(conversation));
   }
 
   private OkPayload mentions(ClientRequest.Mentions request, Login login) {

@@ -117,6 +117,10 @@ public final class AuditLog {
           Optional.of(
               (r.remove() ? "end the exemption of %s" : "exempt %s").formatted(r.username())
                   + " from single sign-on");
+      case UserAdmin.SetRetention r ->
+          Optional.of(
+              r.days() == 0 ? "turn retention off" : "set retention to " + r.days() + " days");
+      case UserAdmin.Retention _ -> Optional.empty();
       case UserAdmin.SetReadOnly r -> Optional.of(r.readOnly() ? "stop writes" : "resume writes");
       case UserAdmin.IssueInviteCode r ->
           Optional.of(

@@ -196,6 +196,16 @@ public final class NameResolver {
     return reads.messageAt(conversation, seq).orElseThrow(() -> noSuchMessage(seq));
   }
 
+  /// Returns the message `seq`. If it is a thread's root and has expired, the oldest remaining
+  /// reply stands in for it.
+  public Message messageInThread(ConversationId conversation, long seq)
+      throws RequestRejectedException {
+    return reads
+        .messageAt(conversation, seq)
+        .or(() -> reads.oldestReplyToExpired(conversation, seq))
+        .orElseThrow(() -> noSuchMessage(seq));
+  }
+
   /// Returns the error for a `seq` that does not exist in its conversation.
   public static RequestRejectedException noSuchMessage(long seq) {
     return new RequestRejectedException(

@@ -143,12 +143,14 @@ public final class WriteCommands {
       case ClientRequest.MarkSeen mark -> {
         ConversationId conversation =
             names.forWrite(key).conversationOfMessage(mark.conversation(), login);
-        yield new Command.MarkSeen(UNSTAMPED, key, conversation, ids(conversation, mark.seqs()));
+        long expired = reads.expiredSeq(conversation);
+        List<Long> seqs = mark.seqs().stream().filter(seq -> seq > expired).toList();
+        yield new Command.MarkSeen(UNSTAMPED, key, conversation, ids(conversation, seqs));
       }
       case ClientRequest.MuteThread mute -> {
         ConversationId conversation =
             names.forWrite(key).conversationOfMessage(mute.conversation(), login);
-        Message message = names.messageAt(conversation, mute.seq());
+        Message message = names.messageInThread(conversation, mute.seq());
         long root = reads.threadRoot(message).orElse(message).id();
         yield new Command.MuteThread(UNSTAMPED, key, conversation, root, mute.remove());
       }
@@ -203,7 +205,7 @@ public final class WriteCommands {
       conversation = names.forWrite(key).conversation(send.to(), login);
     } else {
       conversation = names.forWrite(key).conversationOfMessage(send.to(), login);
-      parent = Optional.of(names.messageAt(conversation, send.replyTo().get()));
+      parent = Optional.of(names.messageInThread(conversation, send.replyTo().get()));
     }
     Optional<Audience> audience =
         conversation.isRoom()
@@ -223,7 +225,8 @@ public final class WriteCommands {
     ConversationId conversation = names.forWrite(key).conversation(mark.conversation(), login);
     // If the seq is beyond the last message, mark everything up to the last message as read.
     long seq = Math.min(mark.seq(), reads.lastSeq(conversation));
-    long message = seq == 0 ? 0 : names.messageAt(conversation, seq).id();
+    long message =
+        seq <= reads.expiredSeq(conversation) ? 0 : names.messageAt(conversation, seq).id();
     return new Command.MarkRead(UNSTAMPED, key, conversation, message);
   }
 

@@ -95,6 +95,12 @@ public final class AdminReads {
                 cause.id(), cause.time(), cause.by(), kind, row.getLong(1), row.getLong(2), ""));
   }
 
+  Optional<AdminAction> last(AdminAction.Kind kind) {
+    return main.query(ACTIONS + "kind = ? ORDER BY id DESC LIMIT 1")
+        .set(1, kind.name())
+        .first(AdminReads::readAction);
+  }
+
   /// Returns every reset of the account's password by an administrator, newest first.
   public List<AdminAction> resets(long account) {
     return main.query(ACTIONS + "account = ? AND " + PERMANENT + " ORDER BY id DESC")

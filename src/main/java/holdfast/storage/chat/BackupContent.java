@@ -6,13 +6,16 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.Room.RoomMember;
 import holdfast.chat.model.RoomOptions;
+import holdfast.storage.index.ExpiredRows;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 
 /// Reads the user-visible content of a backup with any supported schema version, one message thread
@@ -34,11 +37,28 @@ public final class BackupContent implements AutoCloseable {
     main.run("INSERT INTO root SELECT low, high, id FROM message WHERE reply_to = 0");
     main.run("CREATE TEMP TABLE reply(id INTEGER PRIMARY KEY, root INTEGER, deleted INTEGER)");
     main.run("CREATE INDEX temp.reply_by_root ON reply(root, id)");
-    PreparedQuery add =
-        main.query(
-            "INSERT INTO reply SELECT ?1, coalesce((SELECT root FROM reply WHERE id = ?2), ?2), ?3");
-    main.query("SELECT id, reply_to, deleted FROM message WHERE reply_to > 0 ORDER BY id")
-        .visit(row -> add.with(row.getLong(1), row.getLong(2), row.getLong(3)).update() > 0);
+    Map<Long, Long> standIns = new HashMap<>();
+    main.query(
+            "SELECT id, reply_to, deleted, low, high, EXISTS (SELECT 1 FROM message WHERE id = m.reply_to)"
+                + " FROM message m WHERE reply_to > 0 ORDER BY id")
+        .visit(row -> {
+          long id = row.getLong(1);
+          long parent = row.getLong(2);
+          if (!row.getBoolean(6)) {
+            // The oldest remaining reply stands in for a root that is gone.
+            long root =
+                new ExpiredRows(main).rootOf(parent).map(ExpiredRows.Root::id).orElse(parent);
+            parent = standIns.computeIfAbsent(root, _ -> id);
+          }
+          PreparedQuery add =
+              parent == id
+                  ? main.query("INSERT INTO root VALUES (?, ?, ?)")
+                      .with(row.getLong(4), row.getLong(5), id)
+                  : main.query(
+                          "INSERT INTO reply SELECT ?1, coalesce((SELECT root FROM reply WHERE id = ?2), ?2), ?3")
+                      .with(id, parent, row.getLong(3));
+          return add.update() > 0;
+        });
   }
 
   /// Opens a backup.
@@ -109,7 +129,7 @@ public final class BackupContent implements AutoCloseable {
         .list(row -> new ConversationId(row.getLong(1), row.getLong(2)));
   }
 
-  /// Returns the ids of the messages that are not replies, oldest first.
+  /// Returns the ids of the messages that begin a thread or are not part of one, oldest first.
   public long[] roots(ConversationId conversation) {
     LongStream.Builder ids = LongStream.builder();
     main.query("SELECT id FROM root WHERE low = ? AND high = ? ORDER BY id")

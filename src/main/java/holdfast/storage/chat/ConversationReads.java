@@ -117,19 +117,21 @@ public final class ConversationReads {
       OptionalLong after,
       int limit) {
     long last = index.lastSeq(conversation);
+    long expired = index.expired(conversation).seq();
     boolean forward = after.isPresent();
     Page<Long> seqs =
         forward
             ? messageRows.visibleAscending(
                 account,
                 conversation,
-                Math.max(Math.min(after.getAsLong(), last), 0) + 1,
+                Math.max(Math.min(after.getAsLong(), last), expired) + 1,
                 last,
                 limit)
             : messageRows.visibleDescending(
                 account,
                 conversation,
                 before.isPresent() ? Math.min(Math.max(before.getAsLong(), 1) - 1, last) : last,
+                expired + 1,
                 limit);
     Page<Message> page = stored(conversation, seqs.items());
     List<Message> found = page.items();
@@ -147,22 +149,31 @@ public final class ConversationReads {
       OptionalLong after,
       int limit) {
     long last = index.lastSeq(conversation);
+    long expired = index.expired(conversation).seq();
     boolean forward = after.isPresent();
     long from =
         forward
-            ? Math.clamp(after.getAsLong(), 0, last) + 1
+            ? Math.max(Math.min(after.getAsLong(), last), expired) + 1
             : Math.clamp(before.orElse(last + 1), 1, last + 1) - 1;
     MainViewReads.Slice slice =
         new MainViewReads(main, index, account).slice(conversation, from, forward, limit);
     List<Long> seqs = slice.seqs().items();
     Page<Message> page = stored(conversation, seqs);
-    List<Message> found = page.items();
+    List<Message> found = page.items().stream().map(ConversationReads::inMainView).toList();
     boolean more = slice.seqs().more() || page.more();
     return new MainViewPage(
         new Page<>(threads.shown(forward ? found : found.reversed()), more),
         more && found.isEmpty()
             ? Optional.of(seqs.isEmpty() ? slice.end() : seqs.getLast())
             : Optional.empty());
+  }
+
+  /// Returns a message of a main view as clients expect it there. A reply that stands in for its
+  /// expired root counts as broadcast.
+  private static Message inMainView(Message message) {
+    return message.conversation().isRoom() && message.replyTo().isPresent()
+        ? message.asBroadcast()
+        : message;
   }
 
   /// A page of a conversation's main view (see `MainViewReads`).
@@ -250,7 +261,12 @@ public final class ConversationReads {
       last =
           hides
               ? messageRows
-                  .visibleDescending(account, conversation, entry.lastSeq(), 1)
+                  .visibleDescending(
+                      account,
+                      conversation,
+                      entry.lastSeq(),
+                      index.expired(conversation).seq() + 1,
+                      1)
                   .items()
                   .stream()
                   .findFirst()
@@ -345,7 +361,11 @@ public final class ConversationReads {
     if (updated.from > to || (found.size() == max && updated.from > found.getLast())) {
       return;
     }
-    long first = firstSeqFrom(updated.conversation, updated.head, updated.from);
+    long expired = index.expired(updated.conversation).seq();
+    if (expired >= updated.head.lastSeq()) {
+      return;
+    }
+    long first = firstSeqFrom(updated.conversation, updated.head, updated.from, expired);
     for (long id :
         ids(updated.conversation, first, Math.min(updated.head.lastSeq(), first + max - 1))) {
       if (id > to || (found.size() == max && id > found.getLast())) {
@@ -360,16 +380,17 @@ public final class ConversationReads {
 
   /// Returns the seq of the conversation's first message with an id of at least `from`, which must
   /// exist. Uses an exponential search from the end, because a client has usually missed only a few
-  /// messages.
-  private long firstSeqFrom(ConversationId conversation, IndexRows.Head head, long from) {
+  /// messages. The messages up to the seq `expired` do not count.
+  private long firstSeqFrom(
+      ConversationId conversation, IndexRows.Head head, long from, long expired) {
     long later = head.lastSeq();
     long earlier = later - 1;
-    while (earlier >= 1 && idOf(conversation, earlier) >= from) {
+    while (earlier > expired && idOf(conversation, earlier) >= from) {
       long stride = 2 * (head.lastSeq() - earlier);
       later = earlier;
       earlier = head.lastSeq() - stride;
     }
-    earlier = Math.max(earlier, 0);
+    earlier = Math.max(earlier, expired);
     while (later - earlier > 1) {
       long middle = (later + earlier) / 2;
       if (idOf(conversation, middle) >= from) {

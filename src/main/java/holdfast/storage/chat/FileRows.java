@@ -103,16 +103,16 @@ public final class FileRows {
 
   /// Returns whether the file's message is deleted or purged. To guard against bit flips, two
   /// conditions must hold. First, the `file` row must match its index entry. Second, the message
-  /// must be marked as deleted and have no files; if its row was purged, there must be a DELETED
-  /// change for it instead.
+  /// must be marked as deleted and have no files; if its row was purged, there must be a DELETED or
+  /// EXPIRED change for it instead.
   private boolean isMessageDeleted(SentFile sent) {
-    // Kind 1 is DELETED; see `MessageRows.KINDS`.
+    // Kind 1 is DELETED, and kind 6 is EXPIRED; see `MessageRows.KINDS`.
     return main.query(
                 """
                 SELECT EXISTS (SELECT 1 FROM file INDEXED BY sqlite_autoindex_file_1
                     WHERE id = ?1 AND file = ?2)
                   AND coalesce((SELECT deleted = 1 AND files = '' FROM message WHERE id = ?1),
-                    (SELECT 1 FROM message_change WHERE id > ?1 AND kind = 1 AND message = ?1
+                    (SELECT 1 FROM message_change WHERE id > ?1 AND kind IN (1, 6) AND message = ?1
                       ORDER BY id DESC), 0)
                 """)
             .with(sent.message())
@@ -143,12 +143,12 @@ public final class FileRows {
   /// Finds the files that were sent or deleted after the command `id`, and returns the first two
   /// characters of their file ids, without duplicates.
   public List<String> prefixesChangedAfter(long id) {
-    // Kind 1 is DELETED, and kind 5 is FILES_REMOVED; see `MessageRows.KINDS`.
+    // The kinds are DELETED, FILES_REMOVED and EXPIRED; see `MessageRows.KINDS`.
     return main.query(
             """
             SELECT substr(file, 1, 2) FROM file WHERE id > ?1
             UNION SELECT substr(file, 1, 2) FROM file
-              WHERE id IN (SELECT message FROM message_change WHERE id > ?1 AND kind IN (1, 5))
+              WHERE id IN (SELECT message FROM message_change WHERE id > ?1 AND kind IN (1, 5, 6))
             """)
         .with(id)
         .list(row -> row.getString(1));

@@ -5,6 +5,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.Retention;
 import holdfast.chat.model.Room;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexRows;
@@ -76,6 +77,15 @@ public final class ImportReads {
     return index.lastSeq(conversation);
   }
 
+  /// Returns the seq of the last message that retention has deleted, or 0 if there is none.
+  public long expiredSeq(ConversationId conversation) {
+    return index.expired(conversation).seq();
+  }
+
+  public Retention retention() {
+    return Retention.ofPreference(rows.preference(0, Retention.PREFERENCE));
+  }
+
   public String username(long account) {
     return rows.account(account).map(Account::username).orElseThrow();
   }
@@ -97,10 +107,11 @@ public final class ImportReads {
 
   /// Returns one page of the messages with seqs above `after`, up to `last`. Returns an empty list
   /// for a closed room, and for a direct conversation between two deleted accounts, because their
-  /// messages may have been purged.
+  /// messages may have been purged. It is also empty if its first message has expired.
   public List<Reacted> messages(ConversationId conversation, long after, long last) {
     List<Reacted> found = new ArrayList<>();
-    if (ConversationIndex.hasEnded(main, conversation.low(), conversation.high())) {
+    if (ConversationIndex.hasEnded(main, conversation.low(), conversation.high())
+        || after < expiredSeq(conversation)) {
       return found;
     }
     VerifiedMessages messages = new VerifiedMessages(main, index);

@@ -87,13 +87,14 @@ public final class MainViewReads {
   /// Returns up to `limit` seqs, going up or down from `from`. If the search reaches its cost
   /// limit, the result may be short or empty and still have `more`.
   Slice slice(ConversationId conversation, long from, boolean forward, int limit) {
+    long first = index.expired(conversation).seq() + 1;
     long last = index.lastSeq(conversation);
     long stop = cost + COST_MAX;
     List<Long> found = new ArrayList<>();
     long next = from;
     long length = limit + 1L;
-    while (found.size() <= limit && next >= 1 && next <= last && cost < stop) {
-      long end = forward ? Math.min(last, next + length - 1) : Math.max(1, next - length + 1);
+    while (found.size() <= limit && next >= first && next <= last && cost < stop) {
+      long end = forward ? Math.min(last, next + length - 1) : Math.max(first, next - length + 1);
       found.addAll(
           forward ? between(conversation, next, end) : between(conversation, end, next).reversed());
       next = forward ? end + 1 : end - 1;
@@ -102,25 +103,26 @@ public final class MainViewReads {
     Page<Long> seqs =
         found.size() > limit
             ? Page.cut(found, limit)
-            : new Page<>(found, next >= 1 && next <= last);
+            : new Page<>(found, next >= first && next <= last);
     return new Slice(seqs, forward ? next - 1 : next + 1);
   }
 
   /// Returns the newest message and the unread messages in a conversation's main view, for an
   /// account that has read up to `readSeq`.
   Tail tail(ConversationId conversation, long lastSeq, long readSeq, Filter filter) {
-    long firstUnread = Math.min(readSeq + 1, unreadMark(conversation));
+    long oldest = index.expired(conversation).seq() + 1;
+    long firstUnread = Math.max(oldest, Math.min(readSeq + 1, unreadMark(conversation)));
     long stop = cost + COST_MAX;
     OptionalLong last = OptionalLong.empty();
     List<Long> unread = new ArrayList<>();
     long next = lastSeq;
     long length = Math.clamp(lastSeq - firstUnread + 1, RANGE_SEQS_MIN, UNREAD_LISTED_MAX);
     int ignored = 0;
-    while (next >= 1
+    while (next >= oldest
         && cost < stop
         && unread.size() < UNREAD_LISTED_MAX
         && (next >= firstUnread || (last.isEmpty() && ignored < IGNORED_LAST_MAX))) {
-      long first = Math.max(1, next - length + 1);
+      long first = Math.max(oldest, next - length + 1);
       for (Row row : rows(conversation, between(conversation, first, next))) {
         if (filter.ignored.contains(row.sender)) {
           ignored++;
@@ -162,7 +164,8 @@ public final class MainViewReads {
     cost += last - first + 1;
     Set<Long> skipped = new HashSet<>(messageRows.hidden(account, conversation, first, last));
     if (conversation.isRoom()) {
-      skipped.addAll(replies.onlyInThreads(conversation, first, last));
+      skipped.addAll(
+          replies.onlyInThreads(conversation, first, last, index.expired(conversation).seq()));
     }
     return LongStream.rangeClosed(first, last).boxed().filter(s -> !skipped.contains(s)).toList();
   }

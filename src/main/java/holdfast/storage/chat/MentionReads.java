@@ -21,6 +21,7 @@ import java.util.TreeSet;
 /// conversation index, and is listed only if the account may still see it.
 public final class MentionReads {
   private final Sqlite main;
+  private final IndexRows index;
   private final long account;
   private final Map<Long, Long> joined;
   private final MessageRows messageRows;
@@ -40,6 +41,7 @@ public final class MentionReads {
   /// Creates a reader. `main` and `index` must use the same read transaction.
   public MentionReads(Sqlite main, IndexRows index, long account) {
     this.main = main;
+    this.index = index;
     this.account = account;
     joined = new ChatRows(main).joined(account);
     messageRows = new MessageRows(main);
@@ -91,7 +93,8 @@ public final class MentionReads {
   /// of its rooms. The result has up to `count` ids, all lower than `before`.
   private NavigableSet<Long> newest(long before, int count) {
     NavigableSet<Long> ids = new TreeSet<>();
-    joined.forEach((room, since) -> {
+    joined.forEach((room, joinedId) -> {
+      long since = Math.max(joinedId, index.expired(ConversationId.room(room)).message() + 1);
       for (long mentioned : List.of(account, ChatState.ALL_MEMBERS)) {
         main.query(
                 "SELECT id FROM mention INDEXED BY mention_of_account"

@@ -32,7 +32,8 @@ final class MessageRows {
           MessageChange.Kind.HIDDEN,
           MessageChange.Kind.REACTED,
           MessageChange.Kind.UNREACTED,
-          MessageChange.Kind.FILES_REMOVED);
+          MessageChange.Kind.FILES_REMOVED,
+          MessageChange.Kind.EXPIRED);
 
   private static final List<MessageFlag> FLAGS = List.of(MessageFlag.values());
 
@@ -95,9 +96,10 @@ final class MessageRows {
     return visible.page();
   }
 
-  /// Returns the seqs from `from` down to 1 that the account has not hidden.
-  Page<Long> visibleDescending(long account, ConversationId conversation, long from, int limit) {
-    VisibleSeqs visible = new VisibleSeqs(from, 1, -1, limit + 1);
+  /// Returns the seqs from `from` down to `first` that the account has not hidden.
+  Page<Long> visibleDescending(
+      long account, ConversationId conversation, long from, long first, int limit) {
+    VisibleSeqs visible = new VisibleSeqs(from, first, -1, limit + 1);
     main.query("SELECT seq" + HIDDEN_IN_CONVERSATION + " AND seq <= ?4 ORDER BY seq DESC")
         .with(account, conversation.low(), conversation.high(), from)
         .visit(row -> visible.advancePast(row.getLong(1)));

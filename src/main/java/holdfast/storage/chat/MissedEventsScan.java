@@ -8,6 +8,7 @@ import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.MessageChange;
 import holdfast.chat.model.Timelines;
+import holdfast.storage.index.ExpiredRows;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
 import java.sql.ResultSet;
@@ -45,6 +46,7 @@ public final class MissedEventsScan {
   private static final int PARTS_MAX = 80;
 
   private final Sqlite main;
+  private final IndexRows index;
   private final ConversationReads conversations;
   private final int rowsPerConversation;
   private final ChatRows rows;
@@ -54,6 +56,7 @@ public final class MissedEventsScan {
 
   public MissedEventsScan(Sqlite main, IndexRows index, int rowsPerConversation) {
     this.main = main;
+    this.index = index;
     conversations = new ConversationReads(main, index);
     rows = new ChatRows(main);
     messages = new VerifiedMessages(main, index);
@@ -73,6 +76,7 @@ public final class MissedEventsScan {
     ScanRange range = new ScanRange(afterId, afterPart, Math.min(upToId, end));
     readMessages(filter, range, limit);
     readChanges(filter, range, limit);
+    readExpired(filter, range, limit);
     readMarks(filter, range, limit);
     readRoomEvents(filter, range, limit);
     readAnnouncements(range, limit);
@@ -126,7 +130,7 @@ public final class MissedEventsScan {
                 "SELECT "
                     + MessageRows.CHANGE_COLUMNS
                     + " FROM message_change WHERE id BETWEEN ?1 AND ?2 AND (account = ?3 OR kind <> 2)"
-                    + " AND (low = ?3 OR high = ?3"
+                    + " AND kind <> 6 AND (low = ?3 OR high = ?3"
                     + " OR (low = 0 AND high IN (SELECT value FROM json_each(?5))))"
                     + " ORDER BY id, part LIMIT ?4")
             .with(range.fromUnfinished(), range.to, filter.account(), rowsMax)
@@ -165,10 +169,18 @@ public final class MissedEventsScan {
   /// changed messages in their current state.
   private Optional<ChatEvent> eventOf(List<MessageChange> command) {
     MessageChange first = command.getFirst();
-    if (!messages.isConfirmed(first.conversation(), first.seq(), first.message())) {
+    long expired = index.expired(first.conversation()).seq();
+    if (command.stream()
+        .filter(change -> change.seq() > expired)
+        .findFirst()
+        .filter(
+            change -> messages.isConfirmed(first.conversation(), change.seq(), change.message()))
+        .isEmpty()) {
       return Optional.empty();
     }
     return switch (first.kind()) {
+      // See `readExpired`.
+      case EXPIRED -> Optional.empty();
       case EDITED ->
           messages
               .indexed(first.conversation(), first.seq(), first.message())
@@ -213,6 +225,31 @@ public final class MissedEventsScan {
                   first.detail(),
                   first.kind() == MessageChange.Kind.UNREACTED));
     };
+  }
+
+  /// Reads the last event of each conversation in which messages have expired.
+  private void readExpired(EventFilter filter, ScanRange range, int limit) {
+    if (!new ExpiredRows(main).exist()) {
+      return;
+    }
+    int rowsMax = limit + PARTS_MAX;
+    List<ChatEvent.Expired> found =
+        main.query(
+                "SELECT id, part, low, high, seq FROM expired_prefix INDEXED BY expired_prefix_by_id"
+                    + " WHERE id BETWEEN ?1 AND ?2 AND (low = ?3 OR high = ?3"
+                    + " OR (low = 0 AND high IN (SELECT value FROM json_each(?5)))) ORDER BY id LIMIT ?4")
+            .with(range.fromUnfinished(), range.to, filter.account(), rowsMax)
+            .set(5, rooms(filter))
+            .list(row ->
+                new ChatEvent.Expired(
+                    row.getLong(1),
+                    row.getInt(2),
+                    new ConversationId(row.getLong(3), row.getLong(4)),
+                    row.getLong(5)));
+    if (found.size() == rowsMax) {
+      range.limitTo(found.getLast().id() - 1);
+    }
+    found.stream().filter(filter::accepts).forEach(range.events::add);
   }
 
   private void readMarks(EventFilter filter, ScanRange range, int limit) {
@@ -268,9 +305,29 @@ public final class MissedEventsScan {
     }
     for (ChatEvent.RoomChanged event : found) {
       if (filter.accepts(event)) {
-        range.events.add(event);
+        withCurrentText(event).ifPresent(range.events::add);
       }
     }
+  }
+
+  /// Completes an event that sets a topic or title with the room's text, which is stored only once.
+  /// Returns empty if that text has since been replaced. Other events are returned unchanged.
+  private Optional<ChatEvent.RoomChanged> withCurrentText(ChatEvent.RoomChanged event) {
+    if (!event.change().replacesText()) {
+      return Optional.of(event);
+    }
+    // The first condition selects the index `text_event`.
+    boolean isReplaced =
+        main.query(
+                    "SELECT EXISTS (SELECT 1 FROM room_event WHERE change IN ('TOPIC', 'TITLE')"
+                        + " AND room = ? AND id > ? AND change = ?)")
+                .with(event.room(), event.id())
+                .set(3, event.change().name())
+                .number()
+            != 0;
+    return rows.room(event.room())
+        .filter(room -> !isReplaced && !room.closed())
+        .map(room -> event.withTextOf(room, rows.roomOptions(room.id())));
   }
 
   private void readAnnouncements(ScanRange range, int limit) {

@@ -102,7 +102,7 @@ public final class RoomReads {
         new ChatRows(main).roomOptions(room.id()),
         accounts(room.id(), "role = " + OWNER),
         accounts(room.id(), "1"),
-        last,
+        last - index.expired(conversation).seq(),
         new VerifiedMessages(main, index).at(conversation, last).map(Message::sentAt));
   }
 

@@ -11,6 +11,7 @@ import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.ExpiredPrefix;
 import holdfast.chat.model.Identity;
 import holdfast.chat.model.ImportItem;
 import holdfast.chat.model.InviteCode;
@@ -32,6 +33,7 @@ import holdfast.chat.model.Timelines;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.DedupTableLoader;
+import holdfast.storage.index.ExpiredRows;
 import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.PreparedQuery;
@@ -439,6 +441,17 @@ public final class SqliteChatState implements ChatState {
         .set(6, action.kind().name())
         .set(7, action.detail())
         .update();
+  }
+
+  @Override
+  public Optional<AdminAction> lastAdminAction(AdminAction.Kind kind) {
+    return new AdminReads(main).last(kind);
+  }
+
+  @Override
+  public void setAdminActionDetail(long id, String detail) {
+    updateOneRow(
+        main.query("UPDATE admin_action SET detail = ?2 WHERE id = ?1").with(id).set(2, detail));
   }
 
   @Override
@@ -1146,6 +1159,7 @@ public final class SqliteChatState implements ChatState {
     replies.add(
         conversation,
         message.seq(),
+        message.replyTo().orElse(0L),
         message.replyToSeq().orElse(0L),
         message.sender(),
         message.content().broadcast());
@@ -1243,8 +1257,33 @@ public final class SqliteChatState implements ChatState {
           index.dropBefore(purged.conversation(), purged.seq());
           replies.remove(purged.conversation(), purged.seq());
         });
+    deleteRows(message);
+  }
+
+  private void deleteRows(long message) {
     updateOneRow(main.query("DELETE FROM message WHERE id = ?").with(message));
     main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
+  }
+
+  @Override
+  public ExpiredPrefix expired(ConversationId conversation) {
+    return index.rows().expired(conversation);
+  }
+
+  /// The caller must also append a `message_change` row of the kind EXPIRED.
+  @Override
+  public void expireMessage(Message message) {
+    if (message.replyTo().isPresent()) {
+      new ExpiredRows(main).addReply(message);
+      replies.remove(message.conversation(), message.seq());
+    }
+    deleteRows(message.id());
+  }
+
+  @Override
+  public void setExpired(ChatEvent.Expired event, long message) {
+    new ExpiredRows(main).setPrefix(event, message);
+    index.dropBefore(event.conversation(), event.seq());
   }
 
   @Override
@@ -1311,14 +1350,17 @@ public final class SqliteChatState implements ChatState {
     index.addMark(id, account, conversation, seq);
   }
 
+  /// From command version 5 on, the row has no topic or title. It could never be erased, because
+  /// snapshots rely on rows of `room_event` not to change.
   @Override
   public void addRoomEvent(ChatEvent.RoomChanged event) {
+    boolean omitsText = event.change().replacesText() && commandVersion() >= Command.VERSION_1_5;
     main.query(
             "INSERT INTO room_event(id, part, room, account, by, change, detail)"
                 + " VALUES (?, ?, ?, ?, ?, ?, ?)")
         .with(event.id(), event.part(), event.room(), event.account(), event.by())
         .set(6, event.change().name())
-        .set(7, RoomDetailColumn.encode(event.detail()))
+        .set(7, omitsText ? "" : RoomDetailColumn.encode(event.detail()))
         .update();
   }
 

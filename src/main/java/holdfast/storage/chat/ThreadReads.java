@@ -2,10 +2,14 @@ package holdfast.storage.chat;
 
 import holdfast.chat.Mentions;
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.Digest;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
+import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.MessageFlag;
+import holdfast.chat.model.RequestKey;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
+import holdfast.storage.index.ExpiredRows;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.index.ReplyIndex;
 import holdfast.storage.sqlite.Sqlite;
@@ -58,7 +62,8 @@ public final class ThreadReads {
 
   /// A page of a thread.
   ///
-  /// @param root the thread's first message, or empty if the requesting account has hidden it
+  /// @param root the thread's first message, or empty if it has expired or the requesting account
+  ///   has hidden it
   /// @param replies in ascending order
   public record ThreadPage(
       Optional<ShownMessage> root, Page<ShownMessage> replies, boolean muted) {}
@@ -89,13 +94,58 @@ public final class ThreadReads {
 
   /// Returns the seq of a reply's root, or empty if the message is not a reply.
   Optional<Long> rootSeq(Message message) {
-    return message.replyToSeq().map(parent -> replies.rootOf(message.conversation(), parent));
+    ConversationId conversation = message.conversation();
+    return message
+        .replyToSeq()
+        .map(parent ->
+            replies.rootAbove(
+                conversation.low(), conversation.high(), message.replyTo().orElse(0L), parent));
   }
 
-  /// Returns the root of the message's thread, which may be the message itself.
+  /// Returns the root of the message's thread, which may be the message itself. If the root has
+  /// expired, the result is a tombstone without a sender.
   public Optional<Message> root(Message message) {
     Optional<Long> seq = rootSeq(message);
-    return seq.isEmpty() ? Optional.of(message) : messages.at(message.conversation(), seq.get());
+    return seq.isEmpty()
+        ? Optional.of(message)
+        : atOrExpiredRoot(message.conversation(), seq.get());
+  }
+
+  /// Returns the message `seq`, or a tombstone if it is the expired root of a remaining thread.
+  private Optional<Message> atOrExpiredRoot(ConversationId conversation, long seq) {
+    return messages
+        .at(conversation, seq)
+        .or(() ->
+            oldestReplyToExpired(conversation, seq)
+                .map(reply ->
+                    tombstone(new ExpiredRows(main).rootAbove(reply).id(), conversation, seq)));
+  }
+
+  /// Returns the oldest remaining reply of a thread whose root, the message `seq`, has expired.
+  public Optional<Message> oldestReplyToExpired(ConversationId conversation, long seq) {
+    return seq > index.expired(conversation).seq()
+        ? Optional.empty()
+        : replies.after(conversation, seq, NO_ACCOUNT, 0, 1).stream()
+            .findFirst()
+            .flatMap(reply -> messages.at(conversation, reply));
+  }
+
+  private static Message tombstone(long id, ConversationId conversation, long seq) {
+    RequestKey none = new RequestKey(NO_ACCOUNT, Optional.empty(), "", new Digest(0, 0));
+    return new Message(
+        id,
+        conversation,
+        seq,
+        NO_ACCOUNT,
+        0,
+        MessageContent.plain(""),
+        Optional.empty(),
+        Optional.empty(),
+        none,
+        0,
+        true,
+        false,
+        0);
   }
 
   private Optional<Summary> summary(Message root) {
@@ -213,12 +263,12 @@ public final class ThreadReads {
       OptionalLong before,
       OptionalLong after,
       int limit) {
-    return messages
-        .at(conversation, seq)
+    return atOrExpiredRoot(conversation, seq)
         .flatMap(this::root)
         .map(root ->
             new ThreadPage(
-                messageRows.isHidden(account, conversation, root.seq())
+                root.seq() <= index.expired(conversation).seq()
+                        || messageRows.isHidden(account, conversation, root.seq())
                     ? Optional.empty()
                     : Optional.of(shown(List.of(root)).getFirst()),
                 replies(account, root, before, after, limit),

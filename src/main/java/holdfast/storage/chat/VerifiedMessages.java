@@ -22,11 +22,11 @@ public final class VerifiedMessages {
   }
 
   /// Verifies and returns the message `seq` of a conversation. `id` is the message's id according
-  /// to the index.
+  /// to the index. Returns empty if the message has expired.
   Optional<Message> indexed(ConversationId conversation, long seq, long id) {
     Optional<Message> message =
         rows.message(id).filter(row -> row.seq() == seq && row.conversation().equals(conversation));
-    if (message.isEmpty()) {
+    if (message.isEmpty() && seq > index.expired(conversation).seq()) {
       report(conversation, seq);
     }
     return message;

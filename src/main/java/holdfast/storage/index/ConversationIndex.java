@@ -1,6 +1,7 @@
 package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.ExpiredPrefix;
 import holdfast.storage.index.Memtable.Row;
 import holdfast.storage.index.Memtable.Run;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -9,6 +10,7 @@ import holdfast.storage.sqlite.Sqlite;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -75,6 +77,7 @@ public final class ConversationIndex {
       long seq,
       long account,
       boolean isMessage,
+      long replyTo,
       long replyToSeq,
       boolean broadcast) {}
 
@@ -108,7 +111,13 @@ public final class ConversationIndex {
 
   private void load(Runnable beforeStep) {
     long appliedId = main.number("SELECT applied_id FROM state");
-    List<Stored> rows = storedAfter(main.number("SELECT coalesce(max(id), 0) FROM merge_point"));
+    long mergePoint = main.number("SELECT coalesce(max(id), 0) FROM merge_point");
+    List<Map.Entry<ConversationId, ExpiredPrefix>> expired =
+        new ExpiredRows(main).prefixesAfter(mergePoint);
+    if (!expired.isEmpty()) {
+      main.inTransaction(() -> expired.forEach(one -> skipExpired(one.getKey(), one.getValue())));
+    }
+    List<Stored> rows = storedAfter(mergePoint);
     for (int step = 1; !rows.isEmpty(); step++) {
       List<Stored> added = rows;
       long lastId = rows.getLast().id;
@@ -137,6 +146,16 @@ public final class ConversationIndex {
     }
   }
 
+  /// Indexes the last message of a prefix that expired before it was merged. The conversation then
+  /// continues after it, even if it has no message left. The memtables must be empty.
+  private void skipExpired(ConversationId conversation, ExpiredPrefix prefix) {
+    if (rows().lastSeq(conversation) < prefix.seq()) {
+      dropBefore(conversation, prefix.seq());
+      insert(conversation, prefix.seq(), ByteBuffer.allocate(Long.BYTES).putLong(prefix.message()));
+      listDirect(conversation);
+    }
+  }
+
   /// Writes both memtables to the database. No transaction may be open.
   ///
   /// Storing the index entries also helps to detect corruption. A stored entry is an independent
@@ -161,8 +180,8 @@ public final class ConversationIndex {
   private List<Stored> storedAfter(long id) {
     return main.query(
             """
-            SELECT id, low, high, seq, sender, 1, reply_to_seq, %s FROM message WHERE id > ?1
-            UNION ALL SELECT id, low, high, seq, account, 0, 0, 0 FROM mark WHERE id > ?1
+            SELECT id, low, high, seq, sender, 1, reply_to, reply_to_seq, %s FROM message WHERE id > ?1
+            UNION ALL SELECT id, low, high, seq, account, 0, 0, 0, 0 FROM mark WHERE id > ?1
             ORDER BY id LIMIT ?2
             """
                 .formatted(ReplyIndex.broadcastColumn(main)))
@@ -175,7 +194,8 @@ public final class ConversationIndex {
                 row.getLong(5),
                 row.getBoolean(6),
                 row.getLong(7),
-                row.getBoolean(8)));
+                row.getLong(8),
+                row.getBoolean(9)));
   }
 
   /// Indexes a row at startup. A message normally has the next seq of its conversation. There are
@@ -183,7 +203,8 @@ public final class ConversationIndex {
   /// been purged. Any other seq means that the row is corrupt, and it must not get into the index.
   private void reindex(Stored row) {
     ConversationId conversation = row.conversation;
-    new ReplyIndex(main).add(conversation, row.seq, row.replyToSeq, row.account, row.broadcast);
+    new ReplyIndex(main)
+        .add(conversation, row.seq, row.replyTo, row.replyToSeq, row.account, row.broadcast);
     long lastSeq = rows().lastSeq(conversation);
     if (!row.isMessage
         || (row.seq <= lastSeq && rows().ids(conversation, row.seq, row.seq).contains(row.id))) {
@@ -272,11 +293,15 @@ public final class ConversationIndex {
       ByteBuffer ids = ByteBuffer.allocate(count * Long.BYTES);
       ids.asLongBuffer().put(run.orElseThrow().ids(), row.offset(), count);
       long lastSeq = run.orElseThrow().firstSeq() + row.offset() + count - 1;
-      main.query("INSERT INTO message_index VALUES (?, ?, ?, ?)")
-          .with(conversation.low(), conversation.high(), lastSeq)
-          .set(4, ids.array())
-          .update();
+      insert(conversation, lastSeq, ids);
     }
+  }
+
+  private void insert(ConversationId conversation, long lastSeq, ByteBuffer ids) {
+    main.query("INSERT INTO message_index VALUES (?, ?, ?, ?)")
+        .with(conversation.low(), conversation.high(), lastSeq)
+        .set(4, ids.array())
+        .update();
   }
 
   /// Removes a conversation's purged messages, those before `seq`, from the index. The ids of some

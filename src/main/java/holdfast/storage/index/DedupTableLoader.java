@@ -41,7 +41,8 @@ public final class DedupTableLoader {
           ordered.accept(RawRow.read(row, DedupTableLoader::requestOf));
           return true;
         });
-    return newest(main, 0, from - 1, 0);
+    // The newest request that is left out may be a message that retention has deleted.
+    return Math.max(newest(main, 0, from - 1, 0), new ExpiredRows(main).newestId());
   }
 
   /// Forces ids and times to ascend, as the deduplication table requires. An entry with an

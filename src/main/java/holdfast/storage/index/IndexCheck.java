@@ -102,7 +102,9 @@ public final class IndexCheck {
     boolean hasReplies = Schema.isAtLeast(main, Schema.VERSION_1_1);
     String broadcastColumn = ReplyIndex.broadcastColumn(main);
     main.query(
-            "SELECT low, high, id, seq, sender, reply_to_seq, " + broadcastColumn + " FROM message")
+            "SELECT low, high, id, seq, sender, reply_to_seq, "
+                + broadcastColumn
+                + ", reply_to FROM message")
         .visit(row -> {
           Key key = Key.of(row);
           long id = row.getLong(3);
@@ -119,7 +121,8 @@ public final class IndexCheck {
           rows.hash += hash(seq, id);
           addRead(rows, id, row.getLong(5), seq);
           if (hasReplies && ReplyIndex.isReply(seq, row.getLong(6))) {
-            long root = new ReplyIndex(main).rootOf(key.low, key.high, row.getLong(6));
+            long root =
+                new ReplyIndex(main).rootAbove(key.low, key.high, row.getLong(8), row.getLong(6));
             reply(
                 key,
                 id,
@@ -185,7 +188,8 @@ public final class IndexCheck {
       if (rows.hash != 0) {
         add("rows and index disagree about the messages of " + key);
       }
-      if (rows.firstSeq != 1 && !ConversationIndex.hasEnded(main, key.low, key.high)) {
+      long expired = new ExpiredRows(main).prefix(key.low, key.high).seq();
+      if (rows.firstSeq != expired + 1 && !ConversationIndex.hasEnded(main, key.low, key.high)) {
         add("%s lacks the messages before seq %d".formatted(key, rows.firstSeq));
       }
     });

@@ -1,6 +1,7 @@
 package holdfast.storage.index;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.ExpiredPrefix;
 import holdfast.storage.index.Memtable.Run;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.ByteBuffer;
@@ -55,8 +56,18 @@ public final class IndexRows {
     return head(conversation).map(Head::lastSeq).orElse(0L);
   }
 
-  /// Returns the account's read position, or 0 if there is none.
+  /// Returns the conversation's messages that retention has deleted.
+  public ExpiredPrefix expired(ConversationId conversation) {
+    return new ExpiredRows(main).prefix(conversation.low(), conversation.high());
+  }
+
+  /// Returns the account's read position, or 0 if there is none. Expired messages count as read.
+  /// Otherwise the result would depend on whether this index has seen their senders.
   public long readSeq(long account, ConversationId conversation) {
+    return Math.max(indexedReadSeq(account, conversation), expired(conversation).seq());
+  }
+
+  private long indexedReadSeq(long account, ConversationId conversation) {
     long seq = filling.readSeq(account, conversation, upToId);
     seq = seq > 0 ? seq : older.readSeq(account, conversation, upToId);
     return seq > 0
@@ -68,7 +79,7 @@ public final class IndexRows {
   }
 
   /// Returns the ids of the messages with seqs `from` to `to` inclusive, in ascending order. Purged
-  /// messages may be missing.
+  /// and expired messages may be missing.
   public List<Long> ids(ConversationId conversation, long from, long to) {
     List<Run> runs = new ArrayList<>();
     older.run(conversation, upToId).ifPresent(runs::add);

@@ -42,9 +42,14 @@ public final class ReplyIndex {
 
   /// Adds the message `seq` if it is a reply. Earlier messages must have been added.
   public void add(
-      ConversationId conversation, long seq, long replyToSeq, long sender, boolean broadcast) {
+      ConversationId conversation,
+      long seq,
+      long replyTo,
+      long replyToSeq,
+      long sender,
+      boolean broadcast) {
     if (isReply(seq, replyToSeq)) {
-      long root = rootOf(conversation, replyToSeq);
+      long root = rootAbove(conversation.low(), conversation.high(), replyTo, replyToSeq);
       String into = "INSERT OR REPLACE INTO reply(low, high, seq, root_seq, sender";
       main.query(
               into
@@ -74,26 +79,39 @@ public final class ReplyIndex {
   }
 
   /// Returns the seqs, from `first` to `last`, of the replies that appear only in their threads.
-  /// Omits replies that were also broadcast to the room.
-  public List<Long> onlyInThreads(ConversationId conversation, long first, long last) {
+  /// Omits replies that were also broadcast to the room. Also omits the oldest reply of a thread
+  /// whose root has expired, because users could not open that thread otherwise.
+  ///
+  /// @param expired the seq of the last expired message
+  public List<Long> onlyInThreads(
+      ConversationId conversation, long first, long last, long expired) {
     return main.query(
-            "SELECT seq FROM reply WHERE low = ? AND high = ? AND seq BETWEEN ? AND ? AND NOT "
+            "SELECT seq FROM reply r WHERE low = ?1 AND high = ?2 AND seq BETWEEN ?3 AND ?4"
+                + " AND (root_seq > ?5 OR EXISTS (SELECT 1 FROM reply INDEXED BY reply_of_thread"
+                + " WHERE low = ?1 AND high = ?2 AND root_seq = r.root_seq AND seq < r.seq)) AND NOT "
                 + broadcastColumn(main))
-        .with(conversation.low(), conversation.high(), first, last)
+        .with(conversation.low(), conversation.high(), first, last, expired)
         .list(row -> row.getLong(1));
   }
 
   /// Returns the seq of the root of the message's thread, or `seq` itself if the message is not a
-  /// reply.
+  /// reply. The message must not have expired.
   public long rootOf(ConversationId conversation, long seq) {
-    return rootOf(conversation.low(), conversation.high(), seq);
+    return indexedRoot(conversation.low(), conversation.high(), seq).orElse(seq);
   }
 
-  long rootOf(long low, long high, long seq) {
+  /// Returns the seq of the root of a reply, given the id and the seq of its parent, which may have
+  /// expired.
+  public long rootAbove(long low, long high, long parent, long parentSeq) {
+    return indexedRoot(low, high, parentSeq)
+        .or(() -> new ExpiredRows(main).rootOf(parent).map(ExpiredRows.Root::seq))
+        .orElse(parentSeq);
+  }
+
+  private Optional<Long> indexedRoot(long low, long high, long seq) {
     return main.query("SELECT root_seq FROM reply WHERE low = ? AND high = ? AND seq = ?")
         .with(low, high, seq)
-        .first(row -> row.getLong(1))
-        .orElse(seq);
+        .first(row -> row.getLong(1));
   }
 
   /// Counts the replies of a thread, up to `max`.

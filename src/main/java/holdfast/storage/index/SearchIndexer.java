@@ -246,10 +246,10 @@ public final class SearchIndexer implements AutoCloseable {
               .list(SearchIndexer::row);
       boolean more = rows.size() == READ_ROWS;
       long last = more ? rows.getLast().id() : appliedId();
-      // Edited or deleted messages.
+      // Edited, deleted or expired messages; see `MessageRows.KINDS`.
       List<Change> changesFound =
           main.query(
-                  "SELECT id, message FROM message_change WHERE id > ? AND id <= ? AND kind < 2"
+                  "SELECT id, message FROM message_change WHERE id > ? AND id <= ? AND kind IN (0, 1, 6)"
                       + " ORDER BY id LIMIT "
                       + STEP_ROWS)
               .with(from, last)

@@ -3,6 +3,8 @@ package holdfast.storage.snapshot;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.EntryId;
+import holdfast.chat.model.Retention;
+import holdfast.storage.chat.ChatRows;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -146,6 +148,7 @@ public final class DirectorySeeder {
         .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")
         .set(1, Command.SetReadOnly.PREFERENCE)
         .update();
+    pauseRetention(sqlite);
     // Reset the command version to the lowest that this schema allows. The new members negotiate it
     // again, and then run any migrations that the copy lacks.
     sqlite.run("UPDATE state SET command_version = " + Schema.MAIN.commandVersionNeeded(sqlite));
@@ -169,6 +172,19 @@ public final class DirectorySeeder {
                 + " AND kind IN ('CREATE_ACCOUNT', 'RESET_PASSWORD') ORDER BY a.id DESC LIMIT 1))")
         .with(Account.RESET_REVOKED, account)
         .update();
+  }
+
+  /// Pauses retention, because the backup may have been restored for the sake of its old messages.
+  private static void pauseRetention(Sqlite sqlite) {
+    Retention retention =
+        Retention.ofPreference(new ChatRows(sqlite).preference(0, Retention.PREFERENCE));
+    if (retention.isActive()) {
+      sqlite
+          .prepare("UPDATE preference SET value = ? WHERE account = 0 AND name = ?")
+          .set(1, retention.paused(Retention.Pause.RESTORE).text())
+          .set(2, Retention.PREFERENCE)
+          .update();
+    }
   }
 
   /// Corrects the stored times if the old cluster's clock was ahead. Timestamps later than `now`

@@ -1,8 +1,10 @@
 package holdfast.storage.snapshot;
 
 import holdfast.chat.model.ConversationId;
+import holdfast.chat.model.ExpiredPrefix;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.index.ConversationIndex;
+import holdfast.storage.index.ExpiredRows;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.Sqlite;
@@ -25,6 +27,7 @@ final class MessageSalvage {
 
   private final CorruptDatabase source;
   private final Sqlite target;
+  private final ExpiredRows expired;
   private final List<String> losses = new ArrayList<>();
 
   /// The last seq of each conversation, according to the old index.
@@ -40,6 +43,7 @@ final class MessageSalvage {
   MessageSalvage(CorruptDatabase source, Sqlite target) {
     this.source = source;
     this.target = target;
+    expired = new ExpiredRows(target);
   }
 
   /// Repairs the messages in `target`. Returns a description of each loss.
@@ -57,6 +61,7 @@ final class MessageSalvage {
     }
     dropInvalidFiles();
     compareWithOldIndex();
+    repairExpiredPrefixes();
     List<Gap> gaps = gaps();
     // Each gap is filled with placeholder messages, which need unused ids. The id ranges of gaps
     // can overlap. Fill the gap whose range ends first, because the other gaps can still use later
@@ -156,6 +161,32 @@ final class MessageSalvage {
         .first(row -> new Location(row.getLong(1), row.getLong(2), row.getLong(3)));
   }
 
+  /// Derives each conversation's expired prefix from the newest intact record of it: its own row,
+  /// or a change of the kind EXPIRED. A wrong prefix would renumber the remaining messages.
+  private void repairExpiredPrefixes() {
+    if (!expired.exist()) {
+      return;
+    }
+    target.runAll(
+        """
+        CREATE TEMP TABLE oldest(low, high, id, PRIMARY KEY (low, high)) WITHOUT ROWID;
+        INSERT INTO oldest SELECT low, high, min(id) FROM message GROUP BY low, high;
+        DELETE FROM expired_prefix AS p WHERE %1$s OR seq < 1
+          OR message >= (SELECT id FROM oldest WHERE low = p.low AND high = p.high);
+        INSERT INTO expired_prefix(low, high, seq, message, id, part)
+          SELECT low, high, seq, max(message), id, (SELECT count(DISTINCT concat(low, ' ', high))
+              FROM message_change WHERE id = c.id AND (low, high) < (c.low, c.high))
+            FROM message_change c
+            WHERE kind = 6 AND NOT (%1$s) AND message < coalesce(
+              (SELECT id FROM oldest WHERE low = c.low AND high = c.high), id)
+            GROUP BY low, high
+          ON CONFLICT DO UPDATE SET seq = excluded.seq, message = excluded.message, id = excluded.id, part = excluded.part
+            WHERE excluded.message >= message;
+        DROP TABLE oldest;
+        """
+            .formatted(INVALID_LOCATION));
+  }
+
   /// Finds the gaps in the seqs of each conversation. A jump in the seq is not treated as a gap if
   /// the next message has a lower seq again, because that indicates one corrupt seq rather than
   /// lost messages.
@@ -196,9 +227,25 @@ final class MessageSalvage {
                   endId));
           return true;
         });
-    ends.values().stream().filter(end -> end.from <= end.to).forEach(gaps::add);
+    gaps.addAll(ends.values());
     gaps.removeIf(gap -> gap.from == 1 && hasEnded(gap.conversation));
+    gaps.replaceAll(this::withoutExpired);
+    gaps.removeIf(gap -> gap.from > gap.to);
     return gaps;
+  }
+
+  private Gap withoutExpired(Gap gap) {
+    ExpiredPrefix prefix = expiredOf(gap.conversation);
+    return new Gap(
+        gap.conversation,
+        Math.max(gap.from, prefix.seq() + 1),
+        gap.to,
+        Math.max(gap.afterId, prefix.message()),
+        gap.beforeId);
+  }
+
+  private ExpiredPrefix expiredOf(ConversationId conversation) {
+    return expired.prefix(conversation.low(), conversation.high());
   }
 
   private boolean hasEnded(ConversationId conversation) {
@@ -267,7 +314,10 @@ final class MessageSalvage {
           long stored = row.getLong(4);
           boolean followsPurged =
               !lastSeqs.containsKey(conversation) && stored > 1 && hasEnded(conversation);
-          long seq = followsPurged ? stored : lastSeqs.getOrDefault(conversation, 0L) + 1;
+          long seq =
+              followsPurged
+                  ? stored
+                  : lastSeqs.computeIfAbsent(conversation, _ -> expiredOf(conversation).seq()) + 1;
           lastSeqs.put(conversation, seq);
           if (seq != stored) {
             newSeqs.put(row.getLong(1), seq);

@@ -50,7 +50,7 @@ public final class Salvage {
               "invalid rows were dropped",
               "DELETE FROM message_change WHERE "
                   + MessageSalvage.INVALID_LOCATION
-                  + " OR kind NOT BETWEEN 0 AND 5"),
+                  + " OR kind NOT BETWEEN 0 AND 6"),
           new Repair(
               "room",
               "invalid lists of pinned messages were cleared",

@@ -20,9 +20,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -76,8 +74,6 @@ final class SnapshotSource implements SnapshotStore.Source {
   private final boolean withLog;
   private final long tableBytes;
   private final long bytes;
-  private final Map<String, PreparedQuery> appended = new LinkedHashMap<>();
-  private final Map<String, PreparedQuery> small = new LinkedHashMap<>();
   private final LogFiles log;
   private final ConversationIndex index;
   private final RowVerifier verifier;
@@ -156,10 +152,11 @@ final class SnapshotSource implements SnapshotStore.Source {
     pacer = new Pacer(sqlite, PAUSE_FACTOR);
     long pages = sqlite.number("PRAGMA page_count") - sqlite.number("PRAGMA freelist_count");
     bytes = pages * Schema.PAGE_BYTES + (withLog ? log.bytes() : 0);
-    Stream.concat(SnapshotTables.OF_MESSAGES.stream(), SnapshotTables.APPEND_ONLY.stream())
-        .forEach(table -> appended.put(table, sqlite.prepare(rowsOf(table))));
-    SnapshotTables.MUTABLE.forEach(
-        table -> small.put(table, sqlite.prepare("SELECT * FROM " + table)));
+  }
+
+  /// Returns those of `tables` that the open transaction sees. A migration may add some.
+  private List<String> existing(List<String> tables) {
+    return SnapshotTables.existing(tables, Schema.versionOf(sqlite));
   }
 
   private static String rowsOf(String table) {
@@ -232,11 +229,16 @@ final class SnapshotSource implements SnapshotStore.Source {
     RowBatch rows = new RowBatch();
     // Make the receiver delete its rows after the cursor. It has such rows if an earlier transfer
     // of the tail was interrupted.
-    appended.keySet().forEach(table -> rows.deleteAfter(table, cursor.id()));
+    List<String> appended =
+        existing(
+            Stream.concat(SnapshotTables.OF_MESSAGES.stream(), SnapshotTables.APPEND_ONLY.stream())
+                .toList());
+    appended.forEach(table -> rows.deleteAfter(table, cursor.id()));
     rows.deleteAfter("copied_log", copied);
     long upTo = now.id();
-    for (Map.Entry<String, PreparedQuery> table : appended.entrySet()) {
-      upTo = append(rows, indexed, table.getKey(), table.getValue().with(cursor.id(), upTo), upTo);
+    for (String table : appended) {
+      upTo =
+          append(rows, indexed, table, sqlite.query(rowsOf(table)).with(cursor.id(), upTo), upTo);
     }
     upTo = resendChanged(rows, indexed, cursor.id(), Math.max(begunId, cursor.id()), upTo);
     if (withLog) {
@@ -353,8 +355,9 @@ final class SnapshotSource implements SnapshotStore.Source {
   }
 
   private void resend(RowBatch rows, IndexRows indexed, long change, long id) {
-    SnapshotTables.OF_MESSAGES.forEach(table -> rows.delete(table, change, id));
-    for (String table : SnapshotTables.OF_MESSAGES) {
+    List<String> tables = existing(SnapshotTables.OF_MESSAGES);
+    tables.forEach(table -> rows.delete(table, change, id));
+    for (String table : tables) {
       sqlite
           .query("SELECT * FROM " + table + " WHERE " + keyOf(table) + " = ?")
           .with(id)
@@ -369,17 +372,20 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// copied as a whole, and finally the log summary.
   private void addSmallTables(SnapshotTail chunks, RowBatch first, LogSummary summary) {
     RowBatch[] rows = {first};
-    small.forEach((table, query) -> {
-      rows[0].deleteAfter(table, NO_KEY);
-      query.visit(row -> {
-        rows[0].add(table, 0, row);
-        if (rows[0].bytes() > CHUNK_TABLES * partBytes) {
-          chunks.add(rows[0].packed(true));
-          rows[0] = new RowBatch();
-        }
-        return true;
-      });
-    });
+    existing(SnapshotTables.MUTABLE)
+        .forEach(table -> {
+          rows[0].deleteAfter(table, NO_KEY);
+          sqlite
+              .query("SELECT * FROM " + table)
+              .visit(row -> {
+                rows[0].add(table, 0, row);
+                if (rows[0].bytes() > CHUNK_TABLES * partBytes) {
+                  chunks.add(rows[0].packed(true));
+                  rows[0] = new RowBatch();
+                }
+                return true;
+              });
+        });
     rows[0].deleteAfter("copied_summary", NO_KEY);
     rows[0].add("copied_summary", 0, 1, summary.encode());
     chunks.add(rows[0].packed(true));

@@ -1,5 +1,6 @@
 package holdfast.storage.snapshot;
 
+import holdfast.storage.sqlite.Schema;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -10,9 +11,9 @@ public final class SnapshotTables {
   public static final List<String> APPEND_ONLY =
       List.of("mark", "room_event", "request", "message_change", "mention", "announcement", "file");
 
-  /// The tables of messages and their reactions, both keyed by message id. Every change to one of
-  /// their rows also adds a `message_change` row for the affected message.
-  public static final List<String> OF_MESSAGES = List.of("message", "reaction");
+  /// The tables of messages, their reactions and their remains, all keyed by message id. Every
+  /// change to one of their rows also adds a `message_change` row for the affected message.
+  public static final List<String> OF_MESSAGES = List.of("message", "reaction", "expired_reply");
 
   /// Small tables that are copied as a whole.
   public static final List<String> MUTABLE =
@@ -34,6 +35,7 @@ public final class SnapshotTables {
           "room_option",
           "webhook",
           "import_item",
+          "expired_prefix",
           "timeline",
           "state");
 
@@ -41,5 +43,17 @@ public final class SnapshotTables {
   public static final List<String> ALL =
       Stream.of(OF_MESSAGES, APPEND_ONLY, MUTABLE).flatMap(List::stream).toList();
 
+  private static final List<String> SINCE_1_5 = List.of("expired_reply", "expired_prefix");
+
   private SnapshotTables() {}
+
+  /// Returns whether a server's database has the table at the given schema version.
+  public static boolean exists(String table, int schema) {
+    return schema >= Schema.VERSION_1_5 || !SINCE_1_5.contains(table);
+  }
+
+  /// Returns those of `tables` that a server's database has at the given schema version.
+  public static List<String> existing(List<String> tables, int schema) {
+    return tables.stream().filter(table -> exists(table, schema)).toList();
+  }
 }

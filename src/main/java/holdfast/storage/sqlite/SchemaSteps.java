@@ -229,6 +229,19 @@ final class SchemaSteps {
           CREATE INDEX room_by_keeper ON room(keeper) WHERE keeper <> 0;
           CREATE INDEX posting_event ON room_event(room, id) WHERE change = 'POSTING';
           CREATE INDEX closed_room_by_name ON room(name, id) WHERE closed > 0;
+          -- See ExpiredPrefix. id, part: those of the event that last extended it.
+          CREATE TABLE expired_prefix(low INTEGER NOT NULL, high INTEGER NOT NULL,
+            seq INTEGER NOT NULL, message INTEGER NOT NULL, id INTEGER NOT NULL,
+            part INTEGER NOT NULL, PRIMARY KEY (low, high)) STRICT, WITHOUT ROWID;
+          CREATE INDEX expired_prefix_by_id ON expired_prefix(id);
+          -- The thread of each expired reply. id, root: message ids.
+          CREATE TABLE expired_reply(id INTEGER PRIMARY KEY, root INTEGER NOT NULL,
+            root_seq INTEGER NOT NULL) STRICT;
+          -- Erase replaced topics and titles, and those of closed rooms.
+          CREATE INDEX text_event ON room_event(room, change, id) WHERE change IN ('TOPIC', 'TITLE');
+          UPDATE room_event SET detail = '' WHERE change IN ('TOPIC', 'TITLE');
+          UPDATE room SET topic = '' WHERE closed > 0;
+          UPDATE room_option SET title = '' WHERE room IN (SELECT id FROM room WHERE closed > 0);
           """);
 
   private static final String SEARCH_1 =

@@ -225,7 +225,7 @@ public final class Sqlite implements AutoCloseable {
   }
 
   /// Runs a script. Its statements are separated by a semicolon at the end of a line.
-  void runAll(String script) {
+  public void runAll(String script) {
     Stream.of(script.split(";\n")).filter(not(String::isBlank)).forEach(this::run);
   }
 

@@ -65,6 +65,7 @@ public final class ChatModel {
       case ChatEvent.MessagesDeleted deleted ->
           isShared(deleted.conversation(), account, event)
               && (!deleted.hidden() || deleted.account() == account);
+      case ChatEvent.Expired expired -> isShared(expired.conversation(), account, event);
       case ChatEvent.Reacted reacted -> isShared(reacted.conversation(), account, event);
       case ChatEvent.ReadMoved read ->
           isShared(read.conversation(), account, event)
@@ -240,11 +241,27 @@ public final class ChatModel {
   }
 
   /// Returns the messages of a conversation. In a room, it omits replies unless they are
-  /// broadcasts.
+  /// broadcasts, or stand in for an expired root.
   public List<Message> mainView(long account, ConversationId conversation) {
     return shownTo(account, conversation).stream()
-        .filter(m -> !conversation.isRoom() || m.replyTo().isEmpty() || m.content().broadcast())
+        .filter(m ->
+            !conversation.isRoom()
+                || m.replyTo().isEmpty()
+                || m.content().broadcast()
+                || standsIn(m))
         .toList();
+  }
+
+  /// Returns whether the message is the oldest that remains of a thread, but not its root.
+  public boolean standsIn(Message message) {
+    return root(message).isPresent()
+        && !exists(message.conversation(), root(message).get())
+        && messagesOf(message.conversation()).stream()
+            .noneMatch(other -> other.seq() < message.seq() && root(other).equals(root(message)));
+  }
+
+  private boolean exists(ConversationId conversation, long seq) {
+    return seq > state.expired(conversation).seq();
   }
 
   /// Returns all messages that a search by `account` finds, newest first.
@@ -264,24 +281,24 @@ public final class ChatModel {
     record Placed(long place, ConversationRow row) {}
     List<Placed> placed = new ArrayList<>();
     for (ConversationId conversation : conversations()) {
-      List<Message> messages = messagesOf(conversation);
+      List<Long> ids = messages.getOrDefault(conversation, List.of());
       boolean inside =
           conversation.isRoom() && state.member(conversation.roomId(), account).isPresent();
-      if (!inside && (messages.isEmpty() || !conversation.isDirectOf(account))) {
+      if (!inside && (ids.isEmpty() || !conversation.isDirectOf(account))) {
         continue;
       }
       List<Message> shown = shownTo(account, conversation);
       long place =
-          messages.isEmpty()
+          ids.isEmpty()
               ? state.member(conversation.roomId(), account).orElseThrow().joined()
-              : messages.getLast().id();
+              : ids.getLast();
       long readSeq = state.readSeq(account, conversation);
       placed.add(
           new Placed(
               place,
               new ConversationRow(
                   conversation,
-                  messages.size(),
+                  ids.size(),
                   readSeq,
                   conversation.isRoom()
                       ? Optional.empty()
@@ -302,7 +319,7 @@ public final class ChatModel {
   public List<Long> contactsOf(long account) {
     return accounts.stream()
         .filter(other -> other != account)
-        .filter(other -> !messagesOf(ConversationId.direct(account, other)).isEmpty())
+        .filter(other -> messages.containsKey(ConversationId.direct(account, other)))
         .sorted()
         .toList();
   }
@@ -380,13 +397,15 @@ public final class ChatModel {
   }
 
   /// Returns the event with the current state of its message, or empty for an edit of a deleted
-  /// message.
+  /// message, for an event about an expired one, and for one that a later event has superseded.
   private Optional<ChatEvent> withCurrentState(ChatEvent event) {
     return switch (event) {
       case ChatEvent.MessageSent sent ->
           state
               .message(sent.id())
               .map(now -> ChatEvent.MessageSent.of(now, root(now), state.notified(now)));
+      case ChatEvent.MessageEdited edited when !exists(edited.conversation(), edited.seq()) ->
+          Optional.empty();
       case ChatEvent.MessageEdited edited -> {
         Message message = state.message(edited.message()).orElseThrow();
         yield message.deleted()
@@ -401,15 +420,28 @@ public final class ChatModel {
                     message.text(),
                     message.edited()));
       }
-      case ChatEvent.MessagesDeleted _,
-          ChatEvent.FilesRemoved _,
-          ChatEvent.Reacted _,
-          ChatEvent.ReadMoved _,
-          ChatEvent.RoomChanged _,
-          ChatEvent.Announced _,
-          ChatEvent.TokensRevoked _ ->
+      case ChatEvent.MessagesDeleted d ->
+          Optional.of(event).filter(_ -> exists(d.conversation(), d.seqs().getLast()));
+      case ChatEvent.FilesRemoved f ->
+          Optional.of(event).filter(_ -> exists(f.conversation(), f.seq()));
+      case ChatEvent.Reacted r -> Optional.of(event).filter(_ -> exists(r.conversation(), r.seq()));
+      case ChatEvent.Expired e ->
+          Optional.of(event).filter(_ -> exists(e.conversation(), e.seq() + 1));
+      case ChatEvent.RoomChanged changed -> Optional.of(event).filter(_ -> !isReplaced(changed));
+      case ChatEvent.ReadMoved _, ChatEvent.Announced _, ChatEvent.TokensRevoked _ ->
           Optional.of(event);
     };
+  }
+
+  private boolean isReplaced(ChatEvent.RoomChanged changed) {
+    return changed.change().replacesText()
+        && events.stream()
+            .anyMatch(event ->
+                event instanceof ChatEvent.RoomChanged later
+                    && later.id() > changed.id()
+                    && later.room() == changed.room()
+                    && (later.change() == changed.change()
+                        || later.change() == ChatEvent.RoomChange.CLOSED));
   }
 
   private static boolean fits(String pattern, String name) {

@@ -341,6 +341,7 @@ final class MissedEventsScanTest {
     store.chat().addMember(new RoomMember(3, 1, RoomRole.OWNER, 3));
     store.chat().addRoomEvent(RoomEvents.changed(3, 0, 3, RoomChange.CREATED, 1, 1));
     store.chat().addRoomEvent(RoomEvents.changed(4, 0, 3, RoomChange.INVITED, 2, 1));
+    store.chat().setTopic(3, "t");
     store
         .chat()
         .addRoomEvent(

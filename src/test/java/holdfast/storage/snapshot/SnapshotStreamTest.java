@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.ChatBench;
 import holdfast.chat.Command;
+import holdfast.chat.TestCommands;
+import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
 import holdfast.replication.log.LogPosition;
@@ -17,11 +19,13 @@ import holdfast.storage.SnapshotTransfer;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
+import holdfast.storage.TimelineServer;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Cases;
+import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -309,7 +313,14 @@ final class SnapshotStreamTest {
   @Test
   void aMessageThatTheIndexContradictsIsCopiedOnlyOnceOthersConfirmTheRows() {
     try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS)) {
-      source.write(Stream.generate(chat(new SplittableRandom(1))).limit(400).toList());
+      source.write(TimelineServer.register("alice", "r"));
+      source.write(
+          TestCommands.send(
+              1,
+              TimelineServer.request(1, "s"),
+              ConversationId.direct(1, 1),
+              "hi",
+              Optional.empty()));
       source.reopen();
       source.store.main.run("UPDATE message_index SET last_seq = last_seq + 1000");
       assertThrows(DiskFailedException.class, () -> SnapshotTransfer.snapshotOf(source.store));
@@ -351,6 +362,7 @@ final class SnapshotStreamTest {
     known.addAll(SnapshotTables.MUTABLE);
     known.addAll(ConversationIndex.TABLES);
     try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS)) {
+      source.write(new Command.Members(1, false, CommandCodec.VERSION));
       TreeSet<String> tables =
           new TreeSet<>(
               source
@@ -365,11 +377,12 @@ final class SnapshotStreamTest {
   @Test
   void tablesCopiedInPartsAreOnlyAppendedTo() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("src/main/java/holdfast/storage"))) {
-      // Salvage modifies only a new file, which is not being copied.
+      // Salvage modifies only a new file, which is not being copied. A migration restarts a copy.
       for (Path file :
           files
               .filter(Files::isRegularFile)
               .filter(one -> !one.toString().endsWith("Salvage.java"))
+              .filter(one -> !one.endsWith("SchemaSteps.java"))
               .toList()) {
         String text = Files.readString(file);
         for (String table : SnapshotTables.APPEND_ONLY) {

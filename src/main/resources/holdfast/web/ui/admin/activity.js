@@ -24,6 +24,8 @@ const MESSAGES = {
   delete_account: ({ username, detail }) => `deleted the account ${username}${detail ? ', with its messages' : ''}`,
   announce: ({ detail }) => `announced “${detail}”`,
   remove_files: ({ detail }) => `deleted ${detail} ${detail === '1' ? 'file' : 'files'}`,
+  set_retention: ({ detail }) => (detail === '0' ? 'turned retention off' : `set retention to ${detail} days`),
+  expire_messages: ({ detail }) => `deleted old messages through retention: ${detail} within a day`,
   stop_writes: () => 'stopped all writes',
   resume_writes: () => 'allowed writes again',
   require_sso: () => 'required single sign-on',

@@ -1,0 +1,88 @@
+package holdfast.session;
+
+import holdfast.chat.ChatEvent;
+import holdfast.chat.ChatEvent.RoomChange;
+import holdfast.chat.ChatState;
+import holdfast.chat.model.ConversationId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Removes deleted and replaced text from the events that a resuming client gets from memory. The
+/// result is what `MissedEventsScan` would read from the database.
+final class ErasedTexts {
+  private final ChatState state;
+
+  // What the later events have done.
+  private final Map<Long, ChatEvent.MessageEdited> lastEdits = new HashMap<>();
+  private final Set<Long> deleted = new HashSet<>();
+  private final Map<ConversationId, Long> expired = new HashMap<>();
+  private final Set<RoomText> replaced = new HashSet<>();
+
+  /// The topic or the title of a room.
+  private record RoomText(long room, RoomChange change) {}
+
+  private ErasedTexts(ChatState state) {
+    this.state = state;
+  }
+
+  /// Returns `missed` with the current message text in each edit. Omits the edits of deleted
+  /// messages, all events about expired messages, and replaced topics and titles. `MessageSent`
+  /// events need no change, because `RecentEvents.revise` updates them.
+  ///
+  /// @param missed the events up to the last applied command, oldest first
+  static List<ChatEvent> removeFrom(List<ChatEvent> missed, ChatState state) {
+    ErasedTexts erased = new ErasedTexts(state);
+    List<ChatEvent> newestFirst = new ArrayList<>();
+    missed.reversed().forEach(event -> erased.current(event).ifPresent(newestFirst::add));
+    return newestFirst.reversed();
+  }
+
+  /// Returns what remains of `event`. All later events must have been passed already.
+  private Optional<ChatEvent> current(ChatEvent event) {
+    return switch (event) {
+      case ChatEvent.MessageSent m -> keptIf(exists(m.conversation(), m.seq()), m);
+      case ChatEvent.MessageEdited e -> {
+        ChatEvent.MessageEdited last = lastEdits.computeIfAbsent(e.message(), _ -> e);
+        yield keptIf(
+            exists(e.conversation(), e.seq()) && !deleted.contains(e.message()),
+            e.withText(last.text(), last.edited()));
+      }
+      case ChatEvent.MessagesDeleted d -> {
+        if (!d.hidden()) {
+          deleted.addAll(d.messages());
+        }
+        yield keptIf(exists(d.conversation(), d.seqs().getLast()), d);
+      }
+      case ChatEvent.FilesRemoved f -> keptIf(exists(f.conversation(), f.seq()), f);
+      case ChatEvent.Reacted r -> keptIf(exists(r.conversation(), r.seq()), r);
+      case ChatEvent.Expired e -> keptIf(expired.putIfAbsent(e.conversation(), e.seq()) == null, e);
+      case ChatEvent.RoomChanged c -> keptIf(!c.change().replacesText() || isCurrent(c), c);
+      case ChatEvent.ReadMoved _, ChatEvent.Announced _, ChatEvent.TokensRevoked _ ->
+          Optional.of(event);
+    };
+  }
+
+  private static Optional<ChatEvent> keptIf(boolean isKept, ChatEvent event) {
+    return isKept ? Optional.of(event) : Optional.empty();
+  }
+
+  private boolean exists(ConversationId conversation, long seq) {
+    return seq > expired.getOrDefault(conversation, 0L);
+  }
+
+  /// Returns whether the event has set the room's current topic or title. The state is consulted
+  /// too, because a former member's events lack those that came after leaving.
+  private boolean isCurrent(ChatEvent.RoomChanged event) {
+    return replaced.add(new RoomText(event.room(), event.change()))
+        && state
+            .room(event.room())
+            .filter(room -> !room.closed())
+            .map(room -> event.withTextOf(room, state.roomOptions(room.id())))
+            .equals(Optional.of(event));
+  }
+}

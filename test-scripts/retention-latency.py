@@ -1,0 +1,202 @@
+#!/usr/bin/env python3
+"""Measures the response time of SEND while retention deletes a million old messages.
+
+Exits with 1 if its 99th percentile is more than twice the usual one, which is measured before and
+after the deletion. Takes about 25 minutes and 2 GB, and needs a quiet machine.
+"""
+
+import argparse
+import json
+import os
+import random
+import re
+import socket
+import sqlite3
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from contextlib import closing
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+PROGRAM = os.environ.get("HOLDFAST", str(ROOT / "setup_distributed.sh"))
+FIRST_ID = 2000
+PAIRS = 200
+MONTH_MS = 30 * 86_400_000
+SENDS_PER_SECOND = 100
+WAIT_SECONDS = "900"
+
+
+class Cluster:
+    """Servers on this machine, with their data in a directory."""
+
+    def __init__(self, directory, servers):
+        self.directory = directory
+        self.ids = range(1, servers + 1)
+        self.config = directory / "servers.properties"
+        lines = [f"server.{n}=127.0.0.1:{28390 + n}:{28380 + n}" for n in self.ids]
+        self.config.write_text("\n".join([*lines, "http.address=off", "web.address=off", ""]))
+
+    def run(self, *words):
+        done = subprocess.run(
+            [PROGRAM, *words, "--config", str(self.config)],
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        if done.returncode != 0:
+            sys.exit(f"{words[0]} failed: {done.stdout}{done.stderr}")
+        return done.stdout
+
+    def numbers(self, file, query):
+        """Returns the result of a query on each server."""
+        found = []
+        for n in self.ids:
+            uri = (self.directory / "data" / f"server-{n}" / file).as_uri()
+            with closing(sqlite3.connect(f"{uri}?mode=ro", uri=True)) as database:
+                found.append(database.execute(query).fetchone()[0])
+        return found
+
+
+def add_old_messages(backup, count):
+    """Adds direct messages from a month ago, whose conversations take turns."""
+    words = re.findall(r"[A-Za-z]+", (ROOT / "docs" / "GUIDE.md").read_text(encoding="utf-8"))
+    draw = random.Random(1)
+    with closing(sqlite3.connect(backup)) as database, database:
+        sent = database.execute("SELECT time FROM state").fetchone()[0] - MONTH_MS
+        database.executemany(
+            "INSERT INTO account(id, username, password_hash, generation, created, last_seen)"
+            " VALUES (?, ?, 'none', 1, ?, ?)",
+            ((1000 + n, f"user{n}", sent, sent) for n in range(2 * PAIRS)),
+        )
+        database.executemany(
+            "INSERT INTO message(id, low, high, seq, sender, time, text, reply_to, reply_to_seq,"
+            " request_id, payload_high, payload_low) VALUES (?, ?, ?, ?, ?, ?, ?, 0, 0,"
+            " lower(hex(randomblob(12))), random(), random())",
+            (
+                (
+                    FIRST_ID + n,
+                    1000 + n % PAIRS,
+                    1000 + PAIRS + n % PAIRS,
+                    1 + n // PAIRS,
+                    1000 + n % (2 * PAIRS),
+                    sent,
+                    " ".join(draw.choices(words, k=16)),
+                )
+                for n in range(count)
+            ),
+        )
+        last = FIRST_ID + count
+        database.execute("UPDATE state SET applied_index = ?, applied_id = ?", (last, last))
+    Path(f"{backup}.sha256").unlink()
+
+
+class Writer:
+    """A user who sends notes at a fixed rate, one at a time."""
+
+    def __init__(self, port):
+        connection = socket.create_connection(("127.0.0.1", port), timeout=60)
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.lines = connection.makefile("rw", encoding="utf-8")
+        self.requests = 0
+        for kind in ("REGISTER", "LOGIN"):
+            self.ask(kind, {"username": "writer", "password": "measure twice, cut once"})
+
+    def ask(self, kind, payload):
+        self.requests += 1
+        name = str(self.requests)
+        request = {"type": kind, "id": name, "request_id": name, "payload": payload}
+        print(json.dumps(request), file=self.lines, flush=True)
+        while (frame := json.loads(self.lines.readline())).get("id") != name:
+            pass
+        if frame["type"] != "OK":
+            sys.exit(f"{kind} failed: {frame}")
+
+    def measure(self, seconds):
+        """Returns the response times in ms. A send that starts late counts from when it was due."""
+        times = []
+        start = time.monotonic()
+        for n in range(seconds * SENDS_PER_SECOND):
+            due = start + n / SENDS_PER_SECOND
+            time.sleep(max(0, due - time.monotonic()))
+            self.ask("SEND", {"to": "@writer", "text": f"note {n}"})
+            times.append((time.monotonic() - due) * 1000)
+        return times
+
+
+def report(name, times):
+    """Prints a row, and returns the 99th percentile."""
+    p99 = statistics.quantiles(times, n=100)[-1]
+    print(
+        f"{name:<18} {len(times):>6} sends   median {statistics.median(times):6.1f} ms"
+        f"   99th percentile {p99:6.1f} ms   longest {max(times):6.1f} ms",
+        flush=True,
+    )
+    return p99
+
+
+def used_mib(cluster):
+    pages = "SELECT page_count - freelist_count FROM pragma_page_count, pragma_freelist_count"
+    return cluster.numbers("holdfast.db", pages)[0] / 256
+
+
+def await_search_index(cluster):
+    applied = min(cluster.numbers("holdfast.db", "SELECT applied_id FROM state"))
+    while min(cluster.numbers("search.db", "SELECT id FROM searched")) < applied:
+        time.sleep(1)
+
+
+def benchmark(cluster, messages, seconds):
+    backup = cluster.directory / "seed.backup"
+    cluster.run("up", "--wait", WAIT_SECONDS)
+    cluster.run("backup", str(backup))
+    cluster.run("down")
+    add_old_messages(backup, messages)
+    cluster.run("restore", "--yes", str(backup))
+    backup.unlink()
+    cluster.run("up", "--wait", WAIT_SECONDS)
+    await_search_index(cluster)
+    writer = Writer(28391)
+    writer.measure(seconds)  # Warms up the JIT compilers.
+    before = writer.measure(seconds)
+    report("before", before)
+
+    used = used_mib(cluster)
+    print(cluster.run("retention", "7", "--yes"), end="")
+    start = time.monotonic()
+    during = []
+    expired = "SELECT total(seq) FROM expired_prefix"
+    while not during or min(cluster.numbers("holdfast.db", expired)) < messages:
+        during += writer.measure(2)
+    elapsed = time.monotonic() - start
+    p99 = report("while deleting", during)
+    print(f"deleted in {elapsed:.0f} s; pages in use: {used:.0f} MiB, now {used_mib(cluster):.0f}")
+
+    await_search_index(cluster)
+    after = writer.measure(seconds)
+    report("after", after)
+    ratio = p99 / report("before and after", before + after)
+    print(f"the 99th percentile was {ratio:.2f} times its usual value; the limit is 2")
+    cluster.run("check")
+    return ratio <= 2
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("messages", type=int, nargs="?", default=1_000_000)
+    parser.add_argument("--servers", type=int, default=3, choices=range(1, 6))
+    parser.add_argument("--seconds", type=int, default=60, help="of each usual measurement")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory(prefix="holdfast-retention-") as directory:
+        cluster = Cluster(Path(directory), options.servers)
+        try:
+            return 0 if benchmark(cluster, options.messages, options.seconds) else 1
+        finally:
+            cluster.run("down")
+
+
+if __name__ == "__main__":
+    sys.exit(main())
