@@ -102,6 +102,9 @@ public final class ReleaseWrites {
       1.2 operator IMPORT_ACCOUNT {'source':$r,'item':$r5,'username':'pictured$r','face':'$face'}
       1.3 operator CREATE_ACCOUNT {'username':'bot$r','password':'one-time password','bot':true}
       1.3 operator CREATE_ADMINISTRATOR {'username':'boss$r','password':'one-time password'}
+      1.5 carol$r JOIN_ROOM {'room':'#left$r'}
+      1.5 carol$r DELETE_ROOM {'room':'#left$r'}
+      1.5 operator REMOVE_ACCOUNT {'username':'bot$r'}
       1.0 operator SET_REGISTRATION {'registration':'invite'}
       """;
 

@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 /// A cluster in which some servers run an older version. Upgrades the servers one by one, and
 /// exercises all of them at each stage. When you add a request, add it to `exerciseNewRequests`.
-/// When you change a rule, make `RandomWrites` reach it.
+/// When you change a rule, add it to `ChangedRules`, and make `RandomWrites` reach it.
 final class MixedVersions {
   private static final String ROOM = "#mixed";
   private static final String THREAD = "{'conversation':'" + ROOM + "','seq':1}";
@@ -110,7 +110,7 @@ final class MixedVersions {
     return servers.logText(number).contains("server " + number + " runs an older version of");
   }
 
-  private void stop(int number) throws IOException, InterruptedException {
+  void stop(int number) throws IOException, InterruptedException {
     servers.signal(number, "TERM");
     assertEquals(0, servers.awaitExit(number), "exit status after SIGTERM");
   }

@@ -1,6 +1,7 @@
 package holdfast.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -44,6 +45,7 @@ final class RandomWrites {
       USE_INVITE_CODE {'invite_code':'$code'}
       LOGOUT {'end':true,'all':$flag}
       DELETE_ACCOUNT {'password':'$password'}
+      DELETE_ACCOUNT {'password':'$password','rooms':['$room']}
       SET_PUSH {}
       END_SESSION {'session':$session}
       SET_PREFERENCE {'name':'$setting$conversation','value':'$value'}
@@ -73,6 +75,7 @@ final class RandomWrites {
       JOIN_ROOM {'room':'$room'}
       JOIN_ROOM {'room':'$room'}
       LEAVE_ROOM {'room':'$room'}
+      DELETE_ROOM {'room':'$room'}
       INVITE {'room':'$room','username':'$user'}
       KICK {'room':'$room','username':'$user'}
       BAN {'room':'$room','username':'$user'}
@@ -101,6 +104,10 @@ final class RandomWrites {
       ISSUE_INVITE_CODE {'invite_code':'$code','room':'$room'}
       GIVE_ROOM {'room':'$room','username':'$user'}
       GIVE_ROOM {'room':'$room','username':'$user'}
+      REMOVE_ROOM {'room':'$room'}
+      REMOVE_ACCOUNT {'username':'$user','rooms':['$room'],'messages':$flag}
+      REMOVE_MESSAGES {'username':'$user'}
+      SET_RETENTION {'days':7}
       ANNOUNCE {'text':'news $n'}
       REMOVE_FILES {'files':['$secret']}
       SET_SSO_REQUIRED {'required':$flag}
@@ -109,6 +116,7 @@ final class RandomWrites {
       SET_ADMINISTRATOR {'username':'$user','remove':$flag}
       IMPORT_ACCOUNT {'source':1,'item':$era0$n,'username':'imported$era$n'}
       IMPORT_ROOM {'source':1,'item':$era1$n,'room':'#imported$era$n','private':$flag,'group':$rarely}
+      IMPORT_ROOM {'source':1,'item':$era1$n,'room':'#general','private':false}
       IMPORT_DIRECT {'source':1,'item':$era2$n,'first':'imported$era$n','second':'$user'}
       IMPORT_MESSAGES {'messages':[{'item':$era1$n,'seq':$n,'sender':'$user','time':1,'text':'old'}]}
       IMPORT_MEMBERS {'item':$era1$n,'usernames':['$user']}
@@ -117,7 +125,8 @@ final class RandomWrites {
       """;
 
   /// The writes that the last release lacks, and that a mixed cluster therefore rejects.
-  private static final Set<String> NEW_TYPES = Set.of("CREATE_ADMINISTRATOR", "WITHDRAW");
+  private static final Set<String> NEW_TYPES =
+      Set.of("WITHDRAW", "DELETE_ROOM", "REMOVE_ROOM", "REMOVE_ACCOUNT", "SET_RETENTION");
 
   /// The import requests that do not write to the log.
   private static final Set<String> IMPORT_READS =
@@ -129,7 +138,7 @@ final class RandomWrites {
 
   /// The requests that hash a password, or make a user sign in again. They are drawn less often.
   private static final Pattern COSTLY =
-      Pattern.compile("\\$password|\\$ticket|\\$session|^LOGOUT|^DISABLE");
+      Pattern.compile("\\$password|\\$ticket|\\$session|^LOGOUT|^DISABLE|^REMOVE_ACCOUNT");
 
   private static final Pattern VARIABLE = Pattern.compile("\\$([a-z]+)");
 
@@ -175,6 +184,8 @@ final class RandomWrites {
     Set<String> missing = writeTypes();
     missing.removeAll(unavailable);
     List<String> lines = (BY_USERS + BY_OPERATORS).lines().toList();
+    missing.forEach(
+        type -> assertFalse(linesOf(Set.of(type), lines).isEmpty(), "add a line for " + type));
     int sent = 0;
     int succeeded = 0;
     for (; sent < REQUESTS_MIN || !missing.isEmpty(); sent++) {

@@ -75,6 +75,7 @@ public final class RollingUpgrade {
   }
 
   private void run() throws IOException, InterruptedException {
+    ChangedRules rules = new ChangedRules(servers);
     writers.replyAndMention();
     writers.awaitMore(MESSAGES);
     List<Integer> order = order();
@@ -82,8 +83,14 @@ public final class RollingUpgrade {
       if (kills) {
         killPrimary();
       }
+      rules.checkOld(servers.all());
+      versions.stop(number);
+      rules.checkOld(servers.allBut(number));
       versions.upgrade(number);
       servers.awaitPrimary();
+      if (number == order.getLast()) {
+        rules.checkNew();
+      }
       follower.addWeb(servers.clientPort(number), versions.web(number));
       versions.exerciseNewRequests();
       writers.awaitMore(MESSAGES);
