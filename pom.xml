@@ -41,6 +41,7 @@
     <preact.version>10.28.0</preact.version>
     <htm.version>3.1.1</htm.version>
     <marked.version>18.1.3</marked.version>
+    <fastcsv.version>4.4.0</fastcsv.version>
     <jemoji.version>2.0.0</jemoji.version>
     <junit.version>6.1.3</junit.version>
     <mockito.version>5.24.0</mockito.version>
@@ -197,6 +198,11 @@
       <groupId>org.webjars.npm</groupId>
       <artifactId>marked</artifactId>
       <version>${marked.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
+      <version>${fastcsv.version}</version>
     </dependency>
     <dependency>
       <groupId>net.fellbaum</groupId>

@@ -743,7 +743,15 @@ public sealed interface OkPayload {
   /// The response to IMPORT_LOOKUP. `person` is set if the name belongs to the account of a
   /// registered or imported user, as opposed to a guest, a bot or a deleted account. An imported
   /// user can be mapped only to such an account.
-  record ImportName(boolean taken, boolean person) implements OkPayload {}
+  ///
+  /// @param isPrivate present for an existing room
+  /// @param vacant whether IMPORT_ROOM can fill this existing room
+  record ImportName(
+      boolean taken,
+      boolean person,
+      @JsonProperty("private") Optional<Boolean> isPrivate,
+      @JsonInclude(NON_DEFAULT) boolean vacant)
+      implements OkPayload {}
 
   /// Totals over a set of messages, with the sum of their checksums.
   record Tally(long messages, long replies, long edited, long reactions, long files, long checksum)
@@ -900,17 +908,21 @@ public sealed interface OkPayload {
   /// @param next the value of `after` for the next page; absent on the last page
   /// @param nextPreferences present if the account has more preferences: the value of
   ///   `after_preference` with which the first page returns them
+  /// @param files the keys for BACKUP_FILE of the files that the account sent with `messages`
   record Exported(
       Optional<ExportedAccount> account,
       List<FoundMessage> messages,
       Optional<String> next,
-      Optional<String> nextPreferences)
+      Optional<String> nextPreferences,
+      @JsonInclude(NON_EMPTY) List<String> files)
       implements OkPayload {}
 
   /// The data of an exported account, apart from its messages. Times are in ms since the epoch.
   ///
   /// @param preferences a page of them
   /// @param blocked the usernames that the account has blocked
+  /// @param name the real name
+  /// @param face the avatar as a JPEG in base64
   record ExportedAccount(
       String username,
       long created,
@@ -918,7 +930,9 @@ public sealed interface OkPayload {
       @JsonInclude(NON_DEFAULT) boolean disabled,
       Map<String, String> preferences,
       List<String> blocked,
-      List<ExportedRoom> rooms) {}
+      List<ExportedRoom> rooms,
+      Optional<String> name,
+      Optional<String> face) {}
 
   record ExportedRoom(String room, String role) {}
 

@@ -19,10 +19,10 @@ import java.util.Set;
 
 /// The rules for importing history from another chat system.
 ///
-/// An import writes only to conversations that it has created itself. They stay locked against
-/// other writes until the import ends. Every command is idempotent, no matter how late it is
-/// retried: an account or conversation is recognized by its [ImportItem], and a message by its seq.
-/// Imported messages emit no events and mention no one.
+/// An import writes only to conversations that have no messages yet. They stay locked against other
+/// writes until the import ends. Every command is idempotent, no matter how late it is retried: an
+/// account or conversation is recognized by its [ImportItem], and a message by its seq. Imported
+/// messages emit no events and mention no one.
 final class ImportRules {
   private final ChatState state;
   private final RoomRules rooms;
@@ -51,9 +51,9 @@ final class ImportRules {
   }
 
   /// Returns the conversation that the write would change, or empty if this kind of write cannot
-  /// disturb an import. The room writes that are not listed here are harmless because they require
-  /// membership, and a room gets its members only after all its messages have been imported.
-  private static Optional<ConversationId> target(Command.Write write) {
+  /// disturb an import. The room writes that are not listed here neither add a message nor close
+  /// the room.
+  private Optional<ConversationId> target(Command.Write write) {
     return switch (write) {
       case Command.Send c -> Optional.of(c.conversation());
       case Command.Edit c -> Optional.of(c.conversation());
@@ -67,6 +67,7 @@ final class ImportRules {
       case Command.RemoveMessages c -> Optional.of(c.conversation());
       case Command.SetInviteCode c -> room(c.room());
       case Command.CreateWebhook c -> room(c.room());
+      case Command.PostWebhook c -> state.webhook(c.secret()).flatMap(hook -> room(hook.room()));
       case Command.Write _ -> Optional.empty();
     };
   }
@@ -131,7 +132,15 @@ final class ImportRules {
   /// Creates a locked room without members. A room is normally closed only when its last member
   /// leaves, so this room stays open even if it never gets a member.
   private Outcome room(ChatChange change, Command.ImportRoom command) {
-    if (state.roomNamed(command.room()).isPresent()) {
+    Optional<Room> existing = state.roomNamed(command.room());
+    if (existing.filter(room -> mayFill(room, command)).isPresent()) {
+      long id = existing.get().id();
+      if (existing.get().topic().isEmpty()) {
+        state.setTopic(id, command.topic());
+      }
+      return lock(change, ImportItem.of(command.item(), command.source(), ConversationId.room(id)));
+    }
+    if (existing.isPresent()) {
       return change.reject(
           RejectionCode.ROOM_EXISTS, command.room() + " already exists; choose another name");
     }
@@ -139,6 +148,22 @@ final class ImportRules {
     state.addRoom(new Room(room, command.room(), command.topic(), command.isPrivate(), false));
     state.setRoomOptions(room, command.options());
     return lock(change, ImportItem.of(command.item(), command.source(), ConversationId.room(room)));
+  }
+
+  private boolean mayFill(Room room, Command.ImportRoom command) {
+    ConversationId conversation = ConversationId.room(room.id());
+    return isGeneral(conversation)
+        && !command.isPrivate()
+        && !command.options().isArchived()
+        && !locked.contains(conversation)
+        && room.isVacant(state.roomOptions(room.id()), state.lastSeq(conversation));
+  }
+
+  /// Returns whether the rules for `#general` apply. It can have members before its import ends.
+  private boolean isGeneral(ConversationId conversation) {
+    return state.commandVersion() >= Command.VERSION_1_5
+        && conversation.isRoom()
+        && state.room(conversation.roomId()).orElseThrow().name().equals(Room.GENERAL);
   }
 
   private Outcome direct(ChatChange change, Command.ImportDirect command) {
@@ -210,15 +235,16 @@ final class ImportRules {
       return notLocked(change);
     }
     if (!conversation.isRoom()) {
-      long last = state.lastSeq(conversation);
-      if (last > state.readSeq(account, conversation)) {
-        state.addMark(change.id(), account, conversation, last);
-        change.emit(
-            part -> new ChatEvent.ReadMoved(change.id(), part, conversation, account, last));
-      }
+      markRead(change, conversation, account);
       return change.done();
     }
     long room = conversation.roomId();
+    if (isGeneral(conversation) && state.member(room, account).isPresent()) {
+      markRead(change, conversation, account);
+      if (command.owner()) {
+        state.setRole(room, account, RoomRole.OWNER);
+      }
+    }
     if (state.member(room, account).isPresent()
         || state.account(account).filter(Account::isPerson).isEmpty()) {
       return change.done();
@@ -230,10 +256,19 @@ final class ImportRules {
     return entered;
   }
 
+  private void markRead(ChatChange change, ConversationId conversation, long account) {
+    long last = state.lastSeq(conversation);
+    if (last > state.readSeq(account, conversation)) {
+      state.addMark(change.id(), account, conversation, last);
+      change.emit(part -> new ChatEvent.ReadMoved(change.id(), part, conversation, account, last));
+    }
+  }
+
   /// Ends the import of a conversation, and unlocks it. If the import is abandoned, a room without
   /// members is closed. A room that has members stays open: members are added only after all
-  /// messages, so its history is complete. An abandoned direct conversation keeps the messages
-  /// imported so far.
+  /// messages, so its history is complete. That does not hold for `#general`, which is therefore
+  /// deleted, unless it has received no message yet. An abandoned direct conversation keeps the
+  /// messages imported so far.
   private Outcome end(ChatChange change, Command.EndImport command) {
     Optional<ImportItem> item = state.importItem(command.item()).filter(ImportItem::locked);
     if (item.isEmpty()) {
@@ -242,6 +277,12 @@ final class ImportRules {
     ConversationId conversation = item.get().conversation().orElseThrow();
     locked.remove(conversation);
     boolean hasMembers = conversation.isRoom() && state.memberCount(conversation.roomId()) > 0;
+    if (command.abandon() && hasMembers && isGeneral(conversation)) {
+      state.removeImportItem(command.item());
+      return state.lastSeq(conversation) == 0
+          ? change.done()
+          : rooms.delete(change, 0, conversation.roomId());
+    }
     if (command.abandon() && !hasMembers) {
       state.removeImportItem(command.item());
       if (conversation.isRoom()) {

@@ -1,5 +1,7 @@
 package holdfast.chat;
 
+import static holdfast.chat.model.Room.GENERAL;
+
 import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ChatLimits;
@@ -23,8 +25,6 @@ import java.util.function.Predicate;
 final class RoomRules {
   /// The maximum number of pinned messages per room. All of them must fit into one frame.
   static final int PINS_MAX = 20;
-
-  private static final String GENERAL = "#general";
 
   /// The maximum number of rooms that a guest may be in.
   static final int GUEST_ROOMS_MAX = 100;

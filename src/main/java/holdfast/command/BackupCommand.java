@@ -12,6 +12,7 @@ import holdfast.config.ServerConfig;
 import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.console.TerminalWriter;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.FileDownloads;
 import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -31,8 +32,6 @@ import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -226,9 +225,7 @@ final class BackupCommand extends ConfiguredCommand {
         "all writes are stopped, even if this backup fails: `backup --resume` allows them again");
   }
 
-  /// Downloads the attached files that the backup refers to, each from the first server that has
-  /// it. One server may not be enough, because a file is only guaranteed to be on a majority of the
-  /// servers.
+  /// Downloads the attached files that the backup refers to.
   private int downloadFiles(ServerConfig config, List<Member> sources, Path file)
       throws IOException, ConfigException {
     List<StoredFile> named = BackupFiles.referencedBy(file);
@@ -237,18 +234,7 @@ final class BackupCommand extends ConfiguredCommand {
     }
     FileDirectory directory =
         filesDirectory.map(FileDirectory::new).orElse(BackupFiles.beside(file));
-    List<StoredFile> missing = named;
-    for (int i = 0; i < sources.size() && !missing.isEmpty(); i++) {
-      List<StoredFile> left = new ArrayList<>();
-      try (DirectClient link = OperatorClient.connect(config, sources.get(i))) {
-        for (StoredFile stored : missing) {
-          if (!directory.has(stored) && !download(link, stored, directory)) {
-            left.add(stored);
-          }
-        }
-      }
-      missing = left;
-    }
+    List<StoredFile> missing = new FileDownloads(config, sources).fetch(named, directory);
     printLine(
         "%s: %d of %d files"
             .formatted(directory.root(), named.size() - missing.size(), named.size()));
@@ -257,28 +243,6 @@ final class BackupCommand extends ConfiguredCommand {
           "incomplete: the remaining files are missing on the reachable servers, or were deleted in the meantime; see `status`");
     }
     return missing.isEmpty() ? 0 : ExitStatus.FAILED;
-  }
-
-  /// Downloads one file. Returns false if the server has no intact copy.
-  private static boolean download(DirectClient link, StoredFile stored, FileDirectory target)
-      throws IOException {
-    FileDirectory.PartialFile draft = target.createPartial();
-    try {
-      while (draft.length() < stored.size()) {
-        ServerAdmin.BackupFile request =
-            new ServerAdmin.BackupFile(RequestHeader.PLAIN, stored.key(), draft.length());
-        byte[] piece =
-            Base64.getDecoder()
-                .decode(link.ask(request, OkPayload.BackupPiece.class, PART_TIMEOUT).data());
-        if (piece.length == 0) {
-          return false;
-        }
-        draft.append(piece);
-      }
-      return draft.complete(stored);
-    } finally {
-      draft.discard();
-    }
   }
 
   /// Returns the servers to copy from, best first. With `--server`, the list holds only that

@@ -181,7 +181,7 @@ final class ImportCommand extends ConfiguredCommand {
     printTable(importer.counts(), result.counts());
     if (Files.exists(importer.links())) {
       printLine(
-          "Give each user their own link from %s. Each link works once and is valid for %d days"
+          "Send each user their own link from %s, which also has their e-mail addresses. Each link works once and is valid for %d days"
               .formatted(importer.links(), ChatLimits.CLAIM_DAYS));
     }
     if (!result.differing().isEmpty()) {

@@ -1,6 +1,5 @@
 package holdfast.command;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
@@ -10,18 +9,20 @@ import holdfast.chat.model.Registration;
 import holdfast.chat.model.Webhook;
 import holdfast.config.ServerConfig;
 import holdfast.console.TerminalSanitizer;
+import holdfast.importexport.AccountExport;
 import holdfast.importexport.ClaimLinks;
 import holdfast.importexport.Cluster;
 import holdfast.operate.OperatorClient;
+import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import holdfast.util.SpokenSecret;
 import holdfast.util.StandardOutput;
-import holdfast.wire.Json;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -327,9 +328,10 @@ final class UserCommand extends ConfiguredCommand {
 
   @Command(
       description = {
-        "Export the messages that an account sent and received.",
-        "Writes one JSON object per line: first the account with its preferences and rooms (repeated with further preferences if there are thousands), then every "
-            + "message it sent, its direct conversations, and the messages in its rooms since it joined."
+        "Export an account's profile, messages and files.",
+        "Writes one JSON object per line: first the account with its profile, preferences and rooms (repeated with further preferences if there are thousands), then every "
+            + "message it sent, its direct conversations, and the messages in its rooms since it joined, including its imported history. "
+            + "The files that it sent come last: in base64 or, with --file, in the directory FILE.files. Exits with 1 if no server has one of them."
       })
   int export(
       @Parameters(paramLabel = "NAME") String name,
@@ -342,58 +344,53 @@ final class UserCommand extends ConfiguredCommand {
     PrintWriter out = spec.commandLine().getOut();
     if (file.isEmpty()) {
       StandardOutput.exitOnFailure();
-      export(account(name), out);
-    } else {
-      long messages = exportTo(file.get(), account(name));
-      out.println("%s: %s with %d messages".formatted(file.get(), account(name), messages));
+    }
+    AccountExport.Summary written =
+        file.isEmpty()
+            ? export(account(name), out, Optional.empty())
+            : exportTo(file.get(), account(name));
+    if (file.isPresent()) {
+      out.println(
+          "%s: %s with %d messages and %d files"
+              .formatted(file.get(), account(name), written.messages(), written.files()));
     }
     out.flush();
+    if (written.missingFiles() > 0) {
+      printError(
+          "incomplete: no reachable server sent %d of the files; see `status`"
+              .formatted(written.missingFiles()));
+      return ExitStatus.FAILED;
+    }
     return 0;
   }
 
-  /// Prints the account and then its messages, oldest first, and returns the number of messages. If
-  /// a server fails, the export continues on another server, because a page cursor is valid on all
-  /// of them.
-  private long export(String account, PrintWriter out) throws Exception {
-    long messages = 0;
-    Optional<String> next = Optional.empty();
-    Optional<String> nextPreferences = Optional.empty();
+  private AccountExport.Summary export(String account, PrintWriter out, Optional<Path> files)
+      throws Exception {
     try (OperatorClient client = client()) {
-      do {
-        OkPayload.Exported page =
-            client.ask(
-                new UserAdmin.ExportAccount(header(), account, next, nextPreferences),
-                OkPayload.Exported.class);
-        page.account().ifPresent(found -> out.println(line("account", found)));
-        page.messages().forEach(message -> out.println(line("message", message)));
-        messages += page.messages().size();
-        nextPreferences = page.nextPreferences();
-        next = nextPreferences.isPresent() ? Optional.empty() : page.next();
-      } while (next.isPresent() || nextPreferences.isPresent());
+      return new AccountExport(options.load(), out, files).write(client, account);
     }
-    return messages;
   }
 
-  private record ExportLine(String type, @JsonUnwrapped Object content) {}
-
-  private static String line(String type, Object content) {
-    return new String(Json.write(new ExportLine(type, content)), StandardCharsets.UTF_8);
-  }
-
-  /// Creates the file, and deletes it if the export fails. An existing file is not touched.
-  private long exportTo(Path file, String account) throws Exception {
+  /// Creates the file and the directory beside it, and deletes them if the export fails. Nothing
+  /// that exists is touched.
+  private AccountExport.Summary exportTo(Path file, String account) throws Exception {
+    Path files = file.resolveSibling(file.getFileName() + ".files");
+    if (Files.exists(files, LinkOption.NOFOLLOW_LINKS)) {
+      throw new IOException(files + " already exists: choose another name");
+    }
     OutputStream created = OwnerOnly.newFile(file);
     boolean isComplete = false;
     try (PrintWriter out = new PrintWriter(created, false, StandardCharsets.UTF_8)) {
-      long messages = export(account, out);
+      AccountExport.Summary written = export(account, out, Optional.of(files));
       if (out.checkError()) {
         throw new IOException("cannot write " + file);
       }
       isComplete = true;
-      return messages;
+      return written;
     } finally {
       if (!isComplete) {
         Files.deleteIfExists(file);
+        Directories.deleteRecursively(files);
       }
     }
   }

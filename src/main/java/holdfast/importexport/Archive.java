@@ -56,14 +56,6 @@ final class Archive implements Closeable {
   /// Number of leading bytes used to detect a file's format.
   private static final int HEAD_BYTES = 1_024;
 
-  /// Patterns for the files that mark the root directory of an export, most reliable first. Each
-  /// pattern allows one enclosing directory, because unpacking an export and zipping it again often
-  /// adds such a directory.
-  private static final List<Pattern> ROOT_FILES =
-      List.of(
-          Pattern.compile("([^/]*/)?((org_)?users\\.json|channels\\.json|[^/]*\\.jsonl)"),
-          Pattern.compile("([^/]*/)?[^/]*\\.json"));
-
   private static final Pattern MAC_METADATA =
       Pattern.compile("^__MACOSX/|(^|/)\\.(_[^/]*|DS_Store)$");
 
@@ -114,6 +106,11 @@ final class Archive implements Closeable {
     void visit(JsonNode record, String location) throws IOException;
   }
 
+  /// A test that may read the named file.
+  interface NameTest {
+    boolean test(String name) throws IOException;
+  }
+
   private Archive(Path path, Optional<ZipFile> zip, HeapBudget budget) {
     this.path = path;
     this.zip = zip;
@@ -126,7 +123,7 @@ final class Archive implements Closeable {
     if (Files.isDirectory(path)) {
       Archive archive = new Archive(path, Optional.empty(), budget);
       archive.addDirectory(path);
-      return archive.withRoot();
+      return archive;
     }
     if (path.toString().matches("(?is).*\\.jsonl?")
         && !head(Files.newInputStream(path)).startsWith("PK")) {
@@ -149,7 +146,7 @@ final class Archive implements Closeable {
           archive.add(entry.getName());
         }
       }
-      return archive.withRoot();
+      return archive;
     } catch (ImportException e) {
       zip.close();
       throw e;
@@ -181,18 +178,19 @@ final class Archive implements Closeable {
     }
   }
 
-  private Archive withRoot() {
-    root =
-        ROOT_FILES.stream()
-            .flatMap(marker ->
-                files.keySet().stream()
-                    .filter(marker.asMatchPredicate())
-                    .map(name -> name.substring(0, name.lastIndexOf('/') + 1))
-                    .min(Comparator.naturalOrder())
-                    .stream())
-            .findFirst()
-            .orElse("");
-    return this;
+  /// Makes all names relative to the directory of the least deeply nested file that `isMain`
+  /// accepts. Unpacking an export and zipping it again often adds enclosing directories.
+  void findRoot(NameTest isMain) throws IOException {
+    List<String> byDepth =
+        files.keySet().stream()
+            .sorted(Comparator.comparingLong(name -> name.chars().filter(c -> c == '/').count()))
+            .toList();
+    for (String name : byDepth) {
+      if (isMain.test(name)) {
+        root = name.substring(0, name.lastIndexOf('/') + 1);
+        return;
+      }
+    }
   }
 
   /// Opens a zip, decoding its file names as UTF-8 or, if that fails, as code page 437. The zip's

@@ -3,10 +3,7 @@ package holdfast.importexport;
 import static holdfast.api.RequestHeader.PLAIN;
 
 import holdfast.api.ImportAdmin;
-import holdfast.util.DurableFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -33,23 +30,20 @@ public final class ClaimLinks {
     return link;
   }
 
-  /// Issues links for `usernames`, and adds them to `file`. The file is written before the links
-  /// are activated, so that a crash cannot lose a valid link.
-  void issueAll(List<String> usernames, Path file) throws IOException, InterruptedException {
-    Map<String, String> links = new TreeMap<>();
-    if (Files.exists(file)) {
-      Files.readAllLines(file).stream()
-          .map(line -> line.split("\t", 2))
-          .filter(cells -> cells.length == 2)
-          .forEach(cells -> links.put(cells[0], cells[1]));
+  /// Issues links, and adds them to `file`, with the username and the e-mail address. The file is
+  /// written before the links are activated, so that a crash cannot lose a valid link.
+  ///
+  /// @param emails the users' e-mail addresses or empty strings, by username
+  void issueAll(Map<String, String> emails, Path file) throws IOException, InterruptedException {
+    Map<String, List<String>> rows = new TreeMap<>();
+    for (TableFile.Line line : TableFile.parse(file, TableFile.text(file), '\t')) {
+      rows.put(line.cell(0), line.cells());
     }
-    usernames.forEach(username -> links.put(username, newLink(username)));
-    StringBuilder content = new StringBuilder();
-    links.forEach(
-        (username, link) -> content.append(username).append('\t').append(link).append('\n'));
-    DurableFiles.replace(file, content.toString().getBytes(StandardCharsets.UTF_8));
-    for (String username : usernames) {
-      activate(username, links.get(username));
+    emails.forEach(
+        (username, email) -> rows.put(username, List.of(username, newLink(username), email)));
+    TableFile.write(file, "", rows.values());
+    for (String username : emails.keySet()) {
+      activate(username, rows.get(username).get(1));
     }
   }
 

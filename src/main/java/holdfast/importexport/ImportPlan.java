@@ -8,12 +8,15 @@ import static holdfast.importexport.NameTable.PERSON;
 import static holdfast.importexport.NameTable.PRIVATE;
 import static holdfast.importexport.NameTable.PUBLIC;
 import static holdfast.importexport.NameTable.ROOM;
+import static holdfast.importexport.NameTable.SKIP;
 import static holdfast.importexport.NameTable.WITH_OWNER;
 
 import holdfast.api.ImportAdmin;
 import holdfast.api.ImportAdmin.ImportAccount;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload.ImportItem;
+import holdfast.api.OkPayload.ImportName;
+import holdfast.chat.model.Room;
 import holdfast.chat.model.Webhook;
 import holdfast.importexport.NameTable.Row;
 import holdfast.importexport.Workspace.Access;
@@ -33,7 +36,8 @@ import java.util.Set;
 
 /// Maps each person and channel of an export to an account or a conversation. Accounts and
 /// conversations created by an earlier run keep their names. All other names come from the
-/// operator's [NameTable] or, if that table has no entry, from the export.
+/// operator's [NameTable] or, until that table exists, from the export. If the cluster does not
+/// allow what the table says, there is no plan.
 final class ImportPlan {
   private static final int REAL_NAME_CHARACTERS_MAX = 48;
   private static final int TITLE_CHARACTERS_MAX = 80;
@@ -143,7 +147,11 @@ final class ImportPlan {
       if (person.isBot()) {
         names.put(person, person.key());
       } else if (created.isPresent()) {
-        names.put(person, created.get());
+        names.put(person, unchanged(row, created.get()));
+      } else if (table.lacks(PERSON, person.key())) {
+        throw new ImportException(
+            "%s has no row for the user %s, and users cannot be left out; restore the row, or delete the file to have it generated again",
+            table.file(), Texts.line(person.handle(), NameSyntax.LENGTH_MAX));
       } else if (left.isPresent() && cluster.lookUp(left.get()).person()) {
         names.put(person, left.get());
         existing.add(person);
@@ -227,36 +235,48 @@ final class ImportPlan {
     return row.name();
   }
 
+  /// Returns the name that an earlier run gave to an account or room, which `row` must not change.
+  private static String unchanged(Optional<Row> row, String created) throws ImportException {
+    if (row.isPresent() && !row.get().name().equals(created.replaceFirst("^#", ""))) {
+      throw new ImportException(
+          "%s: this was already imported as %s, and cannot be renamed; enter that name again",
+          row.get().location(), created);
+    }
+    return created;
+  }
+
   private void planConversations() throws IOException, InterruptedException {
     List<Channel> rooms = new ArrayList<>();
     for (Channel channel : workspace.channels.values()) {
       boolean isWanted = channel.hasPosts || (channel.isListed && !channel.name.isEmpty());
-      boolean isRoom = isWanted && !planDirect(channel);
-      if (!isRoom && !channel.topic.isBlank()) {
+      if (isWanted && leaveOut(channel)) {
+        continue;
+      }
+      if (isWanted && !planDirect(channel)) {
+        rooms.add(channel);
+        nameAsDecided(channel);
+      } else if (!channel.topic.isBlank()) {
         skipped.add("topics of direct conversations");
       }
-      if (isRoom) {
-        rooms.add(channel);
-        Optional<String> exact =
-            table.row(ROOM, channel.key).map(Row::name).or(() -> NameSyntax.account(channel.name));
-        Optional<String> created = created(ROOM, channel.key);
-        if (created.isPresent() || (exact.isPresent() && take("#" + exact.get()))) {
-          roomNames.put(channel.key, created.orElseGet(() -> "#" + exact.orElseThrow()));
-        }
+    }
+    for (Channel channel : rooms) {
+      boolean isOpen = channel.access == Access.EVERYBODY && !channel.isArchived;
+      if (channel.isGeneral
+          && isOpen
+          && !roomNames.containsKey(channel.key)
+          && takeRoom(Room.GENERAL, true)) {
+        roomNames.put(channel.key, Room.GENERAL);
+      }
+    }
+    for (Channel channel : rooms) {
+      Optional<String> same = NameSyntax.account(channel.name).map(name -> "#" + name);
+      if (!roomNames.containsKey(channel.key) && same.isPresent() && take(same.get())) {
+        roomNames.put(channel.key, same.get());
       }
     }
     for (Channel channel : rooms) {
       if (!roomNames.containsKey(channel.key)) {
-        String wanted =
-            channel.name.isEmpty()
-                ? String.join("-", usernames(channel.members)).replace(Webhook.SUFFIX, "")
-                : channel.name;
-        String slug =
-            table
-                .row(ROOM, channel.key)
-                .map(Row::name)
-                .orElse(first(Texts.slug(wanted), Texts.slug("room-" + channel.key)));
-        roomNames.put(channel.key, freeName("#", slug));
+        roomNames.put(channel.key, freeName("#", slug(channel)));
       }
     }
     for (Channel channel : rooms) {
@@ -264,19 +284,102 @@ final class ImportPlan {
     }
   }
 
-  /// Plans the import of a channel as a direct conversation, which has one or two users. Returns
-  /// false if the channel must become a room, for example because its users already have a direct
-  /// conversation.
-  private boolean planDirect(Channel channel) throws IOException, InterruptedException {
-    List<String> pair = usernames(channel.members);
-    if (!channel.name.isEmpty()
-        || pair.isEmpty()
-        || channel.members.size() > 2
-        || !channel.members.stream()
-            .allMatch(
-                key -> workspace.people.containsKey(key) && !workspace.people.get(key).isBot())) {
+  /// Returns whether the table leaves a channel out, and reports it. A direct conversation needs no
+  /// row, because it can turn into a room after the table was written.
+  private boolean leaveOut(Channel channel) throws ImportException {
+    Optional<String> created = created(ROOM, channel.key);
+    boolean isLeftOut =
+        table
+            .row(ROOM, channel.key)
+            .map(row -> row.setting().equals(SKIP))
+            .orElse(
+                (table.lacks(ROOM, channel.key) && !isDirect(channel))
+                    || (channel.isStray && created.isEmpty()));
+    if (isLeftOut && created.isPresent()) {
+      throw new ImportException(
+          "%s leaves out %s, which an earlier run has already created; restore its row or, if that run did not finish, run `import --abandon`",
+          table.file(), created.get());
+    }
+    if (isLeftOut && channel.isStray) {
+      table.propose(ROOM, channel.key, label(channel), "#" + slug(channel), SKIP);
+      skipped.list(
+          "directories that match no channel (`private` in the table of names imports one for its authors)",
+          label(channel));
+    } else if (isLeftOut) {
+      skipped.list("channels that the table of names leaves out", label(channel));
+    }
+    return isLeftOut;
+  }
+
+  /// Assigns the name that an earlier run or the table has given to a room, if any.
+  private void nameAsDecided(Channel channel) throws IOException, InterruptedException {
+    Optional<Row> row = table.row(ROOM, channel.key);
+    Optional<String> created = created(ROOM, channel.key);
+    boolean isPublic = row.filter(it -> it.setting().equals(PUBLIC)).isPresent();
+    if (created.isPresent()) {
+      roomNames.put(channel.key, unchanged(row, created.get()));
+      if (row.isPresent()
+          && before.items().get(item(ROOM, channel.key)).locked()
+          && cluster.lookUp(created.get()).isPrivate().equals(Optional.of(isPublic))) {
+        throw new ImportException(
+            "%s: an interrupted run has already created %s as %s; restore that setting, or run `import --abandon`",
+            row.get().location(), created.get(), isPublic ? PRIVATE : PUBLIC);
+      }
+    } else if (row.isPresent()) {
+      String name = "#" + row.get().name();
+      if (!takeRoom(name, isPublic && !channel.isArchived)) {
+        throw new ImportException(
+            "%s: the name %s is taken; choose another name. Only a public %s without messages can receive a channel, which must be public and not archived",
+            row.get().location(), name, Room.GENERAL);
+      }
+      roomNames.put(channel.key, name);
+    }
+  }
+
+  /// Takes the name of a new room or, if `mayExist`, that of a room that can receive a history.
+  private boolean takeRoom(String name, boolean mayExist) throws IOException, InterruptedException {
+    ImportName found = cluster.lookUp(name);
+    boolean isReused = mayExist && found.vacant();
+    if ((found.taken() && !isReused) || !assigned.add(name)) {
       return false;
     }
+    if (isReused) {
+      changed.list(
+          "existing rooms that receive a channel, and keep their owners and members", name);
+    }
+    return true;
+  }
+
+  private String slug(Channel channel) {
+    String wanted =
+        channel.name.isEmpty()
+            ? String.join("-", usernames(channel.members)).replace(Webhook.SUFFIX, "")
+            : channel.name;
+    return Texts.cut(
+        first(Texts.slug(wanted), Texts.slug("room-" + channel.key)), NameSyntax.LENGTH_MAX);
+  }
+
+  private String label(Channel channel) {
+    return first(channel.title, channel.name, String.join(", ", usernames(channel.members)));
+  }
+
+  /// Returns whether a channel is the conversation of one or two users.
+  private boolean isDirect(Channel channel) {
+    return channel.name.isEmpty()
+        && !channel.members.isEmpty()
+        && channel.members.size() <= 2
+        && channel.members.stream()
+            .allMatch(
+                key -> workspace.people.containsKey(key) && !workspace.people.get(key).isBot());
+  }
+
+  /// Plans the import of a channel as a direct conversation. Returns false if the channel must
+  /// become a room, for example because its users already have a direct conversation.
+  private boolean planDirect(Channel channel) throws IOException, InterruptedException {
+    if (!isDirect(channel)) {
+      return false;
+    }
+    List<String> pair = usernames(channel.members);
     String name = pair.getFirst() + " " + pair.getLast();
     Optional<String> created = created(ROOM, channel.key);
     if (created.isPresent() ? created.get().startsWith("#") : !take(name)) {
@@ -328,12 +431,14 @@ final class ImportPlan {
             channel.isArchived,
             isGroup);
     conversations.put(channel.key, new Conversation(item, name, creation, owners, members));
-    table.propose(
-        ROOM,
-        channel.key,
-        first(channel.title, channel.name, String.join(", ", usernames(channel.members))),
-        name,
-        setting);
+    if (isDirect(channel)) {
+      changed.list("direct conversations that become groups, because they exist already", name);
+      return;
+    }
+    table.propose(ROOM, channel.key, label(channel), name, setting);
+    if (!isGroup && !name.equalsIgnoreCase("#" + channel.name)) {
+      changed.list("names of channels", channel.name + " is now " + name);
+    }
   }
 
   private void reportAccess(Channel channel, String name, String setting, int members) {

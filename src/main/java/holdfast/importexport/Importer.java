@@ -8,6 +8,7 @@ import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload.ImportItem;
 import holdfast.api.OkPayload.Tally;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.Room;
 import holdfast.chat.model.StoredFile;
 import holdfast.chat.model.Webhook;
 import holdfast.importexport.ExportFiles.Fault;
@@ -32,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
@@ -107,6 +109,8 @@ public final class Importer implements Closeable {
   }
 
   static String read(Archive archive, Workspace workspace) throws IOException {
+    archive.findRoot(
+        name -> SlackReader.isUserList(name) || MattermostReader.isExportFile(archive, name));
     boolean isSlack = SlackReader.recognizes(archive);
     if (isSlack) {
       new SlackReader(archive, workspace).read();
@@ -331,16 +335,14 @@ public final class Importer implements Closeable {
   ///
   /// @param onSent receives the number of messages in each batch
   public Result write(LongConsumer onSent) throws IOException, InterruptedException {
+    // `#general` comes first: if a user has just written there, the import fails without a trace.
+    create(Room.GENERAL::equals);
     for (Map.Entry<String, ImportAccount> account : plan.accounts.entrySet()) {
       if (!before.items().containsKey(account.getValue().item())) {
         cluster.write(account.getValue().withAvatar(avatar(account.getKey())));
       }
     }
-    for (Conversation conversation : plan.conversations.values()) {
-      if (!before.items().containsKey(conversation.item())) {
-        cluster.write(conversation.creation());
-      }
-    }
+    create(name -> !name.equals(Room.GENERAL));
     if (messagesLeft > 0) {
       MessageSender sender = new MessageSender(cluster, plan.source, files, onSent);
       new MessagePass(workspace, plan, files).run(sender);
@@ -360,6 +362,14 @@ public final class Importer implements Closeable {
       }
     }
     return finish(total, differing);
+  }
+
+  private void create(Predicate<String> byName) throws IOException, InterruptedException {
+    for (Conversation conversation : plan.conversations.values()) {
+      if (byName.test(conversation.name()) && !before.items().containsKey(conversation.item())) {
+        cluster.write(conversation.creation());
+      }
+    }
   }
 
   private Optional<String> avatar(String person) throws IOException {
@@ -429,14 +439,14 @@ public final class Importer implements Closeable {
         differing.add(conversation.name() + " (" + joined + " of " + wanted + " members)");
       }
     }
-    List<String> unclaimed =
-        plan.accounts.entrySet().stream()
-            .filter(it -> workspace.people.get(it.getKey()).status() != Workspace.Status.GUEST)
-            .map(it -> now.get(it.getValue().item()))
-            .filter(item -> item != null && item.needsClaim())
-            .map(ImportItem::name)
-            .distinct()
-            .toList();
+    Map<String, String> unclaimed = new HashMap<>();
+    plan.accounts.forEach((key, account) -> {
+      ImportItem item = now.get(account.item());
+      boolean isGuest = workspace.people.get(key).status() == Workspace.Status.GUEST;
+      if (item != null && item.needsClaim() && !isGuest) {
+        unclaimed.putIfAbsent(item.name(), workspace.emails.getOrDefault(key, ""));
+      }
+    });
     if (!unclaimed.isEmpty()) {
       new ClaimLinks(cluster).issueAll(unclaimed, links());
     }

@@ -69,13 +69,17 @@ final class MattermostReader {
       return Optional.of("import.jsonl");
     }
     for (String name : archive.names()) {
-      if (name.matches("(?i)[^/]+\\.jsonl")
-          || (name.matches("(?i)[^/]+\\.json")
-              && VERSION_LINE.matcher(archive.head(name)).find())) {
+      if (!name.contains("/") && isExportFile(archive, name)) {
         return Optional.of(name);
       }
     }
     return Optional.empty();
+  }
+
+  /// Returns whether a file in the archive has the name or the first line of a bulk export.
+  static boolean isExportFile(Archive archive, String name) throws IOException {
+    return name.matches("(?is).+\\.jsonl")
+        || (name.matches("(?is).+\\.json") && VERSION_LINE.matcher(archive.head(name)).find());
   }
 
   void read(String file) throws IOException {
@@ -142,12 +146,9 @@ final class MattermostReader {
 
   /// Reads a team, and records whether anyone may join it. A team counts as open if its type is `O`
   /// and its field `allow_open_invite` is true. The type alone is not enough, because Mattermost
-  /// gives the type `O` to every team created in its web client. If the field is missing, which
-  /// happens only in hand-written files, the type decides.
+  /// gives the type `O` to every team created in its web client.
   private void team(JsonNode team) throws ImportException {
-    boolean isOpen =
-        text(team, "type").equals("O")
-            && (!team.has("allow_open_invite") || is(team, "allow_open_invite"));
+    boolean isOpen = text(team, "type").equals("O") && is(team, "allow_open_invite");
     teams.put(workspace.retainKey(shortKey(text(team, "name"))), isOpen);
     if (!isOwn && !first(text(team, "display_name"), text(team, "description")).isEmpty()) {
       workspace.skipped.add("display names and descriptions of teams", text(team, "name"));
@@ -204,6 +205,8 @@ final class MattermostReader {
     if (!workspace.people.containsKey(username) || !workspace.people.get(username).isBot()) {
       String handle = first(text(user, MattermostWriter.OWN_NAME), username);
       workspace.putPerson(username, handle, name, status, avatar(user));
+      // Our own export has only placeholders.
+      workspace.putEmail(username, isOwn ? "" : text(user, "email"));
     }
     countProfileDetails(user);
     // Note whether this is an active user who belongs to no team. Users with an `@localhost`

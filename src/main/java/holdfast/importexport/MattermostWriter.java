@@ -59,7 +59,7 @@ public final class MattermostWriter {
 
   /// The maximum length of a file name, in characters. Even at four bytes per character, such a
   /// name stays within the file system limit of 255 bytes.
-  private static final int FILE_NAME_CHARACTERS_MAX = 60;
+  static final int FILE_NAME_CHARACTERS_MAX = 60;
 
   /// Mattermost's limit for usernames, and for the names and display names of channels.
   private static final int NAME_CHARACTERS_MAX = 64;

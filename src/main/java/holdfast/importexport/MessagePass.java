@@ -62,7 +62,13 @@ final class MessagePass {
   }
 
   void run(Visitor visitor) throws IOException, InterruptedException {
-    workspace.forEachPost(post -> convert(post, visitor));
+    workspace.forEachPost(post -> {
+      if (plan.conversations.containsKey(post.channel())) {
+        convert(post, visitor);
+      } else {
+        skipped.add("messages in channels and directories that are left out");
+      }
+    });
   }
 
   /// Converts a post to a message. A post with too much text or too many files becomes several

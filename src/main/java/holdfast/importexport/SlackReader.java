@@ -4,6 +4,8 @@ import static holdfast.importexport.Archive.first;
 import static holdfast.importexport.Archive.is;
 import static holdfast.importexport.Archive.text;
 import static holdfast.importexport.Workspace.shortKey;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import holdfast.importexport.Workspace.Access;
 import holdfast.importexport.Workspace.Channel;
@@ -15,10 +17,13 @@ import holdfast.importexport.Workspace.Reaction;
 import holdfast.importexport.Workspace.Status;
 import holdfast.service.webhook.format.SlackFormat;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -41,6 +46,11 @@ import tools.jackson.databind.node.StringNode;
 final class SlackReader {
   private static final Pattern DAY =
       Pattern.compile("((?:teams/[^/]+/)?[^/]+)/\\d{4}-\\d\\d-\\d\\d\\.json");
+
+  /// The code page in which Windows reads the file names of Slack's zip, although they are UTF-8.
+  private static final Charset WINDOWS_ZIP_NAMES = Charset.forName("IBM437");
+
+  private static final int LISTED_CHARACTERS_MAX = 400;
   private static final Pattern TIME = Pattern.compile("(\\d{1,11})(?:\\.(\\d{0,6})\\d*)?");
   private static final Pattern MARKUP = Pattern.compile("<([^<>|]++)(?:\\|([^<>]*+))?+>");
 
@@ -98,6 +108,11 @@ final class SlackReader {
     return archive.has("users.json") || archive.has("org_users.json");
   }
 
+  /// Returns whether a file is a list of users, which marks the directory of an export.
+  static boolean isUserList(String name) {
+    return name.matches("(?s)(.*/)?(org_)?users\\.json");
+  }
+
   void read() throws IOException {
     Set<String> teams = new TreeSet<>();
     for (String name : archive.names()) {
@@ -127,13 +142,35 @@ final class SlackReader {
             directory + list, (channel, _) -> channel(directory, list, teams.size() > 1, channel));
       }
     }
+    readMessages();
+  }
+
+  private void readMessages() throws IOException {
+    Set<Channel> withoutDirectory = new HashSet<>(byDirectory.values());
     for (String name : archive.names()) {
       Matcher day = DAY.matcher(name);
       if (day.matches()) {
         Channel channel = channelIn(day.group(1));
+        withoutDirectory.remove(channel);
         archive.records(name, (message, location) -> message(channel, message, location));
       }
     }
+    // Genuine exports have stray directories, too. But repacking changes names that are not ASCII,
+    // and the messages could not be added to such a channel later.
+    withoutDirectory.removeIf(channel -> US_ASCII.newEncoder().canEncode(channel.title));
+    List<Channel> strays =
+        workspace.channels.values().stream().filter(channel -> channel.isStray).toList();
+    if (!strays.isEmpty() && !withoutDirectory.isEmpty()) {
+      throw new ImportException(
+          "%s: some directories match no channel (%s), and some channels have no directory (%s). Repacking an export can change such names. Import the original file, or rename these directories, or delete them",
+          archive.path(), titles(strays), titles(withoutDirectory));
+    }
+  }
+
+  private static String titles(Collection<Channel> channels) {
+    return Texts.line(
+        String.join(", ", channels.stream().map(channel -> channel.title).sorted().toList()),
+        LISTED_CHARACTERS_MAX);
   }
 
   private void readList(String name, Archive.RecordVisitor visitor) throws IOException {
@@ -169,6 +206,7 @@ final class SlackReader {
       workspace.skipped.add(Workspace.SKIPPED_PROFILES);
     }
     workspace.putPerson(id, handle, name, status, avatar(id, profile));
+    workspace.putEmail(id, text(profile, "email"));
   }
 
   /// Returns the avatar that the user uploaded, if any. If the user uploaded no avatar, Slack links
@@ -212,6 +250,7 @@ final class SlackReader {
     // open only to the members of its own workspace.
     channel.access = isPrivate ? Access.NOBODY : hasSeveralTeams ? Access.TEAM : Access.EVERYBODY;
     channel.isArchived = is(record, "is_archived");
+    channel.isGeneral = is(record, "is_general");
     // Ignore the purpose of a group conversation, because Slack generates that text.
     String purpose = hasName ? text(record, "purpose", "value") : "";
     channel.topic =
@@ -225,15 +264,18 @@ final class SlackReader {
     }
     byDirectory.put(workspace.retainKey(directory + channel.key), channel);
     byDirectory.put(workspace.retainKey(directory + name), channel);
+    byte[] utf8 = (directory + name).getBytes(UTF_8);
+    byDirectory.putIfAbsent(workspace.retainKey(new String(utf8, WINDOWS_ZIP_NAMES)), channel);
   }
 
-  /// Returns the channel whose messages are in `directory`. Creates the channel if it is not in any
-  /// of the export's channel lists.
+  /// Returns the channel whose messages are in `directory`. Creates a stray channel if it is not in
+  /// any of the export's channel lists.
   private Channel channelIn(String directory) throws ImportException {
     if (!byDirectory.containsKey(directory)) {
       Channel channel = workspace.channel(directory);
       channel.name = workspace.retain(directory.substring(directory.lastIndexOf('/') + 1));
       channel.title = channel.name;
+      channel.isStray = !channel.isListed;
       byDirectory.put(directory, channel);
     }
     return byDirectory.get(directory);

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -47,6 +48,7 @@ final class Workspace implements Closeable {
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
   private static final int BOT_NAME_CHARACTERS_MAX = 24;
+  private static final int EMAIL_CHARACTERS_MAX = 254;
 
   /// How far the exporting system's clock may be ahead of this machine's clock.
   private static final long CLOCK_SKEW_MS_MAX = TimeUnit.HOURS.toMillis(1);
@@ -91,6 +93,9 @@ final class Workspace implements Closeable {
 
   /// The people by their keys in the export. Several keys may map to one bot.
   final Map<String, Person> people = new LinkedHashMap<>();
+
+  /// The e-mail addresses by the people's keys.
+  final Map<String, String> emails = new HashMap<>();
 
   final Map<String, Channel> channels = new LinkedHashMap<>();
   final Findings skipped = new Findings();
@@ -150,9 +155,15 @@ final class Workspace implements Closeable {
     Access access = Access.NOBODY;
     boolean isArchived;
 
+    /// Whether this is Slack's general channel, which every new user joins.
+    boolean isGeneral;
+
     /// Whether the channel appears in one of the export's channel lists. If it does not, the
     /// authors of its posts become its members.
     boolean isListed;
+
+    /// Whether this is only a directory of messages, which matches no channel of a Slack export.
+    boolean isStray;
 
     /// Whether the channel's key is the same in every export of this workspace.
     boolean hasStableKey;
@@ -266,6 +277,12 @@ final class Workspace implements Closeable {
         PERSON_BYTES + (long) NAME_COPIES * key.length(),
         avatar.map(file -> file.entry() + file.url()).orElse(""));
     people.put(key, new Person(key, retain(handle), retain(name), status, avatar));
+  }
+
+  void putEmail(String key, String email) throws ImportException {
+    if (!email.isBlank()) {
+      emails.put(key, retainKey(Texts.line(email, EMAIL_CHARACTERS_MAX)));
+    }
   }
 
   /// Maps `key` to the bot with this name.

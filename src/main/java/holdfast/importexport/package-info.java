@@ -3,5 +3,5 @@
 ///
 /// A reader turns an `Archive` into a `Workspace`. `EarlierImports` detects earlier imports of that
 /// workspace, `ImportPlan` assigns the names in the cluster, and `Importer` writes the data.
-/// `MattermostWriter` exports a backup.
+/// `MattermostWriter` exports a backup, and `AccountExport` one account.
 package holdfast.importexport;

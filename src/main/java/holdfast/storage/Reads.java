@@ -705,12 +705,17 @@ public final class Reads {
   /// `afterId`.
   ///
   /// The export contains the account's own messages, its direct conversations, and the messages in
-  /// its current rooms since it joined. In rooms that the account has left, its messages come
-  /// without other users' reactions. A call scans a limited number of messages, so a page may be
-  /// empty and still have `more`.
+  /// its current rooms since it joined, or all of them if it was imported together with the room.
+  /// In rooms that the account has left, its messages come without other users' reactions. A call
+  /// scans a limited number of messages, so a page may be empty and still have `more`.
   public ExportPage exported(long account, long afterId, int limit) {
     checkLimit(limit);
     return indexed((main, rows) -> new ExportReads(main, rows).exported(account, afterId, limit));
+  }
+
+  /// See `ExportReads.profile`.
+  public ExportReads.ExportProfile exportedProfile(long account) {
+    return indexed((main, rows) -> new ExportReads(main, rows).profile(account));
   }
 
   /// Returns the events that `account` has missed and that `EventFilter` accepts, in log order. The

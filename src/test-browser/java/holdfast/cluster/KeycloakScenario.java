@@ -108,7 +108,7 @@ final class KeycloakScenario {
     Commands.ok(servers, "import", "team.zip", "--owner", "anna", "--yes");
     for (String line :
         Files.readAllLines(servers.workDirectory().resolve("team.zip.import/links.tsv"))) {
-      String[] cells = line.split("\t", 2);
+      String[] cells = line.split("\t", -1);
       assertTrue(cells[1].startsWith(webUrl + "/#/claim/"), line);
       links.put(cells[0], cells[1]);
     }

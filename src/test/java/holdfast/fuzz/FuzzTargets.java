@@ -59,6 +59,7 @@ final class FuzzTargets {
           new FuzzTarget("search-query", TEXT_BYTES_MAX, 1_000, FuzzTargets::search),
           new FuzzTarget("mentions", TEXT_BYTES_MAX, 100, FuzzTargets::mentions),
           new FuzzTarget("import-slack", FILE_BYTES, 1_000, ImportFuzzing::slack),
+          new FuzzTarget("import-table", FILE_BYTES, 1_000, ImportFuzzing::table),
           new FuzzTarget("import-mattermost", FILE_BYTES, 1_000, ImportFuzzing::mattermost));
 
   private FuzzTargets() {}

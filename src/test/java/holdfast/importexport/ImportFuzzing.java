@@ -43,6 +43,18 @@ public final class ImportFuzzing {
         (archive, workspace) -> new MattermostReader(archive, workspace).read("import.jsonl"));
   }
 
+  /// Reads the input as the table of names of an export with one user and one channel.
+  public static void table(byte[] input) throws IOException, InterruptedException {
+    read(
+        input,
+        List.of("names.tsv"),
+        (archive, workspace) -> {
+          workspace.userKey("U1");
+          workspace.channel("C1");
+          NameTable _ = new NameTable(archive.path().resolve("names.tsv"), workspace);
+        });
+  }
+
   private static void read(byte[] input, List<String> files, Reader reader)
       throws IOException, InterruptedException {
     Path directory = TempDirectories.create("fuzz-");

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.importexport.Workspace.Access;
 import holdfast.importexport.Workspace.Post;
+import holdfast.util.Facts;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reads exports without a cluster. JSON is written with single quotes.
 final class ReadersTest {
@@ -35,6 +37,7 @@ final class ReadersTest {
   private static final long HEAP_BYTES = 16 << 20;
 
   private static final String USERS = "[{'id':'U1','name':'anna'}]";
+  private static final String CHANNELS = "[{'id':'C1','name':'town'}]";
   private static final String DAY = "town/2026-01-01.json";
   private static final String VERSION = "{'type':'version','version':1}\n";
 
@@ -73,7 +76,13 @@ final class ReadersTest {
   }
 
   private static Map<String, String> slack(String fields) {
-    return Map.of("users.json", USERS, DAY, "[{'user':'U1','ts':'1700000000.1'," + fields + "}]");
+    return Map.of(
+        "users.json",
+        USERS,
+        "channels.json",
+        CHANNELS,
+        DAY,
+        "[{'user':'U1','ts':'1700000000.1'," + fields + "}]");
   }
 
   private static String repeat(int count, String separator, IntFunction<String> element) {
@@ -112,6 +121,8 @@ final class ReadersTest {
         read(Map.of(
                 "users.json",
                 "[{'id':'U1','profile':{'title':'Potter'}},{'name':'no id'}]",
+                "channels.json",
+                CHANNELS,
                 "canvases.json",
                 "[]",
                 "__uploads/F1/stray.png",
@@ -175,6 +186,59 @@ final class ReadersTest {
     Read read = read(grid);
     assertEquals(Map.of("a-general", Access.TEAM, "b-general", Access.TEAM), read.access());
     assertEquals(List.of("in a", "in b"), read.texts());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "export/", "Downloads/export/", "data/teams/a/b/"})
+  void enclosingDirectoriesChangeNothing(String enclosing) throws Exception {
+    Map<String, String> slack = new HashMap<>(Map.of("notes.json", "[]"));
+    slack("'text':'hello'").forEach((name, content) -> slack.put(enclosing + name, content));
+    Read read = read(slack);
+    assertEquals(List.of("hello"), read.texts());
+    assertEquals(Map.of("town", Access.EVERYBODY), read.access());
+
+    String post = "{'type':'post','post':{'channel':'c','message':'hi','create_at':3}}";
+    assertEquals(
+        List.of("hi"),
+        read(Map.of(
+                enclosing + "bulk.json", VERSION + post, enclosing + "data/1/users.json", USERS))
+            .texts());
+  }
+
+  private Read readKitchen(String... directories) throws Exception {
+    Map<String, String> files =
+        new HashMap<>(Map.of("users.json", USERS, "channels.json", "[{'id':'C1','name':'küche'}]"));
+    for (String name : directories) {
+      files.put(
+          name + "/2026-01-01.json", "[{'user':'U1','ts':'1.0','text':'%s'}]".formatted(name));
+    }
+    return read(files);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"küche", "ku\u0308che", "k├╝che"})
+  void directoryThatMacOsOrWindowsRenamedStillFindsItsChannel(String name) throws Exception {
+    Read read = readKitchen(name);
+    assertEquals(List.of(name), read.texts());
+    assertEquals(Map.of("küche", Access.EVERYBODY), read.access());
+  }
+
+  @Test
+  void directoryThatLostACharacterOfItsNameIsRejected() {
+    String message = assertThrows(ImportException.class, () -> readKitchen("k_che")).getMessage();
+    Facts.assertMentions(message, "export.zip", "k_che", "küche");
+  }
+
+  @Test
+  void teamIsClosedUnlessTheExportSaysThatItIsOpen() throws Exception {
+    String lines =
+        """
+        {'type':'team','team':{'name':'t','type':'O'}}
+        {'type':'channel','channel':{'team':'t','name':'town','type':'O'}}
+        {'type':'user','user':{'username':'anna'}}
+        """;
+    assertEquals(
+        Map.of("town", Access.TEAM), read(Map.of("import.jsonl", VERSION + lines)).access());
   }
 
   @ParameterizedTest

@@ -151,6 +151,7 @@ final class ImportSafetyTest {
     importing(0, "monday", "--yes", OPEN);
     slack("friday", "C1", "'text':'one'", "'text':'two'");
     write("friday/channels.json", "[{'id':'C1','name':'renamed'}]");
+    Files.move(tempDir.resolve("friday/kiln"), tempDir.resolve("friday/renamed"));
     assertContains(importing(4, "friday", "--yes", OPEN), "#kiln", "--allow-duplicates");
     assertFalse(run(0, tempDir, "user", "list").contains("ruta-2"));
 

@@ -81,7 +81,8 @@ final class ImportTest {
         Files.readAllLines(tempDir.resolve("work/links.tsv")).stream()
             .filter(line -> line.startsWith(name + "\t"))
             .findFirst()
-            .orElseThrow();
+            .orElseThrow()
+            .split("\t", -1)[1];
     String code = link.substring(link.lastIndexOf('/') + 1);
     String claim =
         "{'username':'%s','old':'%s','new':'%s'}".formatted(name, code, TestServers.PASSWORD);
@@ -270,10 +271,6 @@ final class ImportTest {
   private static void assertMessages(RawClient ruta, List<JsonNode> wanted) throws IOException {
     for (JsonNode message : all(wanted, "message").toList()) {
       String conversation = message.path("conversation").asString().replaceAll("@ruta | @ruta", "");
-      if (conversation.equals("#wheel-repair")) {
-        assertTrue(RawClient.isError(ruta.ask("JOIN_ROOM", "{'room':'#wheel-repair'}")));
-        continue;
-      }
       JsonNode found = history(ruta, conversation).path(message.path("seq").asInt() - 1);
       for (String field :
           message.has("deleted")
@@ -346,6 +343,7 @@ final class ImportTest {
       servers.register("tomas.k");
       servers.register("mio_1987");
       ruta.ok("CREATE_ROOM", "{'room':'#general'}");
+      ruta.ok("SEND", "{'to':'#general','text':'before'}");
       ruta.ok("SEND", "{'to':'@tomas.k','text':'before'}");
       run(
           0,
@@ -357,7 +355,7 @@ final class ImportTest {
       Files.writeString(
           table, Files.readString(table).replaceAll("\t(ruta|tomas\\.k)-2\tnew", "\t$1\texisting"));
       importing(0, tempDir, INPUTS.resolve("slack.zip"), "ruta");
-      assertEquals(0, history(ruta, "#general").size());
+      assertEquals(1, history(ruta, "#general").size());
       assertEquals(1, history(ruta, "@tomas.k").size());
       assertEquals(1, history(ruta, "#ruta-tomas.k").size());
       assertEquals("mio_1987-2", history(ruta, "#general-2").path(2).path("sender").asString());

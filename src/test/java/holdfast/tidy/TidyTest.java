@@ -67,8 +67,10 @@ class TidyTest {
                   "quota config chat replication api wire storage transport session node service gateway"),
               row("client", "api wire transport"),
               row("console", "client api wire"),
-              row("operate", "config api wire replication storage server transport client"),
-              row("importexport", "chat api config storage service client operate"),
+              row("operate", "config chat api wire replication storage server transport client"),
+              row(
+                  "importexport",
+                  "chat api config wire replication storage service client operate"),
               row("demo", "config operate client api wire replication"),
               row(
                   "command",
@@ -214,7 +216,7 @@ class TidyTest {
         noClasses()
             .that()
             .haveNameNotMatching(
-                ".*\\.(Emoji|EmojiList|ErrorMessages|Workspace|SavedSessions|Script)(\\$.*)?")
+                ".*\\.(AccountExport|Emoji|EmojiList|ErrorMessages|Workspace|SavedSessions|Script)(\\$.*)?")
             .should()
             .callMethod(JsonMapper.class, "shared")
             .orShould()

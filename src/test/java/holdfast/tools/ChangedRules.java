@@ -13,8 +13,8 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import tools.jackson.databind.JsonNode;
 
-/// Exercises the rules that differ between the last release and this version. Until every member
-/// is upgraded, all servers must apply the old ones, and reject no write for its new fields.
+/// Exercises the rules that differ between the last release and this version. Until every member is
+/// upgraded, all servers must apply the old ones, and reject no write for its new fields.
 final class ChangedRules {
   private static final String CREDENTIALS =
       "{'username':'leaver','password':'%s'}".formatted(Writer.PASSWORD);
@@ -45,8 +45,7 @@ final class ChangedRules {
   /// Checks the new rules at each server, from the moment at which it announces them.
   void checkNew() throws InterruptedException {
     for (int number : servers.all()) {
-      ServerProcesses.await(
-          "the new rules at server " + number, () -> promisesToKeepRooms(number));
+      ServerProcesses.await("the new rules at server " + number, () -> promisesToKeepRooms(number));
       String room = createRoom(number);
       assertEquals("CONFLICT", editStaleText(number, room));
       assertEquals("bob carol", addToList(number));

@@ -10,6 +10,9 @@ import java.util.List;
 /// @param pins the seqs of the pinned messages, in the order in which they were pinned
 public record Room(
     long id, String name, String topic, boolean isPrivate, boolean closed, List<Long> pins) {
+  /// The name of the room that new accounts join.
+  public static final String GENERAL = "#general";
+
   public Room {
     pins = List.copyOf(pins);
   }
@@ -17,6 +20,12 @@ public record Room(
   /// Creates a room without pinned messages.
   public Room(long id, String name, String topic, boolean isPrivate, boolean closed) {
     this(id, name, topic, isPrivate, closed, List.of());
+  }
+
+  /// Returns whether an import may fill this room: it is a public `#general` that has never had a
+  /// message, and is not archived.
+  public boolean isVacant(RoomOptions options, long lastSeq) {
+    return name.equals(GENERAL) && !isPrivate && !options.isArchived() && lastSeq == 0;
   }
 
   /// The ban of an account from a room.

@@ -20,6 +20,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RequestKey;
+import holdfast.chat.model.Room;
 import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.node.ReadConsistency;
@@ -73,9 +74,9 @@ final class ImportRequests {
       Reads reads,
       FileService files,
       ClusterViews views) {
-    this.views = views;
     this.replicaExecutor = replicaExecutor;
     this.consistency = consistency;
+    this.views = views;
     this.reads = reads;
     this.files = files;
   }
@@ -147,22 +148,30 @@ final class ImportRequests {
         rows.expiredSeq(conversation));
   }
 
-  private static OkPayload lookUp(ImportReads rows, String name) {
+  private OkPayload lookUp(ImportReads rows, String name) {
     if (name.startsWith("#")) {
-      return new OkPayload.ImportName(rows.rows().roomNamed(name).isPresent(), false);
+      Optional<Room> room = rows.rows().roomNamed(name);
+      boolean isVacant =
+          views.mayLog(Command.VERSION_1_5)
+              && room.filter(it ->
+                      it.isVacant(
+                          rows.rows().roomOptions(it.id()),
+                          rows.lastSeq(ConversationId.room(it.id()))))
+                  .isPresent();
+      return new OkPayload.ImportName(room.isPresent(), false, room.map(Room::isPrivate), isVacant);
     }
     String[] names = name.split(" ", 2);
     Optional<Account> first = rows.rows().accountNamed(names[0]);
     if (names.length == 1) {
       return new OkPayload.ImportName(
-          first.isPresent(), first.filter(Account::isPerson).isPresent());
+          first.isPresent(), first.filter(Account::isPerson).isPresent(), Optional.empty(), false);
     }
     Optional<Account> second = rows.rows().accountNamed(names[1]);
-    return new OkPayload.ImportName(
+    boolean isTaken =
         first.isPresent()
             && second.isPresent()
-            && rows.lastSeq(ConversationId.direct(first.get().id(), second.get().id())) > 0,
-        false);
+            && rows.lastSeq(ConversationId.direct(first.get().id(), second.get().id())) > 0;
+    return new OkPayload.ImportName(isTaken, false, Optional.empty(), false);
   }
 
   private OkPayload tally(ImportAdmin.ImportTally request)
@@ -322,19 +331,20 @@ final class ImportRequests {
         .toList();
   }
 
-  /// Returns the commands that end the import of a conversation. For a direct conversation, the
-  /// list starts with commands that mark the conversation as read for both accounts.
+  /// Returns the commands that end the import of a conversation. The list starts with commands that
+  /// mark the conversation as read for those who were in it before.
   private List<Command.Write> commands(ImportAdmin.EndImport request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
-    Stream<Command.Write> marks =
-        reads.imports(rows -> rows.lockedConversation(request.item())).stream()
-            .filter(conversation -> !conversation.isRoom())
-            .flatMap(direct ->
-                Stream.of(direct.low(), direct.high()).map(id -> member(direct, id, false)));
+    List<Command.Write> marks =
+        reads.imports(rows ->
+            rows.lockedConversation(request.item()).stream()
+                .flatMap(locked ->
+                    rows.earlierReaders(locked).stream().map(id -> member(locked, id, false)))
+                .toList());
     Command.Write end =
         new Command.EndImport(UNSTAMPED, key(), request.item(), request.pins(), request.abandon());
-    return Stream.concat(marks, Stream.of(end)).toList();
+    return Stream.concat(marks.stream(), Stream.of(end)).toList();
   }
 
   private Command.Write member(ConversationId conversation, long account, boolean isOwner) {

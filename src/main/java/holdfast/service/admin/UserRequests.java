@@ -36,6 +36,7 @@ import holdfast.storage.Reads;
 import holdfast.storage.chat.AdminReads.AccountRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.ExportReads.ExportPage;
+import holdfast.storage.chat.ExportReads.ExportProfile;
 import holdfast.storage.chat.Page;
 import java.util.ArrayList;
 import java.util.List;
@@ -324,34 +325,50 @@ final class UserRequests {
     Login login = new Login(account.id(), account.username(), account.generation());
     // The first page contains only the profile, whose rooms and blocks can fill half of a frame.
     if (request.after().isEmpty()) {
+      ExportProfile profile = reads.exportedProfile(account.id());
+      long bytesMax = budget.pageBytes() / 2 - profile.face().orElse("").length();
       OkPayload.Preferences preferences =
-          messages.preferences(account.id(), request.afterPreference(), budget.pageBytes() / 2);
+          messages.preferences(account.id(), request.afterPreference(), bytesMax);
       return new OkPayload.Exported(
-          Optional.of(profile(account, preferences.preferences())),
+          Optional.of(exported(account, profile, preferences.preferences())),
           List.of(),
           Optional.of(consistency.indexOf(0)),
-          preferences.next());
+          preferences.next(),
+          List.of());
     }
     ExportPage page = reads.exported(account.id(), position(request), PAGE_MESSAGES);
     List<OkPayload.FoundMessage> shown = new ArrayList<>();
+    List<String> files = new ArrayList<>();
     long last = page.lastId();
     long before = position(request);
     long bytes = 0;
     for (ShownMessage message : page.messages()) {
       OkPayload.FoundMessage next = messages.foundMessage(message, login);
+      List<String> keys = ownFiles(message, account);
       bytes += budget.bytesOf(next.message());
+      bytes += keys.stream().mapToLong(key -> key.length() + "'',".length()).sum();
       if (!shown.isEmpty() && bytes > budget.pageBytes()) {
         last = before;
         break;
       }
       shown.add(next);
+      files.addAll(keys);
       before = message.message().id();
     }
     return new OkPayload.Exported(
         Optional.empty(),
         shown,
         page.more() ? Optional.of(consistency.indexOf(last)) : Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        files);
+  }
+
+  /// Returns the keys of a message's files, if `account` sent it.
+  private static List<String> ownFiles(ShownMessage shown, Account account) {
+    return shown.message().files().stream()
+        .filter(file -> shown.message().sender() == account.id() && !file.removed())
+        .map(file -> file.content().key())
+        .toList();
   }
 
   private long position(UserAdmin.ExportAccount request) throws RequestRejectedException {
@@ -363,7 +380,8 @@ final class UserRequests {
                 "`after` is no longer valid because the cluster was restored; restart the export without `after`"));
   }
 
-  private OkPayload.ExportedAccount profile(Account account, Map<String, String> preferences) {
+  private OkPayload.ExportedAccount exported(
+      Account account, ExportProfile profile, Map<String, String> preferences) {
     return new OkPayload.ExportedAccount(
         account.username(),
         account.created(),
@@ -376,6 +394,8 @@ final class UserRequests {
             .map(member ->
                 new OkPayload.ExportedRoom(
                     nameCache.roomName(member.room()), RoomRoles.text(member.role())))
-            .toList());
+            .toList(),
+        profile.name(),
+        profile.face());
   }
 }

@@ -15,6 +15,12 @@ public final class ExportReads {
   /// The maximum number of messages scanned per call, which bounds the duration of the call.
   private static final int STEP_ROWS = 8_192;
 
+  /// Selects the rooms that came from the same export as the account `?3`. An import adds the
+  /// members after the messages, so the time of joining says nothing there.
+  private static final String IMPORTED_ROOMS =
+      "SELECT high FROM import_item WHERE low = 0 AND high <> 0"
+          + " AND source IN (SELECT source FROM import_item WHERE account = ?3)";
+
   private final Sqlite main;
   private final ThreadReads threads;
   private final VerifiedMessages messages;
@@ -44,7 +50,10 @@ public final class ExportReads {
                     + " FROM message AS m WHERE id > ?1 AND id <= ?2 AND (sender = ?3"
                     + " OR (low > 0 AND (low = ?3 OR high = ?3))"
                     + " OR (low = 0 AND EXISTS (SELECT 1 FROM room_member AS r WHERE r.room = m.high"
-                    + " AND r.account = ?3 AND r.joined <= m.id))) ORDER BY id LIMIT ?4")
+                    + " AND r.account = ?3 AND (r.joined <= m.id OR r.room IN ("
+                    + IMPORTED_ROOMS
+                    + ")))))"
+                    + " ORDER BY id LIMIT ?4")
             .with(afterId, end, account, limit)
             .list(ChatRows::readMessage);
     long last = found.size() == limit ? found.getLast().id() : end;
@@ -54,6 +63,16 @@ public final class ExportReads {
             .map(message -> isIn(message, rooms) ? message : withOwnReactions(message, account))
             .toList();
     return new ExportPage(shown, last, true);
+  }
+
+  /// Returns the real name and the avatar of an account, even of a disabled one.
+  public ExportProfile profile(long account) {
+    return main.query("SELECT nullif(name, ''), nullif(face, '') FROM profile WHERE account = ?")
+        .with(account)
+        .first(row ->
+            new ExportProfile(
+                Optional.ofNullable(row.getString(1)), Optional.ofNullable(row.getString(2))))
+        .orElse(new ExportProfile(Optional.empty(), Optional.empty()));
   }
 
   private static boolean isIn(ShownMessage shown, Set<Long> rooms) {
@@ -71,6 +90,11 @@ public final class ExportReads {
         shown.root(),
         Optional.empty());
   }
+
+  /// An account's profile.
+  ///
+  /// @param face the avatar as a JPEG in base64
+  public record ExportProfile(Optional<String> name, Optional<String> face) {}
 
   /// A page of an account's messages, in log order.
   ///

@@ -97,6 +97,19 @@ public final class ImportReads {
         : username(conversation.low()) + " " + username(conversation.high());
   }
 
+  /// Returns the accounts that may have been in a conversation before its import: both accounts of
+  /// a direct conversation, and the members of `#general`.
+  public List<Long> earlierReaders(ConversationId conversation) {
+    if (!conversation.isRoom()) {
+      return List.of(conversation.low(), conversation.high());
+    }
+    return name(conversation).equals(Room.GENERAL)
+        ? main.query("SELECT account FROM room_member WHERE room = ? ORDER BY account")
+            .with(conversation.roomId())
+            .list(row -> row.getLong(1))
+        : List.of();
+  }
+
   /// Returns the number of a room's members, or 0 for a direct conversation.
   public int members(ConversationId conversation) {
     return conversation.isRoom()
