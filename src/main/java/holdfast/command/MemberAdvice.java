@@ -103,9 +103,20 @@ record MemberAdvice(OkPayload.Status view, boolean survivor) {
             "if server %s has never run, `add %s %s` shows again how to start it, and `move` corrects its address"
                 .formatted(down.serverId(), down.serverId(), MemberReader.text(down.member())));
       }
+      if (isRestored() && down.voter() && down.version().isEmpty()) {
+        lines.add(
+            "if server %s has not run since the restore, run the join line that was printed for its machine"
+                .formatted(down.serverId()));
+      }
       lines.add(ifGone(down, learners));
     }
     return lines;
+  }
+
+  /// Returns whether a restore has created the current timeline.
+  private boolean isRestored() {
+    Timeline timeline = Timeline.of(view.term());
+    return timeline.number() > 0 && timeline.creator() == 0;
   }
 
   /// Advises a successor for each server that cannot apply an entry although another has.

@@ -30,7 +30,7 @@ public final class RunningPredecessor {
       List<Response> votersElsewhere =
           cluster.stream()
               .filter(other -> other.own().filter(row -> row.voter()).isPresent())
-              .filter(other -> !ClusterChoice.runsHere(config, other.member()))
+              .filter(other -> !isStoppedByRestore(config, other.member()))
               .toList();
       if (votersElsewhere.size() >= one.status().quorum()
           && one.members().stream().anyMatch(old -> servers.stream().anyMatch(old::collidesWith))
@@ -41,5 +41,10 @@ public final class RunningPredecessor {
                 .formatted(ClusterChoice.describe(votersElsewhere)));
       }
     }
+  }
+
+  /// Servers at different addresses may share `data.dir`, so its lock alone does not tell.
+  private static boolean isStoppedByRestore(ServerConfig config, Member server) {
+    return config.isLocal(server) && ClusterChoice.runsHere(config, server);
   }
 }

@@ -214,6 +214,15 @@ final class MemberAdviceTest {
     warning.ifPresent(text -> assertMentions(text, fact));
   }
 
+  @Test
+  void statusOfARestoredClusterNamesTheJoinLineForAServerThatHasNotRun() {
+    release = "";
+    primary("VVv", TERM);
+    assertFalse(run("status").contains("join line"));
+    primary("VVv", new Timeline(1, 0).firstTerm());
+    assertMentions(run("status"), "server 3", "join line");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "VVV, '', false",
