@@ -51,10 +51,13 @@ function Question({ name, messages, resolve }) {
 async function solitaryRooms() {
   const found = [];
   for (const { room, member, members } of await loadRooms()) {
-    const messages = conversationOf(client.state, room)?.lastSeq;
-    if (!member || members > 1 || !messages) continue;
-    const own = await client.request('MEMBERS', { room, limit: 1 });
-    if (own.members[0]?.role === 'owner') found.push({ room, messages });
+    const lastSeq = conversationOf(client.state, room)?.lastSeq;
+    if (!member || members > 1 || !lastSeq) continue;
+    const [own, { expired = 0 }] = await Promise.all([
+      client.request('MEMBERS', { room, limit: 1 }),
+      client.request('HISTORY', { conversation: room, limit: 1 }),
+    ]);
+    if (own.members[0]?.role === 'owner') found.push({ room, messages: lastSeq - expired });
   }
   return found;
 }
