@@ -225,8 +225,12 @@ public final class WriteCommands {
     ConversationId conversation = names.forWrite(key).conversation(mark.conversation(), login);
     // If the seq is beyond the last message, mark everything up to the last message as read.
     long seq = Math.min(mark.seq(), reads.lastSeq(conversation));
-    long message =
-        seq <= reads.expiredSeq(conversation) ? 0 : names.messageAt(conversation, seq).id();
+    Optional<Message> found = reads.messageAt(conversation, seq);
+    // Expired messages count as read.
+    if (found.isEmpty() && seq > reads.expiredSeq(conversation)) {
+      throw NameResolver.noSuchMessage(seq);
+    }
+    long message = found.map(Message::id).orElse(0L);
     return new Command.MarkRead(UNSTAMPED, key, conversation, message);
   }
 

@@ -330,7 +330,8 @@ public final class ConversationIndex {
     memtables.filling.rolledBack();
   }
 
-  /// Returns the index as the writer sees it, including its open transaction.
+  /// Returns the index as the writer sees it, including its open transaction. Do not keep the
+  /// result across writes.
   public IndexRows rows() {
     return new IndexRows(main, memtables.older, memtables.filling, Long.MAX_VALUE, corruption);
   }

@@ -28,6 +28,10 @@ public final class ExpiredRows {
     return Schema.isAtLeast(main, Schema.VERSION_1_5);
   }
 
+  boolean hasPrefixes() {
+    return exist() && main.query("SELECT EXISTS (SELECT 1 FROM expired_prefix)").number() != 0;
+  }
+
   /// Returns the expired messages of the conversation whose id has these two halves.
   public ExpiredPrefix prefix(long low, long high) {
     return exist()

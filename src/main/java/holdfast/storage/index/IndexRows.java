@@ -18,6 +18,9 @@ public final class IndexRows {
   private final long upToId;
   private final IndexCorruption corruption;
 
+  /// Whether any message has expired, once known. It saves a query for each conversation in a list.
+  private Optional<Boolean> hasExpired = Optional.empty();
+
   /// The newest message of a conversation.
   public record Head(long lastSeq, long lastId) {}
 
@@ -58,7 +61,12 @@ public final class IndexRows {
 
   /// Returns the conversation's messages that retention has deleted.
   public ExpiredPrefix expired(ConversationId conversation) {
-    return new ExpiredRows(main).prefix(conversation.low(), conversation.high());
+    if (hasExpired.isEmpty()) {
+      hasExpired = Optional.of(new ExpiredRows(main).hasPrefixes());
+    }
+    return hasExpired.get()
+        ? new ExpiredRows(main).prefix(conversation.low(), conversation.high())
+        : ExpiredPrefix.NONE;
   }
 
   /// Returns the account's read position, or 0 if there is none. Expired messages count as read.
