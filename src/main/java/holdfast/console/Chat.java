@@ -311,6 +311,7 @@ final class Chat {
             conversations.onRead(name, seq);
         case ServerEvent.Preference(var name, var value) when !ui.isScript() ->
             preferences.onStored(name, value);
+        case ServerEvent.Expired(var name, var seq, _) -> conversations.onExpired(name, seq);
         case ServerEvent.Room room -> roomEvents.onRoom(room);
         case ServerEvent.Announcement(var text, var time, _) -> {
           ui.info("Announcement, " + ui.dates().dayAndTime(time) + ": " + text);
@@ -322,7 +323,6 @@ final class Chat {
             ServerEvent.Seen _,
             ServerEvent.CaughtUp _,
             ServerEvent.Preference _,
-            ServerEvent.Expired _,
             ServerEvent.FilesRemoved _,
             ServerEvent.Cluster _ -> {}
       }

@@ -62,6 +62,11 @@ public final class ConsoleTexts {
     return ErrorMessages.of(code, message, wait) + hint;
   }
 
+  /// Returns the line that is printed where retention ends a conversation's history.
+  static String expired(String conversation) {
+    return "Older messages in " + conversation + " were deleted automatically.";
+  }
+
   /// Returns the line to show for a notice, if any.
   public static Optional<String> notice(Notice notice) {
     return switch (notice) {

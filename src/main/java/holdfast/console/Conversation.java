@@ -68,6 +68,11 @@ final class Conversation {
     loadedSeq = 0;
   }
 
+  void discardUpTo(long seq) {
+    messages.headMap(seq, true).clear();
+    parents.headMap(seq, true).clear();
+  }
+
   /// Returns true if `message` is newer than the last stored one, but its seq is not higher. It
   /// then belongs to a new conversation that reuses the name of a closed room or a departed guest.
   boolean isReplacedBy(HistoryMessage message) {

@@ -227,6 +227,12 @@ final class Conversations {
     Optional.ofNullable(unread.get(name)).ifPresent(one -> one.onRead(seq));
   }
 
+  /// Forgets the messages up to `seq`, which retention has deleted.
+  void onExpired(String name, long seq) {
+    Optional.ofNullable(conversations.get(name)).ifPresent(one -> one.discardUpTo(seq));
+    Optional.ofNullable(unread.get(name)).ifPresent(one -> one.onExpired(seq));
+  }
+
   /// Handles the event that the user has joined or left a room. A script that is leaving the room
   /// relies on the response instead: a late event would undo its next lines, such as `/join`.
   void onMembership(String room, boolean isMember) {

@@ -180,7 +180,9 @@ final class Pager {
     }
     // Messages that arrived while the page was loading are printed after it.
     Collection<HistoryMessage> shown = opened && !hasNewer ? from.messages.values() : messages;
-    if (shown.isEmpty()) {
+    if (first <= page.expired()) {
+      ui.info(ConsoleTexts.expired(name));
+    } else if (shown.isEmpty()) {
       ui.info("No %smessages in %s.".formatted(older ? "earlier " : "", name));
     } else if (hasOlder && !isLate) {
       ui.info("/more shows earlier messages.");
@@ -192,6 +194,7 @@ final class Pager {
       printer.print(name, message, isLate ? selection.name() : name, true);
     }
     here.onPrinted(first, last);
+    conversations.onExpired(name, page.expired());
     if (opened && !isLate && here.backlog() > 0) {
       ui.info(here.backlog() + " more unread: /more continues, /read marks all as read.");
     }

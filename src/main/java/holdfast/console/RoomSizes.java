@@ -25,7 +25,9 @@ final class RoomSizes {
                 .forEach(one -> lastSeq.set(one.lastSeq()));
     return sender
         .send(newest, OkPayload.History.class)
-        .thenCompose(
-            page -> Listing.conversations().forEach(sender, find).thenApply(_ -> lastSeq.get()));
+        .thenCompose(page ->
+            Listing.conversations()
+                .forEach(sender, find)
+                .thenApply(_ -> lastSeq.get() - page.expired()));
   }
 }

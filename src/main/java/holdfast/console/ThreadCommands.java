@@ -91,6 +91,9 @@ record ThreadCommands(
     replyGuard.onNumbersShown(name);
     ui.info("-- thread ^%d in %s%s --".formatted(root, name, thread.muted() ? ", muted" : ""));
     thread.first().ifPresent(first -> printer.print(name, first, name, true, true));
+    if (root <= thread.expired()) {
+      ui.info(ConsoleTexts.expired(name));
+    }
     if (thread.more()) {
       ui.info("Only the newest " + thread.messages().size() + " replies are shown.");
     }

@@ -54,6 +54,9 @@ final class Unread {
   /// The servers' read position.
   private long readSeq;
 
+  /// The seq up to which retention has deleted the messages. They count as read.
+  private long expiredSeq;
+
   /// Number of unread messages that mention the user, and the newest seq that it includes.
   private long mentions;
 
@@ -107,6 +110,11 @@ final class Unread {
     mentions = count() == 0 ? 0 : mentions;
   }
 
+  void onExpired(long seq) {
+    expiredSeq = Math.max(expiredSeq, seq);
+    onRead(readSeq);
+  }
+
   /// Records that a message was printed, or is hidden because its sender is ignored.
   void onPrinted(HistoryMessage message) {
     onPrinted(message.seq(), message.seq());
@@ -136,7 +144,8 @@ final class Unread {
 
   /// Returns the seq after which messages are unread.
   long position() {
-    return Math.min(Math.min(readSeq, heldSeq), mark().orElse(Long.MAX_VALUE) - 1);
+    long marked = Math.min(heldSeq, mark().orElse(Long.MAX_VALUE) - 1);
+    return Math.max(expiredSeq, Math.min(readSeq, marked));
   }
 
   /// Returns the seq up to which every message is read or was printed.

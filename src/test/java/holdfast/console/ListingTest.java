@@ -1,5 +1,7 @@
 package holdfast.console;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.TestPayloads;
@@ -8,7 +10,10 @@ import holdfast.client.FakeServer;
 import holdfast.console.RunningConsole.Mode;
 import holdfast.protocol.TestServers;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +26,38 @@ final class ListingTest {
             .toList();
     return new OkPayload.Users(
         rest.stream().limit(request.limit()).toList(), rest.size() > request.limit());
+  }
+
+  @Test
+  void historyEndsWithOneLineWhereRetentionHasDeletedIt() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      var kept =
+          new OkPayload.HistoryMessage(
+              41,
+              "bob",
+              "kept",
+              FakeCluster.NOON,
+              Optional.empty(),
+              Map.of(),
+              Optional.empty(),
+              false);
+      server.script((peer, request) -> {
+        if (request instanceof ClientRequest.History asked) {
+          boolean isNewest = asked.before().isEmpty();
+          var messages = Stream.of(kept).filter(_ -> isNewest).toList();
+          peer.ok(request, new OkPayload.History(messages, isNewest, Optional.empty(), 40));
+        }
+        return request instanceof ClientRequest.History;
+      });
+      try (var console = new RunningConsole(server.address().port(), "alice")) {
+        console.type("/room #plans");
+        assertFalse(console.await("kept").contains("deleted"));
+        console.type("/more");
+        assertFalse(console.await("were deleted").contains("No earlier"));
+      }
+    }
   }
 
   @Test

@@ -127,6 +127,30 @@ final class OlderStateTest {
   }
 
   @Test
+  void ircPartMustBeRepeatedUntilTheUpgradeIsComplete() throws Exception {
+    int irc = FreePorts.take(3).getFirst();
+    try (TestServers servers = TestServers.start(tempDir, 3, "irc.port=" + irc)) {
+      TestUser anna = servers.newUser("anna");
+      for (int number = 1; number <= 3; number++) {
+        servers.as(anna, number).close();
+      }
+      servers.closeAll();
+      for (int number = 1; number <= 3; number++) {
+        update(servers, number, "UPDATE state SET command_version = 4");
+      }
+      servers.restart(1);
+      servers.restart(2);
+      servers.primary();
+      try (IrcSocket client = IrcSocket.signIn(irc, anna.name(), "echo-message")) {
+        client.send("JOIN #room", "PRIVMSG #room :minutes", "PART #room");
+        Facts.assertMentions(client.until("/part #room").getLast(), "NOTICE", "deleted");
+        client.send("PART #room");
+        client.until(" PART #room");
+      }
+    }
+  }
+
+  @Test
   void newRequestTypeIsRejectedWithoutBlockingWritesWhileAMemberIsDownInAnUpgrade()
       throws Exception {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
