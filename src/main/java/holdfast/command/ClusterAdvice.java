@@ -133,7 +133,9 @@ record ClusterAdvice(
 
   /// Points to `restore` if the responding voters that have data are no quorum.
   private Optional<String> lostMajority(Response view) {
-    if (view.status().has(ConditionCode.AWAITING_SERVERS)) {
+    boolean isOneSilent = view.members().stream().anyMatch(member -> status.of(member).isEmpty());
+    if (view.status().has(ConditionCode.AWAITING_SERVERS)
+        || (view.status().has(ConditionCode.OLD_DATA_PRESENT) && isOneSilent)) {
       return Optional.of(
           "if this is not a new cluster, do not bootstrap: start the servers that still have their data, and see \"No majority is left\" in REFERENCE.md");
     }

@@ -63,7 +63,7 @@ final class InUseMarker implements Workers.Work {
         .findFirst()
         .or(() -> config.backups().flatMap(backups -> backupWithAccounts(backups.directory())))
         .map(sign ->
-            "had a cluster with accounts (see %s). If the disk of %s is not mounted, mount it and restart the server. If the data is lost, `restore` a backup"
+            "had a cluster with accounts (see %s). If the disk of %s is not mounted, mount it and restart the server. If the data is lost on all servers, `restore` a backup"
                 .formatted(sign, config.dataDir()));
   }
 

@@ -313,6 +313,8 @@ final class MemberAdviceTest {
     responses.clear();
     withoutPrimary(0, 0, ConditionCode.AWAITING_SERVERS, TWO);
     assertMentions(run("status"), "not bootstrap", "No majority is left");
+    withoutPrimary(0, 0, ConditionCode.OLD_DATA_PRESENT, TWO);
+    assertMentions(run("status"), "not bootstrap", "No majority is left");
   }
 
   /// A restored server that waits for the others looks like the last one of a lost cluster.

@@ -1,14 +1,18 @@
 package holdfast.protocol;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import holdfast.command.HoldfastCommand;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import holdfast.server.StartException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,6 +48,15 @@ final class CommentSecretTest {
     }
     Files.writeString(directory.resolve("servers.properties"), text);
     return ports.getFirst();
+  }
+
+  private String statusErrors() {
+    StringWriter errors = new StringWriter();
+    HoldfastCommand.commandLine()
+        .setOut(new PrintWriter(new StringWriter()))
+        .setErr(new PrintWriter(errors))
+        .execute("status", "--config=" + directory.resolve("servers.properties"));
+    return errors.toString();
   }
 
   @ParameterizedTest
@@ -91,6 +104,9 @@ final class CommentSecretTest {
     try (Server one = Server.start(before, ONE);
         Server two = Server.start(after, new ServerId(2))) {
       await().until(() -> one.isServing() && two.isServing());
+      assertMentions(statusErrors(), "cluster.secret", "old:");
+      config(COMMENTED);
+      assertMentions(statusErrors(), "cluster.secret", "Change the secret");
     }
   }
 }
