@@ -319,10 +319,9 @@ final class ImportPlan {
     if (created.isPresent()) {
       roomNames.put(channel.key, unchanged(row, created.get()));
       if (row.isPresent()
-          && before.items().get(item(ROOM, channel.key)).locked()
           && cluster.lookUp(created.get()).isPrivate().equals(Optional.of(isPublic))) {
         throw new ImportException(
-            "%s: an interrupted run has already created %s as %s; restore that setting, or run `import --abandon`",
+            "%s: %s was already imported, and is %s; enter that setting or, if that import did not finish, run `import --abandon`",
             row.get().location(), created.get(), isPublic ? PRIVATE : PUBLIC);
       }
     } else if (row.isPresent()) {

@@ -164,6 +164,8 @@ final class ImportTableTest {
     importing(0, "--yes");
     anna.ok("JOIN_ROOM", "{'room':'#kiln'}");
     assertEquals(List.of("ruta in kiln", "ines in kiln"), texts(anna, "#kiln"));
+    editTable(table -> table.replace("#kiln\tpublic", "#kiln\tprivate"));
+    assertMentions(importing(4, "--yes"), "names.tsv", "#kiln", "public");
   }
 
   @Test
