@@ -78,9 +78,12 @@ public final class RoomReads {
   /// Returns whether another room with the name of `room` was closed after the command `since`.
   public boolean hasReplacedAnother(long room, long since) {
     return main.query(
-                "SELECT EXISTS (SELECT 1 FROM room_event WHERE id > ?2 AND id < ?1 AND change = 'CLOSED'"
-                    + " AND room = (SELECT max(id) FROM room WHERE closed > 0"
-                    + " AND name = (SELECT name FROM room WHERE id = ?1)))")
+                """
+                SELECT EXISTS (SELECT 1 FROM (SELECT max(id) AS old FROM room WHERE closed > 0
+                    AND name = (SELECT name FROM room WHERE id = ?1))
+                  CROSS JOIN room_event WHERE id > max(?2, old) AND id < ?1
+                    AND room = old AND change = 'CLOSED')
+                """)
             .with(room, since)
             .number()
         > 0;
