@@ -250,6 +250,11 @@ final class Conversations {
     leaving.add(room);
   }
 
+  /// Records that leaving has failed, so that no event will report it.
+  void onNotLeft(String room) {
+    leaving.remove(room);
+  }
+
   /// Forgets a room that the user has left. The servers delete its settings without an event.
   void onLeft(String room) {
     unread.remove(room);

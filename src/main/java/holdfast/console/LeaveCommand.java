@@ -70,9 +70,8 @@ record LeaveCommand(
     if (ui.isScript()) {
       conversations.onLeaving(room);
     }
-    requests.ask(
-        request,
-        OkPayload.Written.class,
+    requests.handle(
+        requests.send(request, OkPayload.Written.class),
         _ -> {
           if (ui.isScript()) {
             conversations.onLeft(room);
@@ -80,6 +79,10 @@ record LeaveCommand(
             conversations.remove(room);
           }
           ui.info(done);
+        },
+        why -> {
+          conversations.onNotLeft(room);
+          requests.error(ConsoleTexts.failure(why));
         });
   }
 

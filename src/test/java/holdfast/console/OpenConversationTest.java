@@ -216,6 +216,22 @@ final class OpenConversationTest {
   }
 
   @Test
+  void removalClosesARoomThatAPipeHasFailedToLeave() throws Exception {
+    start(Mode.PIPE);
+    server.script((peer, request) -> {
+      if (request instanceof ClientRequest.LeaveRoom) {
+        peer.fail(request, ErrorCode.FORBIDDEN);
+      }
+      return request instanceof ClientRequest.LeaveRoom;
+    });
+    console.type("/leave", "/server");
+    console.await("Connected to server 1.");
+    typeAhead();
+    push("#team", "kicked");
+    assertLineGoesTo();
+  }
+
+  @Test
   void lateEventOfItsOwnLeavingDoesNotCloseTheRoomThatAPipeRejoined() throws Exception {
     start(Mode.PIPE);
     typeAhead("/leave", "/join #team");
