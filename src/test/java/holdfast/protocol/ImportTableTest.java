@@ -182,7 +182,7 @@ final class ImportTableTest {
   void interruptedImportKeepsItsRoomsLockedAndAsTheyWereCreated() throws Exception {
     anna.ok("CREATE_WEBHOOK", WEBHOOK);
     importPartly();
-    anna.error("FORBIDDEN", "POST_WEBHOOK", WEBHOOK.replace("hi", "too early"));
+    anna.error("FORBIDDEN", "POST_WEBHOOK", WEBHOOK);
     anna.error("FORBIDDEN", "SEND", "{'to':'#general','text':'in between'}");
     for (String row : List.of("#kiln\tprivate", "#oven\tpublic", "#kiln\tskip")) {
       editTable(table -> table.replace("#kiln\tpublic", row));

@@ -185,6 +185,10 @@ public final class WebhookPosts {
       OkPayload written = submit(connection, webhook, post, requestId, content);
       hasResponse = !connection.isAbandoned();
       return written;
+    } catch (RequestRejectedException e) {
+      // A final rejection is stored under the request id, so the next post needs a new one.
+      hasResponse = !e.code().retry();
+      throw e;
     } finally {
       end(requestId, connection, hasResponse);
     }
