@@ -28,7 +28,7 @@ record References(
   }
 
   List<Long> all(Values line) {
-    Stream.of(line.get(0).split("\\p{javaWhitespace}+", -1))
+    words(line)
         .filter(References::isBare)
         .forEach(number -> rejectSearchResult(line, Integer.parseInt(number)));
     return line.numbers(0);
@@ -36,10 +36,14 @@ record References(
 
   /// Returns the numbers of messages that need not be in the open conversation.
   static List<Long> signed(Values line) {
-    if (Stream.of(line.get(0).split("\\p{javaWhitespace}+", -1)).anyMatch(References::isBare)) {
+    if (words(line).anyMatch(References::isBare)) {
       throw new BadLineException("Not done: after a room, write ^ before each number, like ^17.");
     }
     return line.numbers(0);
+  }
+
+  private static Stream<String> words(Values line) {
+    return Stream.of(line.get(0).split("\\p{javaWhitespace}+", -1));
   }
 
   private static boolean isBare(String word) {
@@ -99,6 +103,11 @@ record References(
   /// Returns the messages of `/delete`. A user is asked about several, but a script is not.
   List<Long> deleted(Values line) {
     List<Long> seqs = all(line);
+    if (line.get(0).contains("^") && words(line).anyMatch(References::isBare)) {
+      throw rejected(
+          line,
+          "A number without ^ may be a message or the reason. Write ^ before each message's number, and a word in the reason.");
+    }
     if (ui.isScript() && seqs.size() > 1 && isBare(line.get(0)) && !line.get(1).isEmpty()) {
       throw rejected(
           line,

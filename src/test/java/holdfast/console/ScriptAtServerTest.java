@@ -184,8 +184,9 @@ final class ScriptAtServerTest {
             "#refs running",
             "/edit 2 tests failed",
             "/reply 1 pm",
-            "/delete 1 2 strikes");
-    assertMentions(errors, "/edit ^ 2 tests failed", "/reply ^1 pm", "line 4: ");
+            "/delete 1 2 strikes",
+            "/delete ^1 2");
+    assertMentions(errors, "/edit ^ 2 tests failed", "/reply ^1 pm", "line 4: ", "line 5: ");
     run(
         Console.SUCCESS,
         jo,
