@@ -246,6 +246,10 @@ class Client(client_mock.ClientMock):
         self.port = port
         self.isNamed = False
 
+    def getMessages(self, *args, **options):
+        """The suite does not expect the PINGs with which accounts confirm what they have received."""
+        return [message for message in super().getMessages(*args, **options) if message.command != "PING"]
+
     def sendLine(self, line):
         names = HoldfastController.names
         if isinstance(line, str):

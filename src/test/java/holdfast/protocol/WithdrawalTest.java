@@ -87,9 +87,16 @@ final class WithdrawalTest {
   void aMemberWhoWasKickedIsToldThatTheMessageStays() throws IOException {
     ann.ok("SEND", say("evidence", ""), ID);
     bob.ok("KICK", "{'room':'%s','username':'%s'}".formatted(room, annUser.name()));
-    JsonNode response = ann.ask("WITHDRAW", "{}", ID);
-    assertTrue(response.at("/payload/code").asString().matches("NOT_A_MEMBER|FORBIDDEN"));
+    ann.error("NOT_A_MEMBER", "WITHDRAW", "{}", ID);
     assertEquals(List.of("evidence"), texts());
+  }
+
+  @Test
+  void aMessageIsDeletedAfterItsSenderHasLeft() throws IOException {
+    ann.ok("SEND", say("4711", ""), ID);
+    ann.ok("LEAVE_ROOM", "{'room':'%s'}".formatted(room));
+    ann.ok("WITHDRAW", "{}", ID);
+    assertEquals(List.of(), texts());
   }
 
   @Test

@@ -295,7 +295,8 @@ final class EventStream {
         lines = event.encode(EventLines.of(client).forAllClients());
       }
     } else if (!client.rooms().contains(name) && client.replay().addLeft(name)) {
-      String why = room.change().equals("left") ? "left" : "removed by " + room.by();
+      String how = room.change().equals("left") ? "left" : "removed by " + room.by();
+      String why = room.deleted() ? "the room was deleted" : how;
       lines = new ServerLine(client.source(), "PART", name, why + " while disconnected").encode();
       client.chargeState();
     }
