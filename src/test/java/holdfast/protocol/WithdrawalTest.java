@@ -1,7 +1,6 @@
 package holdfast.protocol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.model.ChatLimits;
 import holdfast.protocol.TestServers.ServerRole;
