@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.EventCursor;
 import holdfast.protocol.TestServers.TestUser;
+import holdfast.util.Facts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -164,6 +165,17 @@ final class IrcReplayTest {
       web.error("NO_SUCH_ROOM", "HISTORY", "{'conversation':'%s'}".formatted(other));
       irc.send("JOIN " + room);
       irc.until(" JOIN " + room);
+    }
+  }
+
+  @Test
+  void aRoomThatWasDeletedMeanwhileIsReportedAsDeleted() throws Exception {
+    connectOnce("");
+    ann.ok("DELETE_ROOM", in(room, ""));
+    try (IrcSocket irc = IrcSocket.signIn(port, bob, "")) {
+      String part = irc.until(" PART " + room).getLast();
+      assertFalse(part.contains("removed"), part);
+      Facts.assertMentions(part, "deleted");
     }
   }
 
