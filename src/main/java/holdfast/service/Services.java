@@ -117,7 +117,7 @@ public final class Services {
     purge = new MessagePurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
     retention =
         new RetentionPurge(node.reads(), node.views(), requestAgeMs, node.executor()::propose);
-    tick = new IdleTick(node.views(), node.executor()::propose);
+    tick = new IdleTick(node.reads(), node.views(), node.executor()::propose);
     WebPush webPush =
         new WebPush(node.views()::tokenKey, settings.push().isService(), config.web().url());
     push =
