@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 /// and public rooms, every way to resume, and every request that reads a room.
 final class RoomAccessTest {
   private static final String ALL =
-      "final,second,topic then,reaction,kicked,kicked,left,1=final,after,topic later"
+      "final,second,reaction,kicked,kicked,left,1=final,after,topic later"
           + ",invited,joined,2=second,last";
 
   /// A kind of user, with the events of a room that this user receives when resuming from a cursor
