@@ -23,9 +23,9 @@ public enum AccountLimit {
   /// The account's invite codes that have not expired.
   INVITE_CODES(2_000, "valid invite codes", "revoke some first"),
 
-  /// The rooms without members that the account has left as their owner (see `KeeperRules`).
-  /// Leaving never fails, so creating a room is limited instead.
-  KEPT_ROOMS(1_000, "abandoned histories", "rejoin an empty room and delete it first"),
+  /// The rooms without members that the account has left as their owner (see `KeeperRules`), other
+  /// than archived ones. Leaving never fails, so creating a room is limited instead.
+  KEPT_ROOMS(1_000, "empty rooms with messages", "rejoin an empty room and delete it first"),
 
   /// The account's webhooks that have not been revoked.
   WEBHOOKS(1_000, "webhooks", "delete one first");

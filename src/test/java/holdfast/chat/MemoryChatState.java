@@ -361,6 +361,7 @@ public final class MemoryChatState implements ChatState {
           case KEPT_ROOMS ->
               keepers.keySet().stream()
                   .filter(room -> closedAt(room) == 0 && memberCount(room) == 0)
+                  .filter(room -> archivers.getOrDefault(room, 0L) == 0)
                   .flatMap(room -> keeper(room).stream())
                   .filter(keeper -> keeper.role() == RoomRole.OWNER)
                   .map(Room.Keeper::account);

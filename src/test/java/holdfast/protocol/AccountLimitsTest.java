@@ -44,6 +44,21 @@ final class AccountLimitsTest {
   }
 
   @Test
+  void roomsThatAnOwnerHasLeftWithMessagesLimitNewOnes(@TempDir Path directory) throws Exception {
+    try (TestServers servers = TestServers.start(directory, 1);
+        RawClient eve = servers.as(servers.register("eve"), 1)) {
+      repeat(eve, 1_000, "CREATE_ROOM", "{'room':'#r%d'}"::formatted);
+      repeat(eve, 1_000, "SEND", "{'to':'#r%d','text':'x'}"::formatted);
+      repeat(eve, 1_000, "LEAVE_ROOM", "{'room':'#r%d'}"::formatted);
+
+      assertLimit(eve, "CREATE_ROOM", "{'room':'#new'}", "1000 empty rooms");
+      eve.ok("JOIN_ROOM", "{'room':'#r0'}");
+      eve.ok("DELETE_ROOM", "{'room':'#r0'}");
+      eve.ok("CREATE_ROOM", "{'room':'#new'}");
+    }
+  }
+
+  @Test
   void leavingRoomsFreesNeitherBotAccountsNorArchivedRooms(@TempDir Path directory)
       throws Exception {
     try (TestServers servers = TestServers.start(directory, 1);

@@ -226,7 +226,7 @@ public final class SqliteChatState implements ChatState {
           commandVersion() < Command.VERSION_1_5
               ? 0
               : count(
-                  "SELECT count(*) FROM room WHERE keeper = ? AND keeper <> 0 AND keeper_role = ? AND members = 0 AND closed = 0",
+                  "SELECT count(*) FROM room WHERE keeper = ? AND keeper <> 0 AND keeper_role = ? AND members = 0 AND closed = 0 AND archiver = 0",
                   account,
                   ChatRows.codeOf(RoomRole.OWNER));
       // See `Webhook.isRevoked`.
