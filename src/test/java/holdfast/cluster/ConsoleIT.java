@@ -375,6 +375,8 @@ final class ConsoleIT {
         own.stopAll();
         Commands.ok(own, "restore", "monday.backup", "--yes");
         own.startAll();
+        console.await("/switch changes");
+        console.line("/switch");
         console.await("the restored history", s -> shows(sinceReset(s), "max: in the backup"));
         console.line("afterwards");
         List<String> shown = sinceReset(console.await("max: afterwards"));
