@@ -42,6 +42,8 @@ public record AccessChanges(
     regained = Map.copyOf(regained);
   }
 
+  /// An account that stays locked out.
+  ///
   /// @param time when the account was disabled or deleted, in ms since the epoch
   public record Lockout(long account, String username, long time) {}
 
