@@ -20,6 +20,8 @@ public final class AuthorReads {
   /// A message that has not been deleted.
   public record Written(long id, ConversationId conversation) {}
 
+  /// The result of one call.
+  ///
   /// @param next the id after which the scan continues, or empty if it has reached the end
   public record Step(List<Written> messages, Optional<Long> next) {}
 
