@@ -139,7 +139,12 @@ record Commands(
               word("EMOJI")),
           entry("send", (to, a) -> to.send.sendFile(a.get(0)), text("FILE")),
           entry("retry", (to, _) -> to.send.retry()),
-          entry("yes", (to, _) -> to.questions.rejectYes(), TO_ROOM),
+          entry(
+              "yes",
+              (_, _) -> {
+                throw Questions.nothingToConfirm();
+              },
+              TO_ROOM),
           entry("me", (to, a) -> to.send.me(a.get(0)), TEXT),
           entry("numbers", (to, _) -> to.threads.listNumbers()),
           entry(

@@ -31,9 +31,9 @@ final class Questions {
     return confirmed;
   }
 
-  /// Handles a `/yes` that confirms nothing.
-  void rejectYes() {
-    throw new Arguments.BadLineException(
+  /// Returns the error for a `/yes` that confirms nothing.
+  static Arguments.BadLineException nothingToConfirm() {
+    return new Arguments.BadLineException(
         "Nothing was done: no question is open, or it asked for another answer.");
   }
 

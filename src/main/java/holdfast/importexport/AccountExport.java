@@ -45,6 +45,8 @@ public final class AccountExport {
   private long messages;
   private long files;
 
+  /// What an export has written.
+  ///
   /// @param missingFiles the files whose content is on no reachable server
   public record Summary(long messages, long files, long missingFiles) {}
 

@@ -58,12 +58,16 @@ public final class SupervisorSocket implements Closeable {
     EXITING
   }
 
+  /// What a command asks of the supervisor.
+  ///
   /// @param pid the sender
   /// @param ids the servers to stop, or empty for all
   public record Request(Verb verb, long pid, List<ServerId> ids, Optional<Start> start) {}
 
   public record Start(Member member, Launch launch) {}
 
+  /// The result of a [Request].
+  ///
   /// @param lines what the sender should print
   /// @param isGraceful false if a server had to be killed
   public record Response(

@@ -77,8 +77,9 @@ public final class ReleaseDataWriter {
       List<String> readers =
           new ArrayList<>(List.of("alice1", "bob1", "carol1", "alice2", "bob2", "carol2"));
       try (RawClient client = RawClient.connect(servers.clientPort(COMPLETE))) {
-        String first = "{'username':'first','password':'%s','general':true}";
-        client.ok("REGISTER", first.formatted(TestServers.PASSWORD));
+        client.ok(
+            "REGISTER",
+            "{'username':'first','password':'%s','general':true}".formatted(TestServers.PASSWORD));
       }
       String cursor = ReleaseResponses.cursor(clients, "first");
       if (hasSso) {

@@ -336,7 +336,6 @@ final class AccountsTest {
   void blockedAccountGetsNoReadReceiptsOrTypingOfTheBlocker() throws IOException {
     TestUser alice = servers.newUser("loud");
     TestUser bob = servers.newUser("calm");
-    String login = "{'token':'%s','cursor':'%s'}";
     try (RawClient a = servers.as(alice, 1);
         RawClient b = servers.as(bob, 1);
         RawClient returning = servers.client(1)) {
@@ -350,7 +349,7 @@ final class AccountsTest {
       assertEquals(0, a.ok("CONVERSATIONS", "{}").at("/conversations/0/peer_read_seq").asInt(-1));
       b.ok("SEND", say(alice, "two"));
       assertEquals("MESSAGE", a.push().path("type").asString());
-      returning.ok("LOGIN", login.formatted(alice.token(), cursor));
+      returning.ok("LOGIN", "{'token':'%s','cursor':'%s'}".formatted(alice.token(), cursor));
       assertEquals("MESSAGE", returning.push().path("type").asString());
     }
   }

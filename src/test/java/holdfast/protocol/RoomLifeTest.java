@@ -160,7 +160,6 @@ final class RoomLifeTest {
   void membersLearnOfADeletionEvenIfTheyWereOffline() throws IOException {
     annCreates(true);
     bobJoins();
-    String login = "{'token':'%s','cursor':'%s'}";
     String cursor;
     try (RawClient device = servers.client(1)) {
       cursor =
@@ -171,7 +170,7 @@ final class RoomLifeTest {
     ann.ok("DELETE_ROOM", room);
 
     try (RawClient device = servers.client(1)) {
-      device.ok("LOGIN", login.formatted(bobUser.token(), cursor));
+      device.ok("LOGIN", "{'token':'%s','cursor':'%s'}".formatted(bobUser.token(), cursor));
       for (RawClient client : List.of(bob, device)) {
         JsonNode event = departure(client);
         assertEquals(bobUser.name(), event.path("username").asString());

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ExpiredMessagesTest {
   private static final int CACHE_KIB = 100;
 
-  private enum Rebuild {
+  enum Rebuild {
     CRASH,
     NEW_INDEX,
     SALVAGE,

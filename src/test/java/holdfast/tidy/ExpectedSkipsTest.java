@@ -2,6 +2,7 @@ package holdfast.tidy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
@@ -57,7 +58,7 @@ final class ExpectedSkipsTest {
 
     @Test
     void neverRuns() {
-      throw new AssertionError();
+      fail("the class was skipped");
     }
   }
 

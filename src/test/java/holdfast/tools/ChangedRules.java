@@ -70,8 +70,11 @@ final class ChangedRules {
   }
 
   private String editStaleText(int number, String room) throws InterruptedException {
-    String edit = "{'conversation':'%s','seq':1,'text':'second','old_text':'stale'}";
-    return result(ask(number, "EDIT", edit.formatted(room)));
+    return result(
+        ask(
+            number,
+            "EDIT",
+            "{'conversation':'%s','seq':1,'text':'second','old_text':'stale'}".formatted(room)));
   }
 
   /// Adds a word to a list of which the client has missed a change, and returns the list.

@@ -151,7 +151,10 @@ public final class ConversationIndex {
   private void skipExpired(ConversationId conversation, ExpiredPrefix prefix) {
     if (rows().lastSeq(conversation) < prefix.seq()) {
       dropBefore(conversation, prefix.seq());
-      insert(conversation, prefix.seq(), ByteBuffer.allocate(Long.BYTES).putLong(prefix.message()));
+      insert(
+          conversation,
+          prefix.seq(),
+          ByteBuffer.allocate(Long.BYTES).putLong(prefix.message()).array());
       listDirect(conversation);
     }
   }
@@ -293,14 +296,14 @@ public final class ConversationIndex {
       ByteBuffer ids = ByteBuffer.allocate(count * Long.BYTES);
       ids.asLongBuffer().put(run.orElseThrow().ids(), row.offset(), count);
       long lastSeq = run.orElseThrow().firstSeq() + row.offset() + count - 1;
-      insert(conversation, lastSeq, ids);
+      insert(conversation, lastSeq, ids.array());
     }
   }
 
-  private void insert(ConversationId conversation, long lastSeq, ByteBuffer ids) {
+  private void insert(ConversationId conversation, long lastSeq, byte[] ids) {
     main.query("INSERT INTO message_index VALUES (?, ?, ?, ?)")
         .with(conversation.low(), conversation.high(), lastSeq)
-        .set(4, ids.array())
+        .set(4, ids)
         .update();
   }
 

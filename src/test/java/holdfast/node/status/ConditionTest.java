@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ConditionCode;
-import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberRules;
 import holdfast.tidy.GeneratedTable;
 import java.io.IOException;
@@ -16,8 +15,6 @@ import org.junit.jupiter.api.Test;
 
 final class ConditionTest {
   private static final String REFERENCE = "docs/REFERENCE.md";
-  private static final ServerId ONE = new ServerId(1);
-  private static final List<ServerId> TWO = List.of(new ServerId(2));
 
   /// `DocumentsTest` checks that the links lead somewhere.
   @Test
