@@ -187,8 +187,12 @@ final class Pager {
     } else if (hasOlder && !isLate) {
       ui.info("/more shows earlier messages.");
     }
+    long firstNew = here.position() + 1;
     for (HistoryMessage message : shown) {
-      if (opened && message.seq() == here.position() + 1 && message.seq() > 1) {
+      if (message.seq() == firstNew && message.sender().equals(ui.me())) {
+        // The user may have written it while the page was loading.
+        firstNew++;
+      } else if (opened && message.seq() == firstNew && message.seq() > 1) {
         ui.info("-- new since you left --");
       }
       printer.print(name, message, isLate ? selection.name() : name, true);
