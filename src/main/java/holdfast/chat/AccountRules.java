@@ -136,7 +136,9 @@ final class AccountRules {
       return change.reject(
           RejectionCode.BAD_REQUEST, "there is no such session; SESSIONS lists the current ones");
     }
-    if (hasTokenFloor() && id != own) {
+    // The floor must not revoke the caller, whose row may still be in flight.
+    boolean isCallerListed = own == 0 || state.loginSession(account, own).isPresent();
+    if (hasTokenFloor() && id != own && isCallerListed) {
       sessions.revokeUnlisted(account, change.time());
     }
     Set<Long> ending = id == own ? Set.of(id) : withDescendants(id, account, own);
