@@ -76,6 +76,17 @@ final class SessionLimitsTest {
   }
 
   @Test
+  void deviceWhoseRowIsLateCanEndAnotherSessionAndStaysSignedIn() {
+    upgrade();
+    Command.SeenSession laptop = use(issue("laptop"));
+    Command.SeenSession phone = issue("phone");
+    chat.pass(10 * MINUTE);
+    end(laptop.id(), phone.id());
+    assertFalse(works(laptop));
+    assertTrue(works(phone));
+  }
+
+  @Test
   void deviceThatReturnsOutlastsAScriptWithTheSameOrAChangingName() {
     upgrade();
     Command.SeenSession console = use(issue("console"));
