@@ -3,6 +3,7 @@ package holdfast.command;
 import holdfast.api.OkPayload;
 import holdfast.api.UserAdmin;
 import holdfast.console.TerminalSanitizer;
+import holdfast.console.TextTable;
 import holdfast.operate.OperatorClient;
 import java.io.PrintWriter;
 import java.time.LocalDate;
@@ -66,6 +67,11 @@ final class FileSelection {
   static void print(OkPayload.FileUsage usage, PrintWriter out) {
     for (OkPayload.AccountUsage account : usage.accounts()) {
       out.printf("%-32s  %s%n", account.username(), total(account.count(), account.bytes()));
+    }
+    long unlisted =
+        usage.count() - usage.accounts().stream().mapToLong(OkPayload.AccountUsage::count).sum();
+    if (unlisted > 0) {
+      out.println("accounts that use less space have " + TextTable.count(unlisted, "more file"));
     }
     out.printf(
         "%s in total; files.limit is %s%n",

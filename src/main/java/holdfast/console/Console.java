@@ -287,7 +287,7 @@ public final class Console {
             ? "/rooms lists the rooms, and /join #ROOM enters one."
             : "/room #ROOM or /query NAME opens a conversation: "
                 + names.stream().limit(SUGGESTED_MAX).collect(Collectors.joining(", "))
-                + ".")
+                + (names.size() > SUGGESTED_MAX ? ", …" : "."))
         + "\n/msg NAME TEXT writes to a person. /help lists all commands.";
   }
 

@@ -58,6 +58,9 @@ record ConversationCommands(
                 found.users().stream()
                     .map(user -> "@" + user.username() + "  " + user.name().orElse(""))
                     .toList());
+            if (found.more()) {
+              ui.info("… and more: type more of the name.");
+            }
           }
         });
   }

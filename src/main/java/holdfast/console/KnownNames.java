@@ -99,11 +99,12 @@ final class KnownNames {
   }
 
   String suggestions(List<String> rooms) {
+    String end = rooms.size() > LISTED_MAX ? " and " + (rooms.size() - LISTED_MAX) + " more." : ".";
     return rooms.isEmpty()
         ? "/rooms lists all rooms."
         : rooms.stream()
             .limit(LISTED_MAX)
             .map(this::label)
-            .collect(Collectors.joining(", ", "Use one of these names: ", "."));
+            .collect(Collectors.joining(", ", "Use one of these names: ", end));
   }
 }

@@ -8,6 +8,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.UserAdmin;
 import holdfast.client.ChatException;
 import holdfast.console.Arguments.BadLineException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -100,10 +101,10 @@ record LeaveCommand(
   }
 
   private CompletableFuture<String> ownerQuestion(String room) {
-    var members = new ClientRequest.Members(PLAIN, room, Optional.empty(), Requests.ROWS);
-    return requests
-        .send(members, OkPayload.Members.class)
-        .thenApply(page -> ownerQuestion(room, page))
+    List<OkPayload.MemberInfo> members = new ArrayList<>();
+    return Listing.members(room)
+        .forEach(requests::send, page -> members.addAll(page.members()))
+        .thenApply(_ -> ownerQuestion(room, members))
         // An invited user cannot list a private room's members, but may decline by leaving.
         .exceptionallyCompose(failure ->
             Requests.cause(failure) instanceof ChatException.Rejected
@@ -111,12 +112,11 @@ record LeaveCommand(
                 : CompletableFuture.failedFuture(failure));
   }
 
-  private String ownerQuestion(String room, OkPayload.Members page) {
-    var owners = page.members().stream().filter(one -> one.role().equals("owner"));
+  private String ownerQuestion(String room, List<OkPayload.MemberInfo> members) {
+    var owners = members.stream().filter(one -> one.role().equals("owner"));
     boolean isOnlyOwner =
-        !page.more()
-            && owners.map(OkPayload.MemberInfo::username).toList().equals(List.of(ui.me()));
-    return isOnlyOwner && page.members().size() > 1
+        owners.map(OkPayload.MemberInfo::username).toList().equals(List.of(ui.me()));
+    return isOnlyOwner && members.size() > 1
         ? "You are the only owner of %s: if you leave, someone else becomes its owner. To choose who, first use /role NAME owner."
             .formatted(room)
         : "";

@@ -1,5 +1,6 @@
 package holdfast.console;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import holdfast.api.ClientRequest;
@@ -9,6 +10,7 @@ import holdfast.client.FakeCluster;
 import holdfast.client.FakeServer;
 import holdfast.console.RunningConsole.Mode;
 import holdfast.protocol.TestServers;
+import holdfast.util.Facts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +58,29 @@ final class ListingTest {
         assertFalse(console.await("kept").contains("deleted"));
         console.type("/more");
         assertFalse(console.await("were deleted").contains("No earlier"));
+      }
+    }
+  }
+
+  @Test
+  void theOnlyOwnerOfALargeRoomIsAskedBeforeLeaving() throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      server.script((peer, request) -> {
+        if (request instanceof ClientRequest.Members asked) {
+          boolean isFirst = asked.after().isEmpty();
+          var member =
+              new OkPayload.MemberInfo(
+                  isFirst ? "aaron" : "alice", isFirst ? "member" : "owner", true, false);
+          peer.ok(request, new OkPayload.Members(List.of(member), isFirst, Optional.empty()));
+        }
+        return request instanceof ClientRequest.Members;
+      });
+      try (var console = new RunningConsole(server.address().port(), "alice")) {
+        console.type("/leave #team");
+        Facts.assertMentions(console.await("to confirm"), "only owner of #team");
+        assertEquals(List.of(), server.all(ClientRequest.LeaveRoom.class));
       }
     }
   }

@@ -65,6 +65,32 @@ class IrcTest {
     }
   }
 
+  @Test
+  void longListsOfUsersAreCompleteOrSayWhatIsLeftOut() throws Exception {
+    String alice = servers.newUser("alice").name();
+    List<String> crowd = IntStream.range(100, 350).mapToObj(n -> "crowd" + n).toList();
+    try (RawClient operator = servers.operator(1)) {
+      for (int i = 0; i < crowd.size(); i++) {
+        operator.ok(
+            "IMPORT_ACCOUNT",
+            "{'source':1,'item':%d,'username':'%s'}".formatted(i + 1, crowd.get(i)));
+      }
+    }
+    try (IrcSocket client = IrcSocket.signIn(irc, alice, "")) {
+      client.send("WHO crowd* %n");
+      assertEquals(
+          crowd,
+          client.until(" 315 ").stream()
+              .filter(line -> line.contains(" 354 "))
+              .map(line -> line.replaceAll(".*[ :]", ""))
+              .toList());
+      client.send("ISON " + String.join(" ", crowd.subList(0, 40)) + " " + alice);
+      assertEquals(alice, client.until(" 303 ").getLast().replaceAll(".*[ :]", ""));
+      client.send("PRIVMSG " + String.join(",", crowd.subList(0, 5)) + " :hello");
+      Facts.assertMentions(client.until(" 407 ").getLast(), crowd.get(4));
+    }
+  }
+
   // ---- sign-in
 
   @Test

@@ -38,6 +38,9 @@ final class MessageCommands {
       reply.numeric(Numeric.NO_TEXT);
     } else {
       send(line, line.list(0, TARGETS_MAX), line.params().get(1));
+      line.list(0, Integer.MAX_VALUE).stream()
+          .skip(TARGETS_MAX)
+          .forEach(target -> reply.numeric(Numeric.TOO_MANY_TARGETS, target));
     }
   }
 

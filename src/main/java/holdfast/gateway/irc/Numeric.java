@@ -51,6 +51,7 @@ enum Numeric {
   CANNOT_SEND(404, ""),
   TOO_MANY_CHANNELS(405, ""),
   WAS_NO_SUCH_NICK(406, "There was no such nickname"),
+  TOO_MANY_TARGETS(407, "Not sent: the line has too many recipients"),
   INVALID_CAP_COMMAND(410, "Invalid CAP command"),
   NO_RECIPIENT(411, "No recipient given"),
   NO_TEXT(412, "No text to send"),

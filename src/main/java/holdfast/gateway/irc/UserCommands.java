@@ -17,8 +17,7 @@ final class UserCommands {
   /// The away message of an account that is not connected.
   private static final String OFFLINE = "is not connected, and will get messages later";
 
-  /// Maximum number of names per ISON or USERHOST.
-  private static final int NAMES_MAX = 32;
+  private static final OkPayload.Users NO_USERS = new OkPayload.Users(List.of(), false);
 
   /// The WHOX fields in the order in which they appear in the reply.
   private static final String WHOX_FIELDS = "tcuihsnfdlaor";
@@ -51,9 +50,14 @@ final class UserCommands {
     Optional<String> fields = line.param(1).filter(text -> text.startsWith("%"));
     Optional<String> room = NameSyntax.room(mask);
     if (!mask.startsWith("#")) {
-      for (OkPayload.User user : users(mask, Reply.PAGE)) {
-        row(fields, new Row("*", user.username(), user.online(), "", user.guest()));
-      }
+      Optional<String> after = Optional.empty();
+      do {
+        OkPayload.Users page = users(mask, after, Reply.PAGE);
+        for (OkPayload.User user : page.users()) {
+          row(fields, new Row("*", user.username(), user.online(), "", user.guest()));
+        }
+        after = Reply.nextPage(page.more(), page.users(), OkPayload.User::username);
+      } while (after.isPresent());
     } else if (room.isPresent()) {
       new RoomCommands(reply)
           .members(
@@ -111,19 +115,19 @@ final class UserCommands {
     reply.numeric(Numeric.WHOX, values.toArray(String[]::new));
   }
 
-  /// Returns the users that match a name or pattern. An invalid pattern matches none.
-  private List<OkPayload.User> users(String pattern, int limit) {
+  /// Returns a page of the users that match a name or pattern. An invalid pattern matches none.
+  private OkPayload.Users users(String pattern, Optional<String> after, int limit) {
     String folded = NameSyntax.fold(pattern);
     if (!folded.matches("[a-z0-9_.*-]{1,32}") || folded.split("\\*+", -1).length >= 5) {
-      return List.of();
+      return NO_USERS;
     }
     ClientRequest request =
-        new ClientRequest.Users(
-            RequestHeader.PLAIN, folded.replaceAll("\\*+", "*"), Optional.empty(), limit);
-    return reply
-        .tryRequest(request, OkPayload.Users.class)
-        .map(OkPayload.Users::users)
-        .orElse(List.of());
+        new ClientRequest.Users(RequestHeader.PLAIN, folded.replaceAll("\\*+", "*"), after, limit);
+    return reply.tryRequest(request, OkPayload.Users.class).orElse(NO_USERS);
+  }
+
+  private Optional<OkPayload.User> user(String name) {
+    return users(name, Optional.empty(), 1).users().stream().findFirst();
   }
 
   void whois(ClientLine line) {
@@ -132,11 +136,11 @@ final class UserCommands {
       return;
     }
     String asked = line.params().getLast();
-    List<OkPayload.User> found = asked.contains("*") ? List.of() : users(asked, 1);
+    Optional<OkPayload.User> found = asked.contains("*") ? Optional.empty() : user(asked);
     if (found.isEmpty()) {
       reply.numeric(Numeric.NO_SUCH_NICK, asked);
     } else {
-      OkPayload.User user = found.getFirst();
+      OkPayload.User user = found.get();
       String name = user.username();
       Profiles.Profile profile = profiles.of(name);
       reply.numeric(
@@ -157,7 +161,7 @@ final class UserCommands {
 
   /// Adds an AWAY numeric if the account is away or not connected.
   void reportIfAway(String account) {
-    users(account, 1).forEach(this::reportIfAway);
+    user(account).ifPresent(this::reportIfAway);
   }
 
   private void reportIfAway(OkPayload.User user) {
@@ -198,14 +202,13 @@ final class UserCommands {
     return line.params().stream()
         .flatMap(text -> List.of(text.split(" ")).stream())
         .filter(text -> NameSyntax.account(text).isPresent())
-        .limit(NAMES_MAX)
         .toList();
   }
 
   /// Returns those of the given accounts that are connected.
   private List<String> online(List<String> names) {
     return names.stream()
-        .flatMap(name -> users(name, 1).stream())
+        .flatMap(name -> user(name).stream())
         .filter(OkPayload.User::online)
         .map(OkPayload.User::username)
         .toList();
