@@ -9,9 +9,10 @@ RUN ./setup_distributed.sh package \
  && rm /opt/holdfast/servers.properties
 
 FROM debian:13-slim
+# /var/backups/holdfast is no volume. A server records there that it has had accounts, in case its volume returns empty.
 RUN groupadd --gid 10001 holdfast \
  && useradd --uid 10001 --gid 10001 --home-dir /var/lib/holdfast --no-create-home --shell /usr/sbin/nologin holdfast \
- && install -d -o holdfast -g holdfast -m 700 /var/lib/holdfast \
+ && install -d -o holdfast -g holdfast -m 700 /var/lib/holdfast /var/backups/holdfast \
  && mkdir /etc/holdfast \
  && echo data.dir=/var/lib/holdfast >/etc/holdfast/servers.properties \
  && ln -s /opt/holdfast/holdfast /usr/local/bin/holdfast

@@ -65,6 +65,7 @@ docker exec holdfast-3 holdfast health 3 --live
 await_pages 3 4 5
 write 3 after
 must_read 4 before
+docker exec holdfast-4 test -e /var/backups/holdfast/servers.properties.in-use
 echo "With two killed, the others serve the web client and have the message."
 
 docker compose down

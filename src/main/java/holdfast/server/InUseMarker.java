@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 final class InUseMarker implements Workers.Work {
   private static final Path PACKAGE_CONFIG = Path.of("/etc/holdfast");
 
-  /// The Debian package creates this directory for the service, whatever `backup.dir` says.
+  /// The Debian package and the image create this directory for the service, whatever `backup.dir`
+  /// says. In a container it lasts as long as the container.
   private static final Path PACKAGE_BACKUPS = Path.of("/var/backups/holdfast");
 
   private static final Duration COUNT_INTERVAL = Duration.ofMillis(500);
