@@ -337,6 +337,9 @@ public interface ChatState {
 
   int banCount(long room);
 
+  /// Returns the bans of a room, ordered by account.
+  List<RoomBan> bans(long room);
+
   void addBan(RoomBan ban);
 
   void removeBan(long room, long account);

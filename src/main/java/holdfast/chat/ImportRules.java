@@ -4,14 +4,19 @@ import holdfast.chat.model.Account;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.ImportItem;
+import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.MessageContent;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.Profile;
 import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.Room;
+import holdfast.chat.model.Room.RoomBan;
+import holdfast.chat.model.Room.RoomMember;
+import holdfast.chat.model.RoomOptions;
 import holdfast.chat.model.RoomRole;
 import holdfast.chat.model.Webhook;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -267,8 +272,7 @@ final class ImportRules {
   /// Ends the import of a conversation, and unlocks it. If the import is abandoned, a room without
   /// members is closed. A room that has members stays open: members are added only after all
   /// messages, so its history is complete. That does not hold for `#general`, which is therefore
-  /// deleted, unless it has received no message yet. An abandoned direct conversation keeps the
-  /// messages imported so far.
+  /// emptied. An abandoned direct conversation keeps the messages imported so far.
   private Outcome end(ChatChange change, Command.EndImport command) {
     Optional<ImportItem> item = state.importItem(command.item()).filter(ImportItem::locked);
     if (item.isEmpty()) {
@@ -279,9 +283,10 @@ final class ImportRules {
     boolean hasMembers = conversation.isRoom() && state.memberCount(conversation.roomId()) > 0;
     if (command.abandon() && hasMembers && isGeneral(conversation)) {
       state.removeImportItem(command.item());
-      return state.lastSeq(conversation) == 0
-          ? change.done()
-          : rooms.delete(change, 0, conversation.roomId());
+      if (state.lastSeq(conversation) > 0) {
+        empty(change, state.room(conversation.roomId()).orElseThrow());
+      }
+      return change.done();
     }
     if (command.abandon() && !hasMembers) {
       state.removeImportItem(command.item());
@@ -302,6 +307,45 @@ final class ImportRules {
       state.setPins(conversation.roomId(), pins);
     }
     return change.done();
+  }
+
+  /// Replaces a room by one without messages, because seqs cannot be reused. The new room has the
+  /// same settings, members, bans, invite codes and webhooks.
+  private void empty(ChatChange change, Room old) {
+    List<RoomMember> members =
+        state.accountsIn(old.id()).stream()
+            .map(account -> state.member(old.id(), account).orElseThrow())
+            .sorted(Comparator.comparing(RoomMember::role).reversed())
+            .toList();
+    RoomOptions options = state.roomOptions(old.id());
+    List<RoomBan> bans = state.bans(old.id());
+    List<InviteCode> codes = state.inviteCodes(old.id());
+    List<Webhook> webhooks = state.webhooks(old.id());
+    boolean isOfficial = rooms.isOfficial(old.id());
+    rooms.delete(change, 0, old.id());
+
+    long room = change.id();
+    // New accounts join a `#general` that has no creator.
+    if (isOfficial) {
+      state.addRoom(new Room(room, old.name(), old.topic(), old.isPrivate(), false));
+    } else {
+      rooms.open(change, members.getFirst().account(), old.name(), old.topic(), old.isPrivate());
+    }
+    state.setRoomOptions(room, options);
+    for (RoomMember member : members) {
+      if (state.member(room, member.account()).isPresent()
+          || rooms.enter(change, member.account(), room) instanceof Outcome.Done) {
+        state.setRole(room, member.account(), member.role());
+      }
+    }
+    bans.forEach(ban -> state.addBan(new RoomBan(room, ban.account(), ban.by(), ban.time())));
+    for (InviteCode code : codes) {
+      state.putInviteCode(
+          new InviteCode(code.code(), room, code.by(), code.uses(), code.until(), code.made()));
+    }
+    for (Webhook hook : webhooks) {
+      state.putWebhook(new Webhook(hook.secret(), room, hook.account(), hook.by(), hook.used()));
+    }
   }
 
   /// Sets a claim code as the account's one-time password, replacing any earlier code.

@@ -120,7 +120,7 @@ final class RoomRules {
     }
   }
 
-  private void open(ChatChange change, long creator, String name, String topic, boolean isPrivate) {
+  void open(ChatChange change, long creator, String name, String topic, boolean isPrivate) {
     long room = change.id();
     state.addRoom(new Room(room, name, topic, isPrivate, false));
     state.addMember(new RoomMember(room, creator, RoomRole.OWNER, change.id()));
@@ -137,7 +137,7 @@ final class RoomRules {
 
   /// Returns whether new accounts may be put into the room. Without administrators, any user can
   /// create `#general`, and would moderate everyone who signs up.
-  private boolean isOfficial(long room) {
+  boolean isOfficial(long room) {
     if (state.commandVersion() < Command.VERSION_1_5) {
       return true;
     }

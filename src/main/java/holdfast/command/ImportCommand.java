@@ -96,7 +96,7 @@ final class ImportCommand extends ConfiguredCommand {
   @Option(
       names = "--abandon",
       description =
-          "Abandon an unfinished import. Its unfinished rooms are deleted; its accounts and direct messages are kept.")
+          "Abandon an unfinished import. Its unfinished rooms are deleted, and #general is emptied again; its accounts and direct messages are kept.")
   private boolean abandon;
 
   @Override

@@ -1550,6 +1550,7 @@ public final class MemoryChatState implements ChatState {
   }
 
   /// Returns the bans from a room, ordered by account id.
+  @Override
   public List<RoomBan> bans(long room) {
     return bans.values().stream()
         .filter(ban -> ban.room() == room)

@@ -196,13 +196,34 @@ final class ImportTableTest {
   }
 
   @Test
-  void abandonedImportLeavesNoPartOfAHistoryInGeneral() throws Exception {
+  void abandonedImportLeavesGeneralAsItWas() throws Exception {
+    String general = "{'room':'#general'}";
+    TestServers.TestUser troll = servers.register("troll");
+    anna.ok("BAN", "{'room':'#general','username':'troll'}");
+    anna.ok("CREATE_WEBHOOK", WEBHOOK);
+    anna.ok("SET_INVITE_CODE", "{'room':'#general','invite_code':'%s'}".formatted("c".repeat(20)));
+    List<JsonNode> before = describe(general);
     importPartly();
     run(0, tempDir, "import", "--abandon");
-    assertEquals(List.of(), rooms());
+    assertEquals(List.of("#general"), rooms());
+    assertEquals(List.of(), texts(anna, "#general"));
+    assertEquals(before, describe(general));
+    try (RawClient banned = servers.as(troll, 1)) {
+      banned.error("FORBIDDEN", "JOIN_ROOM", general);
+    }
     importing(0, "--yes");
-    anna.ok("JOIN_ROOM", "{'room':'#general'}");
-    assertEquals(List.of("ruta in all-pottery", "ines in all-pottery"), texts(anna, "#general"));
+    anna.ok("POST_WEBHOOK", WEBHOOK);
+    assertEquals(
+        List.of("ruta in all-pottery", "ines in all-pottery", "hi"), texts(anna, "#general"));
+    run(0, tempDir, "user", "create", "newcomer");
+    assertTrue(anna.ok("MEMBERS", general).findValuesAsString("username").contains("newcomer"));
+  }
+
+  private List<JsonNode> describe(String room) throws IOException {
+    return List.of(
+        anna.ok("MEMBERS", room).at("/members/0/role"),
+        anna.ok("BANS", room).path("bans"),
+        anna.ok("INVITE_CODES", room).path("codes"));
   }
 
   @Test

@@ -893,6 +893,13 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public List<RoomBan> bans(long room) {
+    return main.query("SELECT account, by, time FROM ban WHERE room = ? ORDER BY account")
+        .with(room)
+        .list(row -> new RoomBan(room, row.getLong(1), row.getLong(2), row.getLong(3)));
+  }
+
+  @Override
   public void addBan(RoomBan ban) {
     main.query("INSERT INTO ban(room, account, by, time) VALUES (?, ?, ?, ?)")
         .with(ban.room(), ban.account(), ban.by(), ban.time())
