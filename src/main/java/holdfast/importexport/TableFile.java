@@ -25,8 +25,15 @@ final class TableFile {
   /// Marks a cell as text in a spreadsheet.
   private static final String TEXT_MARK = "'";
 
-  /// Matches the cells that a spreadsheet would evaluate, or rewrite as a number or a date.
-  private static final Pattern NEEDS_MARK = Pattern.compile("(?s)[=+@'-].*|\\d[\\d.eE-]*");
+  private static final String MONTH =
+      "jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?";
+
+  /// Matches the cells that a spreadsheet would evaluate, or rewrite as a number or a date. The
+  /// second user named Jan is `jan-2`.
+  private static final Pattern NEEDS_MARK =
+      Pattern.compile(
+          "(?is)[=+@'-].*|\\d[\\d.e-]*|\\d[\\d.-]*+(%1$s)[\\d.-]*+|(%1$s)[.-]?\\d[\\d.-]*+"
+              .formatted(MONTH));
 
   /// A spreadsheet may also split at these characters, and so find a formula inside a cell.
   private static final QuoteStrategy OTHER_SEPARATORS =

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.util.Facts;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reads the table of names as editors and spreadsheets save it.
 final class NameTableTest {
@@ -112,5 +114,16 @@ final class NameTableTest {
             "room\tC1\t\"a,@SUM(1)\"\t#kiln\tpublic"),
         Files.readAllLines(file).stream().filter(line -> !line.startsWith("#")).toList());
     assertEquals(List.of("007 new", "kiln public"), read());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"jan-2", "april2", "2-may"})
+  void noNameBecomesADate(String name) throws IOException {
+    NameTable table = new NameTable(file, workspace);
+    table.propose(PERSON, "U1", "Jan", name, NameTable.NEW);
+    table.propose(ROOM, "C1", "kiln", "#kiln", NameTable.PUBLIC);
+    table.saveProposal();
+    assertTrue(Files.readAllLines(file).contains("person\tU1\tJan\t'" + name + "\tnew"));
+    assertEquals(List.of(name + " new", "kiln public"), read());
   }
 }
