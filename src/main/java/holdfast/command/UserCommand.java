@@ -155,13 +155,33 @@ final class UserCommand extends ConfiguredCommand {
         "The user must sign in with it within 24 hours and choose a new password. All sessions of "
             + "the account are signed out, and it is unlinked from single sign-on."
       })
-  int reset(@Parameters(paramLabel = "NAME") String name) throws Exception {
+  int reset(
+      @Parameters(paramLabel = "NAME") String name,
+      @Option(names = "--bot", description = "For a program: print a permanent password instead.")
+          boolean bot)
+      throws Exception {
     String password = SpokenSecret.random();
     UserAdmin.ResetPassword request =
         new UserAdmin.ResetPassword(header(), account(name), password);
-    return change(
-        request,
-        "one-time password of %s: %s%n%s".formatted(request.username(), password, ONE_TIME));
+    String username = request.username();
+    if (!bot) {
+      return change(
+          request,
+          "one-time password of %s: %s%n%s%nFor a program's account, add --bot."
+              .formatted(username, password, ONE_TIME));
+    }
+    ask(request, OkPayload.Written.class);
+    printLine("password of %s: %s".formatted(username, makePermanent(username, password)));
+    return 0;
+  }
+
+  /// Replaces a one-time password as its user would. Returns the new password.
+  private String makePermanent(String username, String oneTime) throws Exception {
+    String password = SpokenSecret.random();
+    ask(
+        new ClientRequest.SetPassword(header(), Optional.of(username), oneTime, password),
+        OkPayload.Written.class);
+    return password;
   }
 
   @Command(

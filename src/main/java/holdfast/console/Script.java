@@ -72,6 +72,9 @@ record Script(
       return output.failed() ? Console.LINES_FAILED : Console.SUCCESS;
     } catch (ChatException e) {
       err.println(ConsoleTexts.failure(e));
+      if (e instanceof ChatException.Rejected error && error.code() == ErrorCode.PASSWORD_EXPIRED) {
+        err.println("An operator gets a permanent one with `user reset " + user + " --bot`.");
+      }
       boolean rejected =
           e instanceof ChatException.Rejected error && LOGIN_ERRORS.contains(error.code());
       return rejected ? Console.LOGIN_FAILED : Console.NOT_CONNECTED;

@@ -40,7 +40,7 @@ final class UsersIT {
   }
 
   @Test
-  void botWorksAtOnceAndDisablingItListsItsWebhooksFirst() throws Exception {
+  void botWorksAtOnceAndAfterAResetAndDisablingItListsItsWebhooksFirst() throws Exception {
     try (ServerProcesses servers = ServerProcesses.create(1)) {
       servers.startAll();
       servers.awaitPrimary();
@@ -53,6 +53,12 @@ final class UsersIT {
         bot.ok(
             "CREATE_WEBHOOK",
             "{'room':'#alerts','secret':'%s','name':'monitor'}".formatted("s".repeat(32)));
+      }
+      String reset = Commands.ok(servers, "user", "reset", "robot", "--bot").strip();
+      try (RawClient bot = RawClient.connect(servers.clientPort(1))) {
+        String login = "{'username':'robot','password':'%s'}";
+        bot.error("BAD_CREDENTIALS", "LOGIN", login.formatted(password));
+        bot.ok("LOGIN", login.formatted(reset.substring(reset.lastIndexOf(' ') + 1)));
       }
       String output = Commands.ok(servers, "user", "disable", "robot");
       assertTrue(output.matches("(?s).*monitor\\[bot] in #alerts.*is disabled.*"), output);
