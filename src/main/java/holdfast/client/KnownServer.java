@@ -7,6 +7,7 @@ final class KnownServer {
   private int failures;
   private long nextAttemptAt;
   private boolean attempting;
+  private boolean runsOwnCluster;
 
   KnownServer(HostPort address, long now) {
     this.address = address;
@@ -25,6 +26,16 @@ final class KnownServer {
   /// Returns true from the start of an attempt until its connection is adopted or dropped.
   boolean attempting() {
     return attempting;
+  }
+
+  /// Returns true if the [PreferredCluster] responded last, and no connection has failed to open
+  /// since.
+  boolean runsOwnCluster() {
+    return runsOwnCluster;
+  }
+
+  void setRunsOwnCluster(boolean runs) {
+    runsOwnCluster = runs;
   }
 
   void notBefore(long time) {

@@ -123,6 +123,11 @@ final class KnownServers {
     return attempting >= ATTEMPTS_MAX ? limit : soonest;
   }
 
+  /// Returns true if a server of the [PreferredCluster] still runs, as far as is known.
+  boolean hasOwnCluster() {
+    return targets.values().stream().anyMatch(KnownServer::runsOwnCluster);
+  }
+
   int size() {
     return targets.size();
   }

@@ -18,7 +18,8 @@ public sealed interface Notice {
   /// primary. This is normal after a restore. The client uses the other cluster only after
   /// [ChatClient#switchCluster].
   ///
-  /// @param hasReplaced whether the other cluster responds at most of the configured addresses
+  /// @param hasReplaced whether the other cluster responds at most of the configured addresses, and
+  ///   no server of the client's own cluster runs
   record OtherCluster(ServerAddress server, boolean hasReplaced) implements Notice {}
 
   /// This server is now in use.

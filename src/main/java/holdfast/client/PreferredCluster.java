@@ -65,6 +65,7 @@ final class PreferredCluster {
   }
 
   void onHello(ServerConnection link) {
+    link.target().setRunsOwnCluster(tag.isPresent() && tagOf(link).equals(tag));
     String address = link.target().address().toString();
     if (isOther(link) && addresses.contains(address)) {
       others.put(address, tagOf(link).orElseThrow());
@@ -79,10 +80,12 @@ final class PreferredCluster {
   }
 
   /// Offers the cluster of `link`. Returns the notice, unless it would repeat the last one.
-  Optional<Notice> offer(ServerConnection link) {
+  ///
+  /// @param isOwnRunning whether a server of this cluster still runs
+  Optional<Notice> offer(ServerConnection link, boolean isOwnRunning) {
     String other = tagOf(link).orElseThrow();
-    Offer next =
-        new Offer(other, 2 * Collections.frequency(others.values(), other) > addresses.size());
+    boolean hasMost = 2 * Collections.frequency(others.values(), other) > addresses.size();
+    Offer next = new Offer(other, hasMost && !isOwnRunning);
     if (offer.filter(last -> last.hasReplaced() || !next.hasReplaced()).isPresent()) {
       return Optional.empty();
     }

@@ -224,6 +224,7 @@ final class ServerFinder {
 
   void onNotOpened(KnownServer target, Optional<String> untrusted, long now) {
     untrusted.ifPresent(this::reportUntrusted);
+    target.setRunsOwnCluster(false);
     target.attemptEnded();
     knownServers.failed(target, now);
   }
@@ -306,7 +307,7 @@ final class ServerFinder {
       cluster = Optional.of(hello.cluster());
       knownServers.learn(hello.servers(), now);
     } else if (preferred.isOtherReported()) {
-      preferred.offer(link).ifPresent(dispatcher::deliver);
+      preferred.offer(link, knownServers.hasOwnCluster()).ifPresent(dispatcher::deliver);
       drop(link, now);
       return;
     }
@@ -343,7 +344,7 @@ final class ServerFinder {
     boolean isIdeal = best.knowsPrimary() && !preferred.isOther(best);
     boolean isDue = now - candidateSince >= grace().toNanos();
     if (isDue && preferred.isOther(best)) {
-      preferred.offer(best).ifPresent(dispatcher::deliver);
+      preferred.offer(best, knownServers.hasOwnCluster()).ifPresent(dispatcher::deliver);
       candidates.stream().filter(preferred::isOther).toList().forEach(link -> drop(link, now));
     } else if (isIdeal || isDue) {
       logIn(best, now);

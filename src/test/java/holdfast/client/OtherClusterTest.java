@@ -137,6 +137,30 @@ final class OtherClusterTest extends ClientFixture {
   }
 
   @Test
+  void copyAtMostAddressesReplacesTheClusterOnlyOnceThatHasStopped() {
+    FakeServer secondSpare = restored.server("8");
+    List.of(spare, secondSpare).forEach(FakeServer::mute);
+    try (ChatClient client =
+        ChatClient.open(settings(LONG_TIMEOUTS, spare, secondSpare, first), recorded)) {
+      get(client.login("alice", "correct horse"));
+      List.of(spare, secondSpare).forEach(server -> server.hasPrimary(true));
+      List.of(first, second).forEach(server -> server.hasPrimary(false));
+      var _ = client.send("#plans", "one");
+      assertFalse(recorded.next(Notice.OtherCluster.class).hasReplaced());
+      // The client dials again only after it has handled the previous response.
+      for (FakeServer server : List.of(spare, secondSpare)) {
+        server.all(ClientRequest.Hello.class);
+        for (int i = 0; i < 3; i++) {
+          server.next(ClientRequest.Hello.class);
+        }
+      }
+      assertEquals(1, recorded.count(Notice.OtherCluster.class));
+      List.of(first, second).forEach(FakeServer::kill);
+      assertTrue(recorded.next(Notice.OtherCluster.class).hasReplaced());
+    }
+  }
+
+  @Test
   void signInAtTheCopysOwnAddressDoesNotChangeThePreference() {
     for (ClientSettings some :
         List.of(settings(LONG_TIMEOUTS, first, second), settings(LONG_TIMEOUTS, spare))) {
