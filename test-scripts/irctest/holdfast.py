@@ -247,8 +247,9 @@ class Client(client_mock.ClientMock):
         self.isNamed = False
 
     def getMessages(self, *args, **options):
-        """The suite does not expect the PINGs with which accounts confirm what they have received."""
-        return [message for message in super().getMessages(*args, **options) if message.command != "PING"]
+        """The suite expects neither the PINGs with which accounts confirm events, nor that new ones join #general."""
+        messages = super().getMessages(*args, **options)
+        return [message for message in messages if message.command != "PING" and "#general" not in message.params]
 
     def sendLine(self, line):
         names = HoldfastController.names

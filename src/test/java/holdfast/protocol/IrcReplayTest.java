@@ -168,6 +168,38 @@ final class IrcReplayTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAutojoinListEntersARoomThatWasLeftElsewhereAtNoLaterStart(boolean isConnected)
+      throws Exception {
+    connectOnce("");
+    if (!isConnected) {
+      web.ok("LEAVE_ROOM", in(room, ""));
+    }
+    try (IrcSocket irc = IrcSocket.signIn(port, bob, "")) {
+      if (isConnected) {
+        irc.all();
+        web.ok("LEAVE_ROOM", in(room, ""));
+      }
+      irc.until(" PART " + room);
+      confirm(irc);
+    }
+    try (IrcSocket irc = IrcSocket.signIn(port, bob, "")) {
+      irc.send("JOIN " + room);
+      assertEquals(List.of(), with(" JOIN ", irc.all()));
+      irc.send("JOIN " + room);
+      irc.until(" JOIN " + room);
+      irc.send("PART " + room);
+      irc.until(" PART " + room);
+      confirm(irc);
+    }
+    // The client's own PART needs no second JOIN.
+    try (IrcSocket irc = IrcSocket.signIn(port, bob, "")) {
+      irc.send("JOIN " + room);
+      irc.until(" JOIN " + room);
+    }
+  }
+
   @Test
   void aRoomThatWasDeletedMeanwhileIsReportedAsDeleted() throws Exception {
     connectOnce("");

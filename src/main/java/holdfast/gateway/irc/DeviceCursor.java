@@ -5,6 +5,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
+import holdfast.chat.model.Preferences;
 import holdfast.gateway.irc.Reply.RejectedException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /// so the position advances only when the client confirms it. For this purpose, new messages are
 /// followed by a PING that carries their cursor, and the client echoes the cursor in its PONG. The
 /// confirmed cursor is stored as a preference of the account, so that the next sign-in on any
-/// server can resume there.
+/// server can resume there. A second preference holds the device's [LeftRooms].
 ///
 /// Thread-safe.
 final class DeviceCursor {
@@ -29,6 +30,8 @@ final class DeviceCursor {
 
   private static final String PREFERENCE = "irc.";
 
+  private static final String LEFT_SUFFIX = "~left";
+
   private final IrcClient client;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
@@ -39,6 +42,7 @@ final class DeviceCursor {
   private String stored = "";
   private long pingedNanos = System.nanoTime() - PING_INTERVAL_NANOS;
   private long storedNanos = pingedNanos;
+  private Optional<String> storedLeft = Optional.empty();
   private boolean isPingScheduled;
   private boolean isStoreScheduled;
 
@@ -50,6 +54,34 @@ final class DeviceCursor {
   /// a value that is not a cursor counts as none.
   static Optional<String> of(Reply reply) throws RejectedException {
     return reply.preference(preference(reply.client())).filter(EventCursor::isValid);
+  }
+
+  /// Loads the rooms that the device must not enter automatically, except those that the user has
+  /// entered since.
+  void loadLeftRooms(Reply reply) throws RejectedException {
+    Optional<String> value = reply.preference(preference(client) + LEFT_SUFFIX);
+    synchronized (this) {
+      storedLeft = value;
+    }
+    Preferences.words(value).stream()
+        .filter(room -> !client.rooms().contains(room))
+        .forEach(client.leftRooms()::add);
+  }
+
+  private void storeLeftRooms(Reply reply) {
+    Optional<String> value = client.leftRooms().value();
+    synchronized (this) {
+      if (value.equals(storedLeft)) {
+        return;
+      }
+    }
+    String key = preference(client) + LEFT_SUFFIX;
+    ClientRequest request = new ClientRequest.SetPreference(RequestHeader.PLAIN, key, value);
+    if (reply.tryRequest(request, OkPayload.class).isPresent()) {
+      synchronized (this) {
+        storedLeft = value;
+      }
+    }
   }
 
   /// A client with CHATHISTORY skips missed messages, so it must not advance the cursor of a client
@@ -127,6 +159,7 @@ final class DeviceCursor {
     String key = preference(client);
     new Reply(client, 0)
         .run(reply -> {
+          storeLeftRooms(reply); // First, because the cursor ends the replay of their events.
           try {
             reply.request(
                 new ClientRequest.SetPreference(RequestHeader.PLAIN, key, Optional.of(cursor)),

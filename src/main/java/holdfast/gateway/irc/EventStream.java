@@ -243,7 +243,7 @@ final class EventStream {
     switch (room.change()) {
       case "created", "joined" -> {
         if (isOwn) {
-          client.replay().removeLeft(room.room());
+          client.leftRooms().remove(room.room());
           if (!client.rooms().add(room.room())) {
             return NOTHING;
           }
@@ -262,12 +262,13 @@ final class EventStream {
       case "left", "kicked" -> {
         if (isOwn) {
           client.rooms().remove(room.room());
+          client.leftRooms().onLeft(room.room());
           client.chargeState();
         }
       }
       case "invited" -> {
         if (isOwn) {
-          client.replay().removeLeft(room.room());
+          client.leftRooms().remove(room.room());
         } else if (!client.has(Capability.INVITE_NOTIFY)) {
           return NOTHING;
         }
@@ -294,7 +295,7 @@ final class EventStream {
       if (client.replay().takeInvitation(name)) {
         lines = event.encode(EventLines.of(client).forAllClients());
       }
-    } else if (!client.rooms().contains(name) && client.replay().addLeft(name)) {
+    } else if (!client.rooms().contains(name) && client.leftRooms().add(name)) {
       String how = room.change().equals("left") ? "left" : "removed by " + room.by();
       String why = room.deleted() ? "the room was deleted" : how;
       lines = new ServerLine(client.source(), "PART", name, why + " while disconnected").encode();

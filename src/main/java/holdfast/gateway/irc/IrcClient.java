@@ -47,6 +47,7 @@ final class IrcClient {
   private final IrcConnection.Shared shared;
   private final ReadMarkers markers = new ReadMarkers();
   private final Multiline multiline = new Multiline();
+  private final LeftRooms leftRooms = new LeftRooms();
   private final Replay replay = new Replay(this);
 
   /// The bytes that `chargeState` has charged to the memory budget.
@@ -150,12 +151,17 @@ final class IrcClient {
             + partWarnings.size()
             + monitored.size()
             + markers.size()
+            + leftRooms.size()
             + replay.size();
     long bytes = channel.isClosed() ? 0 : entries * ENTRY_BYTES + multiline.bytes();
     channel.memory().add(bytes - chargedBytes.getAndSet(bytes));
     if (bytes > 0 && channel.isClosed()) {
       chargeState(); // `onClosed` may have run in the meantime.
     }
+  }
+
+  LeftRooms leftRooms() {
+    return leftRooms;
   }
 
   Set<String> rooms() {

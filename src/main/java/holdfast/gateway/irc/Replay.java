@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// What a connection learns from the events that its device has missed: the changes to messages
-/// that it still has to report, and the rooms that its user has left elsewhere. Thread-safe.
+/// What a connection learns from the events that its device has missed: the changes to messages and
+/// the invitations that it still has to report. Thread-safe.
 final class Replay {
   /// Maximum number of edits and deletions that wait to be reported. The oldest are dropped.
   private static final int CHANGES_MAX = 1_000;
@@ -35,9 +35,6 @@ final class Replay {
   /// The rooms with an open invitation that has not been reported yet.
   private final Set<String> invited = new HashSet<>();
 
-  /// The rooms that were left elsewhere, until the client's first JOIN of each.
-  private final Set<String> left = new HashSet<>();
-
   private final SequencedMap<Key, Consumer<Reply>> changes = new LinkedHashMap<>();
   private int dropped;
   private boolean isReporting;
@@ -52,7 +49,7 @@ final class Replay {
   }
 
   synchronized int size() {
-    return firstMissed.size() + invited.size() + left.size() + changes.size();
+    return firstMissed.size() + invited.size() + changes.size();
   }
 
   /// Records that all missed events have arrived, or that there are none.
@@ -82,16 +79,6 @@ final class Replay {
   /// Returns true once for each invitation that is still open.
   synchronized boolean takeInvitation(String room) {
     return invited.remove(room);
-  }
-
-  /// Records that the user has left a room elsewhere. Returns false if that is known already.
-  synchronized boolean addLeft(String room) {
-    return left.add(room);
-  }
-
-  /// Forgets that the user has left a room elsewhere. Returns whether that was so.
-  synchronized boolean removeLeft(String room) {
-    return left.remove(room);
   }
 
   // ---- changes to messages

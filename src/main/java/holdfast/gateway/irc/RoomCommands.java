@@ -114,8 +114,8 @@ final class RoomCommands {
       reply.end("this server has had no primary for a minute; reconnect, or try another server");
       return;
     }
-    if (client.replay().removeLeft(room)) {
-      // This is taken for the automatic JOIN of a window that is still open.
+    if (client.leftRooms().rejectsJoin(room)) {
+      // This is taken for the automatic JOIN of an open window, or of an autojoin list.
       reply.line(new ServerLine(client.source(), "PART", room));
       reply.notice(
           "You are no longer in %s. Repeat /join %<s to enter a room of that name, or to create one."
@@ -202,6 +202,9 @@ final class RoomCommands {
     Long asked = client.partWarnings().remove(room);
     boolean isConfirmed = asked != null && now - asked < CONFIRM_TIMEOUT.toNanos();
     if (isConfirmed || client.isGuest() || !client.rooms().contains(room) || keepsRooms()) {
+      if (client.rooms().contains(room)) {
+        client.leftRooms().onParting(room);
+      }
       write(new ClientRequest.LeaveRoom(client.newWrite(), room, reason), room, client.nick());
       return;
     }

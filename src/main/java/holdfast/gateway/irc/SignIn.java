@@ -434,6 +434,8 @@ final class SignIn {
     ClientRequest list = new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), 1);
     List<String> invited =
         reply.request(list, OkPayload.Conversations.class).invited().orElse(List.of());
+    events.deviceCursor().loadLeftRooms(reply);
+    invited.forEach(client.leftRooms()::remove);
     if (storedCursor.isPresent()) {
       client.replay().expectInvitations(invited);
     } else {
