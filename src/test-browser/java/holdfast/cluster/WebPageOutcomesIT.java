@@ -75,6 +75,7 @@ final class WebPageOutcomesIT {
       aRestoredRoomIsStillReadOnly();
       aGroupWithAnInvitationIsNotReused();
       linksAreCreatedOnceAndOnlyIfTheyWork();
+      aFormThatIsSubmittedTwiceActsOnce();
       aRoomIsDeletedByItsName();
       aMessageForADeletedRoomIsShown();
       anAccountTakesOnlyTheChosenRoomsWithIt();
@@ -199,6 +200,30 @@ final class WebPageOutcomesIT {
     screenshot("links");
     assertThat(ann.button("Create a link")).isDisabled();
     assertEquals(1, page.evaluate("sent.filter(type => type === 'ISSUE_INVITE_CODE').length"));
+  }
+
+  private void aFormThatIsSubmittedTwiceActsOnce() {
+    String submitTwice =
+        """
+        field => {
+          sent.length = 0;
+          field.form.requestSubmit();
+          field.form.requestSubmit();
+          return [...sent];
+        }\
+        """;
+    go("");
+    ann.button("Settings of ann").tap();
+    ann.button("Show a link").tap();
+    page.locator("#ticket-password").fill(ChatPage.PASSWORD);
+    assertEquals(List.of("TICKET"), page.locator("#ticket-password").evaluate(submitTwice));
+    text("It signs in one device").waitFor();
+    ann.button("Change the password").tap();
+    page.locator("#old-password").fill("not her password");
+    page.locator("#next-password").fill("another password");
+    assertEquals(List.of("SET_PASSWORD"), page.locator("#next-password").evaluate(submitTwice));
+    text("The current password is wrong.").waitFor();
+    page.keyboard().press("Escape");
   }
 
   private void aRoomIsDeletedByItsName() throws IOException {

@@ -179,6 +179,7 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
   /** Sends once the files are prepared. Only then is it known whether those that are not `confirmed` need a question. */
   const sendWithFiles = async (words, options, confirmed) => {
     const attachments = await attached.take();
+    if (client.state.me !== author) return;
     const revealing = attachments.filter(one => one.isUnchanged && !confirmed.includes(one.source));
     const isWanted = revealing.length === 0 || (await askToReveal(revealing.map(one => one.source)));
     if (client.state.me !== author) return;

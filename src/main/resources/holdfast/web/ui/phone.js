@@ -6,6 +6,7 @@ import { ignoreRepeatedClicks } from './confirm.js';
 import { isLocalOnly, ticketLink } from './links.js';
 import { focusOnMount, toast } from './layers.js';
 import { attempt } from './message.js';
+import { useSubmit } from './panel.js';
 import { showUnconfirmed } from './sso.js';
 
 const VALID_MS = 60_000; // Must match the servers' ticket lifetime.
@@ -22,17 +23,16 @@ export function Phone({ children }) {
     const timer = setTimeout(() => setLink(null), VALID_MS);
     return () => clearTimeout(timer);
   }, [link]);
-  const create = event => {
-    event.preventDefault();
+  const create = useSubmit(async () => {
     if (!isSso && !isAsking) {
       ignoreRepeatedClicks(); // The second click of a double click would take the focus from the field.
       return setPassword('');
     }
-    client.request('TICKET', isSso ? {} : { password }).then(({ ticket }) => {
+    await client.request('TICKET', isSso ? {} : { password }).then(({ ticket }) => {
       setPassword(null);
       setLink(ticketLink(ticket));
     }, showUnconfirmed);
-  };
+  });
   const copy = () => attempt(navigator.clipboard.writeText(link).then(() => toast('Link copied.')));
   return html`
     <section>

@@ -8,7 +8,7 @@ import { SolitaryRooms, useKeepsRooms } from './delete-room.js';
 import { closeDialog, focusOnMount, toast } from './layers.js';
 import { attempt } from './message.js';
 import { canNotify, needsHomeScreen, notifies, reach, setNotifications, showsText, syncPush } from './notifications.js';
-import { useRequest } from './panel.js';
+import { useRequest, useSubmit } from './panel.js';
 import { Phone } from './phone.js';
 import { Profile } from './profile.js';
 import { showUnconfirmed } from './sso.js';
@@ -161,14 +161,13 @@ function OtherAddresses() {
 const Username = ({ name }) => html`<input type="text" autocomplete="username" value=${name} readonly hidden />`;
 
 /** Returns a form's values by field name. They are read on submit, because autofill may not fire input events. */
-const entered = submit => Object.fromEntries(new FormData(submit.target));
+const entered = form => Object.fromEntries(new FormData(form));
 
 /** Lets a guest keep the account by setting a password. */
 function KeepAccount({ me }) {
-  const submit = event => {
-    event.preventDefault();
-    attempt(client.keepAccount(entered(event).password).then(() => toast(`${me} is your account now.`)));
-  };
+  const submit = useSubmit(form =>
+    attempt(client.keepAccount(entered(form).password).then(() => toast(`${me} is your account now.`))),
+  );
   return html`
     <form class="form" onSubmit=${submit}>
       <h3>Keep the name</h3>
@@ -184,12 +183,8 @@ function KeepAccount({ me }) {
 function Password({ me, onChanged }) {
   const [isOpen, setOpen] = useState(false);
   const [error, setError] = useState(null);
-  if (!isOpen)
-    return html`<section><h3>Password</h3><button type="button" class="button"
-    onClick=${() => setOpen(true)}>Change the password</button></section>`;
-  const submit = async event => {
-    event.preventDefault();
-    const { old, next } = entered(event);
+  const submit = useSubmit(async form => {
+    const { old, next } = entered(form);
     try {
       await client.changePassword(old, next);
       setOpen(false);
@@ -200,7 +195,10 @@ function Password({ me, onChanged }) {
     } catch (failure) {
       setError(failure.code === 'BAD_CREDENTIALS' ? 'The current password is wrong.' : errorMessage(failure));
     }
-  };
+  });
+  if (!isOpen)
+    return html`<section><h3>Password</h3><button type="button" class="button"
+    onClick=${() => setOpen(true)}>Change the password</button></section>`;
   return html`
     <form class="form" onSubmit=${submit}>
       <h3>Password</h3>
@@ -255,7 +253,7 @@ function DeleteAccount({ me, isSso, keepsRooms }) {
     const chosen = new FormData(event.target).getAll('rooms');
     const rooms = chosen.length > 0 ? chosen : undefined;
     try {
-      await client.request('DELETE_ACCOUNT', { password: entered(event).password, rooms }, { write: true });
+      await client.request('DELETE_ACCOUNT', { password: entered(event.target).password, rooms }, { write: true });
       closeDialog();
       await client.signOut();
     } catch (failure) {

@@ -3,6 +3,7 @@
 import { html, useState } from '/lib/preact.js';
 import { client, useChat } from './client.js';
 import { Secret } from './admin/parts.js';
+import { useOneAtATime } from './panel.js';
 import { beginSso, showUnconfirmed } from './sso.js';
 
 export function LinkAccount() {
@@ -18,11 +19,12 @@ export function LinkAccount() {
 
 export function AppPassword({ onCreated }) {
   const [password, setPassword] = useState(null);
-  const create = () =>
+  const create = useOneAtATime(() =>
     client.request('APP_PASSWORD').then(response => {
       setPassword(response.password);
       onCreated();
-    }, showUnconfirmed);
+    }, showUnconfirmed),
+  );
   return html`
     <section>
       <h3>IRC and the console</h3>
