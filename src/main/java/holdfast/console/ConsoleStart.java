@@ -4,6 +4,8 @@ import holdfast.client.ClientSettings;
 import holdfast.util.StandardOutput;
 import holdfast.util.TextFile;
 import java.io.BufferedReader;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.LineNumberReader;
@@ -142,6 +144,7 @@ public final class ConsoleStart {
       return new TerminalScreen(
           // Probing the terminal's capabilities would swallow any input typed in the meantime.
           TerminalBuilder.builder().system(true).graphemeCluster(false).build(),
+          new FileInputStream(FileDescriptor.in),
           colours(environment));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -23,6 +23,11 @@ interface Screen extends AutoCloseable {
     return false;
   }
 
+  /// Returns true if the last line may be the rest of a paste that arrives line by line.
+  default boolean mayContinuePaste() {
+    return true;
+  }
+
   /// Prints a line that has been sanitized (`TerminalSanitizer`).
   void print(AttributedString line);
 

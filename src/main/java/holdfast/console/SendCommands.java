@@ -60,9 +60,8 @@ record SendCommands(
   }
 
   /// Runs `send`, but asks first if the line may be the rest of a paste that began elsewhere.
-  /// Without a line editor, a paste arrives line by line, and cannot be told from typing.
   private void unlessPasted(String to, Runnable send) {
-    if (!ui.isTerminal() && !ui.isScript() && lastSent.isDiverted()) {
+    if (!ui.isScript() && ui.screen().mayContinuePaste() && lastSent.isDiverted()) {
       questions.confirm(
           questions.line(),
           "Not sent yet, because this line may belong to your previous one. Send it to " + to + "?",

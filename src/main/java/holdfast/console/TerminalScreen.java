@@ -2,6 +2,7 @@ package holdfast.console;
 
 import holdfast.util.UserDirectories;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ final class TerminalScreen implements Screen {
   record Entered(String line, String draft) {}
 
   private final Terminal terminal;
+  private final InputStream source;
   private final boolean colours;
   private final Attributes before;
   private final Editor editor;
@@ -80,8 +82,16 @@ final class TerminalScreen implements Screen {
   private volatile String alert = "";
   private volatile boolean closed;
 
-  TerminalScreen(Terminal terminal, boolean colours) {
+  /// Whether input was waiting when the last chat line ended, and when the one before it ended.
+  private boolean isFollowed;
+
+  private boolean wasFollowed;
+
+  /// @param source the terminal's input. It is only asked whether input waits, which JLine does not
+  ///   tell.
+  TerminalScreen(Terminal terminal, InputStream source, boolean colours) {
     this.terminal = terminal;
+    this.source = source;
     this.colours = colours;
     this.before = terminal.getAttributes();
     Attributes keys = new Attributes(before);
@@ -135,7 +145,26 @@ final class TerminalScreen implements Screen {
   /// prints what should remain.
   Optional<Entered> readLine(String prompt, String draft) {
     editor.option(LineReader.Option.ERASE_LINE_ON_FINISH, true);
-    return editor.read(prompt, null, draft);
+    Optional<Entered> entered = editor.read(prompt, null, draft);
+    wasFollowed = isFollowed;
+    isFollowed = hasUnreadInput();
+    return entered;
+  }
+
+  @Override
+  public boolean hasUnreadInput() {
+    try {
+      return source.available() > 0;
+    } catch (IOException _) {
+      return false; // The terminal is closed, which ends the input.
+    }
+  }
+
+  /// A terminal without bracketed paste sends a paste as keys, so the next line's first character
+  /// arrives together with Enter.
+  @Override
+  public boolean mayContinuePaste() {
+    return wasFollowed;
   }
 
   /// Changes the prompt of the line being typed.

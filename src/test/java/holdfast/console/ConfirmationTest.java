@@ -229,6 +229,18 @@ final class ConfirmationTest {
   }
 
   @Test
+  void terminalWithoutBracketedPasteHoldsOnlyTheRestOfAPaste() throws Exception {
+    start(Mode.TERMINAL);
+    console.setPasting(true);
+    enter("/msg " + bobName + " login", "to @" + bobName);
+    enter("user: admin", "You typed: user: admin");
+    console.setPasting(false);
+    enter("password: 4711", QUESTION);
+    console.type("typed");
+    awaitTexts("rules", "morning", "typed");
+  }
+
+  @Test
   void deleteAfterAFailedRetryMeansTheFailedMessage() throws Exception {
     start(Mode.PLAIN);
     enter("/reply ^99 lost", "/retry");

@@ -9,7 +9,9 @@ import holdfast.protocol.TestServers;
 import holdfast.transport.tls.ServerTrust;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
@@ -35,6 +37,19 @@ final class RunningConsole implements AutoCloseable {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final PrintWriter keys;
   private final Screen screen;
+
+  /// Whether a terminal reports that input waits. It is set explicitly, because whether typed keys
+  /// do depends on timing.
+  private volatile boolean isPasting;
+
+  private final InputStream waiting =
+      new FilterInputStream(InputStream.nullInputStream()) {
+        @Override
+        public int available() {
+          return isPasting ? 1 : 0;
+        }
+      };
+
   private final CompletableFuture<Integer> status;
 
   RunningConsole(int port, String user) throws IOException {
@@ -71,7 +86,7 @@ final class RunningConsole implements AutoCloseable {
               out,
               StandardCharsets.UTF_8);
       terminal.setSize(Size.of(200, 24));
-      screen = new TerminalScreen(terminal, false);
+      screen = new TerminalScreen(terminal, waiting, false);
     } else {
       screen =
           new Screen.Plain(
@@ -102,6 +117,10 @@ final class RunningConsole implements AutoCloseable {
   /// Types `text` without pressing Enter.
   void press(String text) {
     keys.append(text).flush();
+  }
+
+  void setPasting(boolean on) {
+    isPasting = on;
   }
 
   /// Discards the output so far.

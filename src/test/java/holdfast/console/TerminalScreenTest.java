@@ -16,6 +16,7 @@ import holdfast.client.FakeCluster;
 import holdfast.client.FakeServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ class TerminalScreenTest {
         new ClientSettings(List.of(server.address()), "test", ClientFixture.LONG_TIMEOUTS);
     Console console =
         new Console(
-            new TerminalScreen(terminal, true),
+            new TerminalScreen(terminal, InputStream.nullInputStream(), true),
             ZoneOffset.UTC,
             client,
             Duration.ofSeconds(20),
