@@ -122,7 +122,22 @@ test('a message that release 1.4 has stored as discarded is deleted', async () =
   await deletion();
 });
 
-for (const code of ['FORBIDDEN', 'FORGOTTEN', 'UNKNOWN_TYPE']) {
+test('a withdrawal waits for the end of an upgrade, and says so once', async () => {
+  const { clock, cluster, alice, key, arrive, deletion } = await pending();
+  cluster.chat.isUpgrading = true;
+  await alice.discard(key);
+  alice.dismissNotice();
+  arrive();
+  await clock.advance(10_000);
+  assert.ok(alice.state.notice.text.includes(ROOM));
+  const page = alice.reload();
+  await clock.advance(30_000);
+  assert.deepEqual([page.state.notice, textsInChat(cluster)], [null, [TEXT]]);
+  cluster.chat.isUpgrading = false;
+  await deletion();
+});
+
+for (const code of ['FORBIDDEN', 'FORGOTTEN']) {
   for (const isReloaded of [false, true]) {
     test(`a withdrawal that fails with ${code}${isReloaded ? ' after a reload' : ''} is reported`, async () => {
       const { clock, cluster, browsers, alice, key, arrive } = await pending();

@@ -650,7 +650,7 @@ async function slowReplay(miss) {
   miss(post);
   events = [...chat.eventsFor('alice', cursor), { type: 'CAUGHT_UP', payload: {} }];
   await reconnect();
-  return { clock, cluster, alice, deliver };
+  return { clock, cluster, alice, deliver, emit: event => link().emit(event) };
 }
 
 for (const [where, to, root] of [['the open room', ROOM], ['the open thread', ROOM, 1], ['another conversation', '@alice']]) {
@@ -684,6 +684,27 @@ test('a replay ends with its marker, however long it stalls', async () => {
   assert.equal(alice.isWatched, false);
   await deliver(1);
   assert.deepEqual([alice.isWatched, alice.state.open.firstUnread], [true, 1]);
+});
+
+test('a replay does not end before the message that its marker names', async () => {
+  const { cluster, alice, deliver, emit } = await slowReplay(post => post(ROOM, 30));
+  emit({ type: 'CAUGHT_UP', payload: { last_message: cluster.chat.eventsFor('alice', 0).at(-1).payload.cursor } });
+  await deliver(29);
+  assert.equal(alice.isWatched, false);
+  await deliver(1);
+  assert.equal(alice.isWatched, true);
+});
+
+test('during an upgrade, sending leaves a backlog unread', async () => {
+  const { clock, cluster, alice } = await twoPeople();
+  cluster.chat.isUpgrading = true;
+  for (let i = 0; i < 3; i++) cluster.chat.write('bob', 'SEND', { to: ROOM, text: 'news' });
+  cluster.push();
+  alice.send('later');
+  await clock.advance(SETTLE_MS);
+  const page = alice.reload();
+  await clock.advance(SETTLE_MS);
+  assert.equal(unreadOf(page.state, ROOM).mainView[0], 1);
 });
 
 test('signing in again during a replay does not lose its end', async () => {

@@ -184,7 +184,9 @@ public sealed interface ServerEvent {
   record Preference(String name, Optional<String> value) implements ServerEvent {}
 
   /// The client has been sent the events of every write that was acknowledged before its LOGIN.
-  record CaughtUp() implements ServerEvent {}
+  ///
+  /// @param lastMessage the cursor of the last message that this login has been sent, if any
+  record CaughtUp(Optional<String> lastMessage) implements ServerEvent {}
 
   record Cluster(
       @JsonInclude(ALWAYS) Optional<String> primary,

@@ -272,7 +272,6 @@ final class Chat {
         case Notice.Connected(var found) -> {
           connection.onConnected(found.serverId());
           outbox.onConnected();
-          withdrawals.onConnected();
           // The events that were missed follow, and the settings decide how they are shown.
           var _ = requests.awaitBriefly(ui.isScript() ? Requests.DONE : preferences.load());
         }
@@ -337,6 +336,7 @@ final class Chat {
         Thread.sleep(Activity.TICK_MS);
         var _ = lock.call(activity::markRead);
         lock.run(activity::sendTyping);
+        lock.run(withdrawals::retryPostponed);
         save();
       }
       while (ui.screen() instanceof TerminalScreen terminal) {

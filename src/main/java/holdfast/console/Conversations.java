@@ -224,7 +224,7 @@ final class Conversations {
   }
 
   void onRead(String name, long seq) {
-    Optional.ofNullable(unread.get(name)).ifPresent(one -> one.onRead(seq));
+    Optional.ofNullable(unread.get(name)).ifPresent(one -> one.onReadEvent(seq));
   }
 
   /// Forgets the messages up to `seq`, which retention has deleted.

@@ -209,20 +209,25 @@ final class Unread {
     }
   }
 
-  /// Releases the position once no message is in flight. If the user `isWatching`, moves the mark
-  /// that sending has set past the messages that were printed meanwhile.
+  /// Records that the account has read up to `seq`, perhaps on another device. No message in flight
+  /// keeps those messages unread.
+  void onReadEvent(long seq) {
+    heldSeq = Math.max(heldSeq, seq);
+    onRead(seq);
+  }
+
+  /// Releases the position once no message is in flight. What the messages have skipped stays
+  /// unread, unless it was printed meanwhile and the user `isWatching`.
   CompletableFuture<?> settle(boolean isWatching) {
     if (heldSeq == NOT_HELD || sending > 0) {
       return Requests.DONE;
     }
-    long seq = printedSeq();
-    // The mark's event may still be on its way.
-    boolean isMarkStale = sentSeq - heldSeq > sent && seq > heldSeq && mark().isEmpty();
+    long seq = isWatching ? printedSeq() : position();
+    // The mark's event may be on its way or lost, and servers set no mark during an upgrade.
+    boolean lacksMark = sentSeq - heldSeq > sent && mark().isEmpty();
     heldSeq = NOT_HELD;
     sent = 0;
-    return isWatching
-        ? CompletableFuture.allOf(isMarkStale ? setMark(seq + 1) : Requests.DONE, markRead(seq))
-        : Requests.DONE;
+    return CompletableFuture.allOf(lacksMark ? setMark(seq + 1) : Requests.DONE, markRead(seq));
   }
 
   private CompletableFuture<?> setMark(long seq) {

@@ -15,6 +15,8 @@ import java.util.Set;
 /// The messages that the user deleted or replaced before their outcome was known. Each is kept,
 /// also across restarts, until a server has responded to its WITHDRAW.
 final class Withdrawals {
+  private static final long RETRY_MS = 5_000;
+
   private final UserInterface ui;
   private final SessionLock lock;
   private final Requests requests;
@@ -22,6 +24,11 @@ final class Withdrawals {
 
   /// Those that the servers cannot withdraw until their upgrade is complete.
   private final Set<Withdrawn> postponed = new HashSet<>();
+
+  private long postponedAt;
+
+  /// Those whose postponement the user has been told of.
+  private final Set<Withdrawn> reported = new HashSet<>();
 
   Withdrawals(UserInterface ui, SessionLock lock, Requests requests) {
     this.ui = ui;
@@ -35,11 +42,13 @@ final class Withdrawals {
     send(message);
   }
 
-  /// Sends the postponed withdrawals again. An upgrade restarts every server.
-  void onConnected() {
-    List<Withdrawn> again = unresolved.stream().filter(postponed::contains).toList();
-    postponed.clear();
-    again.forEach(this::send);
+  /// Sends the postponed withdrawals again, if that is due. No event reports an upgrade's end.
+  void retryPostponed() {
+    if (Math.abs(ui.now() - postponedAt) >= RETRY_MS) {
+      List<Withdrawn> again = unresolved.stream().filter(postponed::contains).toList();
+      postponed.clear();
+      again.forEach(this::send);
+    }
   }
 
   private void send(Withdrawn message) {
@@ -60,7 +69,12 @@ final class Withdrawals {
       String reason = ConsoleTexts.failure(why);
       if (why.code() == ErrorCode.UNKNOWN_TYPE) {
         postponed.add(message);
-        reason = "The servers can withdraw it only after their upgrade. If it arrives, /delete it.";
+        postponedAt = ui.now();
+        if (!reported.add(message)) {
+          return;
+        }
+        reason =
+            "It is withdrawn once the servers' upgrade is complete. If it arrives sooner, /delete it.";
       } else {
         unresolved.remove(message);
       }

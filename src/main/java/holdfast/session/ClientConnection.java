@@ -2,6 +2,7 @@ package holdfast.session;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.EventCursor;
+import holdfast.api.ServerEvent;
 import holdfast.api.service.ClientChannel;
 import holdfast.api.service.ClientProtocol;
 import holdfast.api.service.RequestRejectedException;
@@ -77,6 +78,10 @@ public final class ClientConnection {
   // The replica thread publishes these.
   private volatile Optional<Login> login = Optional.empty();
   private final AtomicInteger epoch = new AtomicInteger();
+
+  /// The cursor of the last message event that was queued since the last logout.
+  private volatile Optional<String> lastMessage = Optional.empty();
+
   private final AtomicLong visibleId = new AtomicLong();
   private volatile EventCursor.Position eventsFrom = new EventCursor.Position(0, 0);
 
@@ -220,6 +225,7 @@ public final class ClientConnection {
 
   void onLoggedOut() {
     login = Optional.empty();
+    lastMessage = Optional.empty();
     epoch.incrementAndGet();
   }
 
@@ -388,9 +394,20 @@ public final class ClientConnection {
     byte[] frame = encode(event);
     boolean isQueued = frame.length == 0 || channel.offer(frame);
     if (isQueued) {
+      onQueued(event);
       flushQueue.queued(this);
     }
     return isQueued;
+  }
+
+  void onQueued(SharedEvent event) {
+    if (event.event() instanceof ServerEvent.Message message) {
+      lastMessage = Optional.of(message.cursor());
+    }
+  }
+
+  Optional<String> lastMessage() {
+    return lastMessage;
   }
 
   /// Sends an ERROR that belongs to no request.

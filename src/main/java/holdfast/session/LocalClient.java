@@ -194,7 +194,7 @@ public final class LocalClient {
   void endReplay() {
     isEndDue = !isLive;
     if (isLive) {
-      push(new SharedEvent(new ServerEvent.CaughtUp()));
+      push(new SharedEvent(new ServerEvent.CaughtUp(connection.lastMessage())));
     }
   }
 
@@ -218,6 +218,7 @@ public final class LocalClient {
 
   /// Queues an event, or holds it back while an ack=all write is waiting for its OK.
   void push(SharedEvent event) {
+    connection.onQueued(event);
     if (writesAwaitingAcks == 0) {
       connection.push(event);
     } else if (heldEvents.size() >= HELD_EVENTS_MAX) {

@@ -250,6 +250,23 @@ class SavedSessionsTest {
 
   @Tag("slow")
   @Test
+  void runningConsoleWithdrawsOnceTheUpgradeIsComplete() {
+    withdrawAndQuit();
+    AtomicInteger rejections = new AtomicInteger(2);
+    server.script((peer, request) -> {
+      boolean isRejected =
+          request instanceof ClientRequest.Withdraw && rejections.getAndDecrement() > 0;
+      if (isRejected) {
+        peer.fail(request, ErrorCode.UNKNOWN_TYPE);
+      }
+      return isRejected;
+    });
+    runUntil(() -> withdrawn().isEmpty(), "");
+    assertEquals(1, out.toString().lines().filter(line -> line.contains("upgrade")).count());
+  }
+
+  @Tag("slow")
+  @Test
   void failedWithdrawalIsReported() {
     withdrawAndQuit();
     rejectWithdrawals(ErrorCode.FORGOTTEN);

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 
 /// Tests servers whose database contains state that only an older release could write.
 @Tag("slow")
-final class OlderStateTest {
+public final class OlderStateTest {
   @TempDir Path tempDir;
 
   private static void update(TestServers servers, int number, String sql) throws SQLException {
@@ -44,7 +44,7 @@ final class OlderStateTest {
   }
 
   /// Restarts servers 1 and 2 with the command version of 1.4, which stays while server 3 is down.
-  private static void upgradeTwoOfThree(TestServers servers, TestUser user) throws Exception {
+  public static void upgradeTwoOfThree(TestServers servers, TestUser user) throws Exception {
     for (int number = 1; number <= 3; number++) {
       servers.as(user, number).close();
     }

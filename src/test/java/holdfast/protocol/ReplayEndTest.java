@@ -43,10 +43,13 @@ final class ReplayEndTest {
   }
 
   private static void assertEndsAfter(int missed, RawClient client) throws IOException {
+    String last = "";
     for (int seq = 1; seq <= missed; seq++) {
-      assertEquals(seq, client.event("MESSAGE").path("seq").asInt());
+      JsonNode message = client.event("MESSAGE");
+      assertEquals(seq, message.path("seq").asInt());
+      last = message.path("cursor").asString();
     }
-    client.event("CAUGHT_UP");
+    assertEquals(last, client.event("CAUGHT_UP").path("last_message").asString(""));
   }
 
   /// A few events come from memory, and many from the database.

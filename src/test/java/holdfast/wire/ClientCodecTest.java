@@ -734,7 +734,7 @@ class ClientCodecTest {
         new ServerEvent.Announcement("soon", 5, CURSOR),
         new ServerEvent.Presence("bob", true),
         new ServerEvent.Seen("#r"),
-        new ServerEvent.CaughtUp(),
+        new ServerEvent.CaughtUp(Optional.empty()),
         new ServerEvent.Preference("ignore", Optional.of("bob")),
         new ServerEvent.Preference("ignore", none()),
         new ServerEvent.Profile("anna", Optional.of("Anna"), Optional.of("7")),

@@ -638,9 +638,13 @@ class Client {
     else if (!keepsPlace) await this.#mainView.showNewest();
   }
 
-  // Advances the unread mark that this tab's message has set after `seen`, if the user read on while it was in flight.
-  #correctUnreadMark(name, seen = Infinity) {
+  // Keeps exactly the unseen messages unread when this tab's message arrives, which was sent with `seen`. The user may
+  // have read on while it was in flight. The mark's event may be lost, and servers set no mark during an upgrade.
+  #correctUnreadMark(name, seen) {
+    if (seen === undefined) return;
     const mark = markedUnread(this.state.preferences, name);
+    const first = firstUnreadSeq(this.state, name);
+    if (mark === null && first !== null) return this.#holdUnread(name, first);
     const read = this.#readMarks.get(name) ?? 0;
     if (mark === null || mark <= seen || mark > read) return;
     const next = unreadOf(this.state, name).mainView.find(seq => seq > read);
@@ -657,6 +661,10 @@ class Client {
 
   #onWriteFailed({ type, payload, to }, error) {
     if (FAILED[type]) this.#warn(FAILED[type], error);
+    else if (type === 'WITHDRAW' && error.code === 'UNKNOWN_TYPE')
+      this.#store.change({
+        notice: { text: `A message that you discarded may be in ${to} until the servers’ upgrade is complete.` },
+      });
     else if (type === 'WITHDRAW') this.#warn(`A message that you discarded may still be in ${to}.`, error);
     else if (type === 'DELETE' && error.code !== 'NO_SUCH_MESSAGE')
       this.#warn(`A message that you deleted is still in ${payload.conversation}.`, error);

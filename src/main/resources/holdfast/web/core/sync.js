@@ -42,6 +42,10 @@ export class Sync {
   // after the response, because the response may have been computed before they happened.
   #journals = new Map();
 
+  // The cursors of the last message that has arrived, and of the one with which the replay ends.
+  #lastMessage = null;
+  #lastMissed = null;
+
   constructor({ env, store, requests, timers, drafts }) {
     this.#env = env;
     this.#store = store;
@@ -237,11 +241,13 @@ export class Sync {
 
   onEvent(type, event) {
     if (type === 'TYPING') return this.#onTyping(event);
-    if (type === 'CAUGHT_UP') return this.#store.change({ isReplaying: false });
+    if (type === 'CAUGHT_UP') return this.#endReplayAt(event.last_message ?? this.#lastMessage);
     this.#journals.forEach(journal => journal.push([type, event]));
     const { me } = this.#store.state;
     if (this.#isListStale(type, event, me)) this.#refreshSoon();
     this.#store.set(onEvent(this.#store.state, type, event, this.isWatched));
+    if (type === 'MESSAGE') this.#lastMessage = event.cursor;
+    if (type === 'MESSAGE' && event.cursor === this.#lastMissed) this.#endReplayAt(event.cursor);
     if (type === 'ROOM' && event.change === 'invited' && event.username === me) {
       this.#announceInvitation(event);
     }
@@ -260,6 +266,12 @@ export class Sync {
     if (left || isNew) {
       this.#timers.once(`presence ${left || met}`, PRESENCE_DELAY_MS, () => this.#loadPresenceOf(left || met));
     }
+  }
+
+  // Ends the replay once the message at `cursor` has arrived.
+  #endReplayAt(cursor) {
+    this.#lastMissed = cursor;
+    if (cursor === this.#lastMessage) this.#store.change({ isReplaying: false });
   }
 
   // Returns whether the conversation list must be reloaded after this event.

@@ -8,6 +8,7 @@ const UNSENT_MAX = 500;
 const UNREACHED_MAX = 20; // Messages.
 const SEARCH_PAGE = 200;
 const SEARCH_PAGES_MAX = 25;
+const UPGRADE_RETRY_MS = 5_000;
 
 // Sends the user's messages and other small writes. Each stays in the outbox and is retried until a server reports its
 // outcome.
@@ -182,9 +183,19 @@ export class Writes {
     } catch (error) {
       this.#awaited.delete(requestId);
       if (error.code === 'FORGOTTEN' && type !== 'WITHDRAW') return this.#onForgotten(record, error);
+      if (error.code === 'UNKNOWN_TYPE' && type === 'WITHDRAW') return this.#afterUpgrade(record, error);
       this.#onRejected(record, error);
       throw error;
     }
+  }
+
+  // Keeps a withdrawal until the servers' upgrade is complete, which no event reports. The user is told once.
+  async #afterUpgrade(record, error) {
+    if (!record.isPostponed) this.#onFailed(record, error);
+    this.#outbox.change(record.key, { isPostponed: true });
+    await new Promise(resolve => this.#env.setTimeout(resolve, UPGRADE_RETRY_MS));
+    const kept = this.#outbox.records.find(each => each.key === record.key);
+    if (kept) this.#attempt(kept).catch(failure => this.#onFailed(kept, failure));
   }
 
   // Uploads a message's files, waits until they are replicated, and then calls `request` to queue the message. Queuing
