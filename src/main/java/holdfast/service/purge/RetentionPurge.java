@@ -34,7 +34,9 @@ public final class RetentionPurge implements Workers.Work {
   /// A batch that has had no effect after this many intervals was lost or refused.
   private static final int WAITS_MAX = 250;
 
+  /// Counts from the start of a pass, because a pass deletes only what was due then.
   private static final Duration PASS_INTERVAL = Duration.ofHours(1);
+
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
 
   /// How often the setting and this server's role are checked between passes.
@@ -68,7 +70,8 @@ public final class RetentionPurge implements Workers.Work {
     Retention retention = views.current().isPrimary() ? views.retention() : Retention.OFF;
     if (!retention.equals(enforced)) {
       enforced = retention;
-      endPass(Duration.ZERO);
+      pass = Optional.empty();
+      nextPassMs = 0;
     }
     try {
       if (pass.isEmpty() && enforced.isActive() && views.time() >= nextPassMs) {
@@ -80,23 +83,23 @@ public final class RetentionPurge implements Workers.Work {
         return DONE;
       }
       log.warn("cannot delete the messages that are older than the retention; will retry", e);
-      endPass(RETRY_INTERVAL);
+      retryLater();
     }
     return (pass.isPresent() ? BATCH_INTERVAL : POLL_INTERVAL).toNanos();
   }
 
   private void startPass() {
     long now = views.time();
-    nextPassMs = now + RETRY_INTERVAL.toMillis();
     pass =
         reads
             .retention(rows -> rows.loggedBefore(now, requestAgeMs))
             .map(loggedBefore -> new Pass(new Cutoff(now - enforced.ageMs(), loggedBefore)));
+    nextPassMs = now + (pass.isPresent() ? PASS_INTERVAL : RETRY_INTERVAL).toMillis();
   }
 
-  private void endPass(Duration pause) {
+  private void retryLater() {
     pass = Optional.empty();
-    nextPassMs = views.time() + pause.toMillis();
+    nextPassMs = views.time() + RETRY_INTERVAL.toMillis();
   }
 
   @Override
@@ -133,9 +136,9 @@ public final class RetentionPurge implements Workers.Work {
         awaited = Optional.of(batch.getLast());
         waits = 0;
       } else if (awaited.isEmpty()) {
-        endPass(PASS_INTERVAL);
+        pass = Optional.empty();
       } else if (++waits > WAITS_MAX) {
-        endPass(RETRY_INTERVAL);
+        retryLater();
       }
     }
 
