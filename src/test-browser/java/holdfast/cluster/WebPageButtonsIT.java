@@ -470,7 +470,7 @@ final class WebPageButtonsIT {
     ChatPage other = new ChatPage(browsers.open(browsers.visitor(), clipboard()));
     WebPageIT.useLink(other);
     other.button("Settings of alice").waitFor();
-    Locator signOutOther = button("^Sign out .+");
+    Locator signOutOther = button("^Sign out web page");
     for (int i = 0; i < 10 && !signOutOther.isVisible(); i++) {
       click("Close");
       click("Settings of alice");

@@ -112,6 +112,7 @@ final class WebPageLeftoversIT {
     ann.sees("private words");
     go("search/salary");
     ann.button("Settings of ann").click();
+    ann.button("Sign out an unknown program").first().waitFor();
     ann.button("Sign out").click();
     bob.ok("REGISTER", "{'username':'cat','password':'%s'}".formatted(ChatPage.PASSWORD));
     signIn("cat", ChatPage.PASSWORD);

@@ -234,7 +234,7 @@ function Sessions() {
             <span class="person">${program || 'Unknown program'}<small>
               ${current ? 'This one' : `Last used ${relativeTime(lastSeen)}`}, since ${relativeTime(begin).replace(/^(on|at) /,
                 '')}</small></span>
-            ${!current && html`<button type="button" class="link-button" aria-label="Sign out ${program}"
+            ${!current && html`<button type="button" class="link-button" aria-label="Sign out ${program || 'an unknown program'}"
               onClick=${() => end(session)}>Sign out</button>`}
           </li>`)}
       </ul>

@@ -140,7 +140,7 @@ function Devices({ account }) {
         ${found?.sessions.map(({ session, client: program, last_seen: lastSeen }) => html`
           <li key=${session}>
             <span class="person">${program || 'Unknown program'}<small>Last used ${relativeTime(lastSeen)}</small></span>
-            <button type="button" class="button" aria-label="Sign out ${program}" onClick=${() => end(session)}>Sign out</button>
+            <button type="button" class="button" aria-label="Sign out ${program || 'an unknown program'}" onClick=${() => end(session)}>Sign out</button>
           </li>`)}
       </ul>
     </section>`;
