@@ -73,7 +73,7 @@ final class Chat {
     pager = new Pager(ui, requests, selection, conversations, outbox, printer, search);
     navigator = new Navigator(selection, conversations, outbox, activity, pager);
     var nameLookups = new NameLookups(ui, requests, lookups, names, conversations, navigator);
-    input = new Input(ui, lock, conversations, questions);
+    input = new Input(ui, lock, conversations, questions, lastSent);
     statusLine = new StatusLine(ui, connection, names, conversations, preferences, outbox);
     messageEvents =
         new MessageEvents(

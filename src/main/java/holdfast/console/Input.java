@@ -26,6 +26,7 @@ final class Input {
   private final SessionLock lock;
   private final Conversations conversations;
   private final Questions questions;
+  private final LastSent lastSent;
 
   /// A large text that is not sent until the user confirms it with a second Enter. An empty string
   /// if there is no such text.
@@ -33,11 +34,17 @@ final class Input {
 
   private volatile Optional<End> end = Optional.empty();
 
-  Input(UserInterface ui, SessionLock lock, Conversations conversations, Questions questions) {
+  Input(
+      UserInterface ui,
+      SessionLock lock,
+      Conversations conversations,
+      Questions questions,
+      LastSent lastSent) {
     this.ui = ui;
     this.lock = lock;
     this.conversations = conversations;
     this.questions = questions;
+    this.lastSent = lastSent;
   }
 
   /// Reads the next line, or returns empty at the end of the input. The caller must not hold the
@@ -114,11 +121,18 @@ final class Input {
   ///
   /// @param last the last input line
   String editCommand(String last) {
-    return conversations
-        .newestOwn()
+    String name = conversations.current();
+    Optional<TargetMessage> shown =
+        conversations.newestOwn().map(message -> TargetMessage.of(name, message));
+    long shownSeq = shown.map(TargetMessage::seq).orElse(0L);
+    return lastSent
+        .in(name)
+        .filter(sent -> sent.unsent().isPresent() || sent.seq() > shownSeq)
+        .or(() -> shown)
+        .filter(message -> !message.isUnsentFile())
         .filter(_ -> !questions.line().awaitsConfirmation())
         .filter(message -> !last.isEmpty() && Emoji.expand(last).endsWith(message.text()))
-        .map(message -> "/edit ^" + message.seq() + " " + message.text())
+        .map(message -> "/edit " + References.withText(message))
         .orElse("");
   }
 

@@ -13,7 +13,7 @@ final class LastSent {
   private final OpenConversation selection;
 
   /// Empty if the message is unknown, was deleted, or is still being prepared.
-  private Optional<TargetMessage> last = Optional.empty();
+  private volatile Optional<TargetMessage> last = Optional.empty();
 
   /// The servers' time of the last message that they acknowledged to this console.
   private long acknowledgedAt;
@@ -97,7 +97,7 @@ final class LastSent {
     }
   }
 
-  /// Returns the last message, if it is known and went to `conversation`.
+  /// Returns the last message, if it is known and went to `conversation`. Needs no lock.
   Optional<TargetMessage> in(String conversation) {
     return last.filter(one -> one.conversation().equals(conversation));
   }

@@ -7,7 +7,6 @@ import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.OkPayload.HistoryMessage;
 import holdfast.console.Arguments.BadLineException;
-import holdfast.console.SavedSessions.Unsent;
 import holdfast.util.Emoji;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,7 @@ record MessageCommands(
   /// Edits a delivered message, or replaces a queued one, which stays in its thread.
   private void replace(TargetMessage target, String text) {
     String name = target.conversation();
-    if (target.unsent().filter(one -> one.kind() == Unsent.Kind.FILE).isPresent()) {
+    if (target.isUnsentFile()) {
       throw new BadLineException(
           "Nothing was changed: the file has not arrived yet. /delete withdraws it.");
     }

@@ -42,6 +42,15 @@ record References(
     return line.numbers(0);
   }
 
+  /// Returns the arguments that name `message` and repeat its text. A message that is not
+  /// acknowledged yet has no number, but is the default one.
+  static String withText(TargetMessage message) {
+    if (message.unsent().isEmpty()) {
+      return "^" + message.seq() + " " + message.text();
+    }
+    return (message.text().matches("(?s)\\^?\\d.*") ? "^ " : "") + message.text();
+  }
+
   private static Stream<String> words(Values line) {
     return Stream.of(line.get(0).split("\\p{javaWhitespace}+", -1));
   }

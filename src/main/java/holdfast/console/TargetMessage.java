@@ -24,6 +24,10 @@ record TargetMessage(
     return new TargetMessage(conversation, newSeq, sender, text, Optional.empty());
   }
 
+  boolean isUnsentFile() {
+    return unsent.filter(one -> one.kind() == Unsent.Kind.FILE).isPresent();
+  }
+
   boolean isSame(TargetMessage other) {
     return conversation.equals(other.conversation)
         && seq == other.seq

@@ -506,6 +506,27 @@ class TerminalScreenTest {
     assertEquals(2, edit.seq());
   }
 
+  /// The queued text ends like the previous message, which must stay as it is.
+  @ParameterizedTest
+  @CsvSource({"not at pm, /edit not at pm", "5 pm, /edit ^ 5 pm"})
+  void arrowUpReplacesAMessageInFlight(String text, String command) throws Exception {
+    type("@bob pm\r");
+    shown.await("alice: pm");
+    server.script((_, request) -> request instanceof ClientRequest.Send);
+    type(text + "\r");
+    assertEquals("@bob pm", sent());
+    assertEquals("@bob " + text, sent());
+    shown.await("1 unsent");
+    type(UP);
+    shown.await("@bob> " + command);
+    server.script((_, _) -> false);
+    type("!\r");
+    server.next(ClientRequest.Withdraw.class);
+    shown.await("alice: " + text + "!");
+    shown.await("unsent", false);
+    assertEquals(List.of(), server.all(ClientRequest.Edit.class));
+  }
+
   /// Otherwise `/delete` would delete the previous message.
   @Test
   void messageInFlightCanBeWithdrawn() throws Exception {
