@@ -22,6 +22,7 @@ test('an edit that waits for a server and fails after a reload keeps its text un
   assert.equal(editOf(page.state, ROOM, 1).error, null);
   cluster.servers.forEach(server => server.start());
   await clock.until(() => page.state.notice, 'the notice');
+  assert.ok(page.state.notice.text.includes(ROOM));
   const last = page.reload();
   const { payload, error } = editOf(last.state, ROOM, 1);
   assert.deepEqual([payload.text, error.code], ['bad', 'FORBIDDEN']);

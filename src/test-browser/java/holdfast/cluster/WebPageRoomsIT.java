@@ -83,6 +83,7 @@ final class WebPageRoomsIT {
         aClickBesideTheSettingsClosesThem();
         aPasswordStaysInItsDialog();
         onlyUnsavedTextKeepsADialogOpen();
+        theChosenPeopleKeepTheirDialogOpen();
         choosingASuggestionReturnsTheFocus();
         aDoubleClickOnASuggestionOnlyInvites();
         typingAfterAnEditReachesTheSameBox();
@@ -420,6 +421,20 @@ final class WebPageRoomsIT {
     assertThat(ann.textbox("Topic")).hasValue("half a topic");
     ann.textbox("Topic").clear();
     clickBesideTheDialog();
+    assertThat(ann.page().locator("dialog")).hasCount(0);
+  }
+
+  private void theChosenPeopleKeepTheirDialogOpen() {
+    ann.button("Write to somebody").click();
+    ann.button("Several people").click();
+    assertThat(ann.textbox("Person")).isFocused();
+    type("bob\n");
+    Locator chosen = ann.page().locator("dialog form + .hint");
+    assertThat(chosen).hasText("To bob");
+    assertThat(ann.textbox("Person")).hasValue("");
+    clickBesideTheDialog();
+    assertThat(chosen).hasText("To bob");
+    press("Escape");
     assertThat(ann.page().locator("dialog")).hasCount(0);
   }
 

@@ -39,9 +39,6 @@ const READ_MARK_DELAY_MS = 300;
 const PREFERENCES_DELAY_MS = 200;
 const TYPING_INTERVAL_MS = 3_000;
 
-// What the user is told if a write that nothing waits for is rejected.
-const FAILED = { SET_PREFERENCE: 'A setting could not be stored.', EDIT: 'Your edit was not saved.' };
-
 // Creates the chat client that the UI uses. Tests pass `replacements` for parts of the browser environment.
 /** @param {Partial<Environment>} replacements */
 export function createClient(replacements = {}) {
@@ -660,7 +657,8 @@ class Client {
   }
 
   #onWriteFailed({ type, payload, to }, error) {
-    if (FAILED[type]) this.#warn(FAILED[type], error);
+    if (type === 'SET_PREFERENCE') this.#warn('A setting could not be stored.', error);
+    else if (type === 'EDIT') this.#warn(`Your edit in ${payload.conversation} was not saved.`, error);
     else if (type === 'WITHDRAW' && error.code === 'UNKNOWN_TYPE')
       this.#store.change({
         notice: { text: `A message that you discarded may be in ${to} until the servers’ upgrade is complete.` },
@@ -688,9 +686,8 @@ class Client {
   // It fails with CONFLICT if the message no longer has `oldText`.
   async edit(conversation, seq, text, oldText = undefined) {
     this.dismissEdit(conversation, seq);
-    await this.#writes
-      .write('EDIT', { conversation, seq, text, old_text: oldText })
-      .catch(error => this.#warn(FAILED.EDIT, error));
+    const edit = { type: 'EDIT', payload: { conversation, seq, text, old_text: oldText }, to: conversation };
+    await this.#writes.write(edit.type, edit.payload).catch(error => this.#onWriteFailed(edit, error));
   }
 
   dismissEdit(conversation, seq) {

@@ -144,8 +144,9 @@ export const focusOnMount = field => field?.focus();
 
 const PASSWORD = 'input[type=password]';
 
-/** Returns whether a dialog shows a password field, a form with unsaved text, or a secret that is shown only once. */
+/** Returns whether a dialog shows a password field, unsaved text or choices, or a secret that is shown only once. */
 const holdsInput = dialog =>
+  dialog.querySelector('[data-unsaved=true]') ||
   [...dialog.querySelectorAll('form .input, .input[readonly]')].some(
     field => field.matches(PASSWORD) || field.value !== field.defaultValue,
   );

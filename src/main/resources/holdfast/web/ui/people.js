@@ -10,6 +10,7 @@ import { TITLE_MAX } from './rooms.js';
 import { folded } from './folding.js';
 import { relativeTime } from './time.js';
 import { withTypeAhead } from './typing.js';
+import { hasMouse } from './viewport.js';
 
 const TYPED_MS = 150;
 const SUGGESTIONS_MAX = 5;
@@ -144,7 +145,12 @@ export function People() {
   const [group, setGroup] = useState(null); // The selected usernames, or null when choosing a single user.
   const [busy, setBusy] = useState(false);
   const [pages, setPages] = useState(1);
+  const field = useRef();
   const { users, more, error } = usePeople(text, pages);
+  const beginGroup = () => {
+    setGroup([]);
+    if (hasMouse()) field.current.focus();
+  };
   const choose = username => {
     if (!group) return open('@' + username);
     if (group.includes(username)) setGroup(group.filter(name => name !== username));
@@ -189,12 +195,12 @@ export function People() {
   };
   return html`
     <form class="with-button" onSubmit=${submit}>
-      <input class="input" aria-label="Person" placeholder="Name" maxlength="33" autocapitalize="none" autocomplete="off"
+      <input ref=${field} class="input" aria-label="Person" placeholder="Name" maxlength="33" autocapitalize="none" autocomplete="off"
         spellcheck=${false} autofocus value=${text} onInput=${event => setText(event.target.value)} />
       ${group ? html`<button key="write" type="button" class="button primary" disabled=${busy || group.length === 0} onClick=${write}>Write</button>`
-        : !isGuest && html`<button key="several" type="button" class="button" onClick=${() => setGroup([])}>Several people</button>`}
+        : !isGuest && html`<button key="several" type="button" class="button" onClick=${beginGroup}>Several people</button>`}
     </form>
-    ${group && html`<p class="hint" role="status">${group.length > 0 ? `To ${group.join(', ')}` : 'Choose the people. You get a private room with them.'}</p>`}
+    ${group && html`<p class="hint" role="status" data-unsaved=${group.length > 0}>${group.length > 0 ? `To ${group.join(', ')}` : 'Choose the people. You get a private room with them.'}</p>`}
     ${error && html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`}
     <ul class="choose">
       ${shown?.map(({ username, online, last_seen: lastSeen, guest, disabled }) => html`
