@@ -24,7 +24,7 @@ import java.util.Optional;
 ///
 /// Each request is defined solely by its record. The record's name determines the request's type in
 /// the protocol ([RequestTypes]), and its components determine the JSON fields and the digest.
-/// docs/DESIGN.md explains how to add a request.
+/// CONTRIBUTING.md explains how to add a request.
 ///
 /// If a field is invalid, the constructor throws an [InvalidRequestException] with the name of that
 /// field.

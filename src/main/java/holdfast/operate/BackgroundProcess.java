@@ -85,7 +85,7 @@ public final class BackgroundProcess {
   ///
   /// @throws IOException with a message for the operator
   public static void checkRestart(ServerConfig config, ServerId id) throws IOException {
-    // Stopping the server deletes its pid file, whoever owns it.
+    // Stopping the server deletes its pid file, even if another user owns it.
     Optional<String> problem =
         FileOwner.accessProblem(config.directory(id), PidFile.of(config, id).path());
     if (problem.isPresent()) {

@@ -116,7 +116,7 @@ final class History {
           reply,
           List.of("chathistory", target),
           found.stream().flatMap(message -> lines.message(conversation.get(), message).stream()));
-      // Clients may ask once more before the oldest message, and must not get the line twice.
+      // Clients may ask again before the oldest message, and must not get the line twice.
       if (history.hasReachedExpired && (!found.isEmpty() || what.equals("LATEST"))) {
         reply.notice("Older messages in %s were deleted automatically".formatted(target));
       }

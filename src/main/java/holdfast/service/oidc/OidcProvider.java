@@ -57,7 +57,7 @@ public final class OidcProvider implements Workers.Work {
   private static final Duration REDEEM_TIMEOUT = Duration.ofSeconds(30);
 
   /// The `max_age` parameter that makes the provider ask for credentials again. Authentik and
-  /// GitLab check it once more after the password, so a value of seconds would ask in a loop.
+  /// GitLab check it again after the password, so a value of seconds would ask in a loop.
   private static final Duration AUTHENTICATION_AGE_MAX = Duration.ofMinutes(1);
 
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);

@@ -31,7 +31,7 @@ public final class RetentionPurge implements Workers.Work {
 
   private static final Duration BATCH_INTERVAL = Duration.ofMillis(20);
 
-  /// A batch that has had no effect after this many intervals was lost or refused.
+  /// A batch that has had no effect after this many intervals was lost or rejected.
   private static final int WAITS_MAX = 250;
 
   /// Counts from the start of a pass, because a pass deletes only what was due then.

@@ -166,7 +166,7 @@ export class Writes {
     const { key, type, payload, requestId, since, time, isUntried } = record;
     const onFirstAttempt = sent =>
       (isUntried || sent !== since) && this.#outbox.change(key, { since: sent, isUntried: false });
-    // The user may read on while a message waits, so each attempt says anew what has been seen.
+    // The user may read on while a message waits, so each attempt sends the current `seen`.
     const currentPayload = () => {
       if (type !== 'SEND') return payload;
       const seen = seenUpTo(this.#store.state, payload.to);
