@@ -71,8 +71,8 @@ public sealed interface ServerAdmin extends ClientRequest.Operator {
   /// do not respond.
   record FoundCluster(RequestHeader header) implements ServerAdmin {}
 
-  /// Lets the receiving server vote normally again, even though corruption may have destroyed log
-  /// entries that it had acknowledged.
+  /// Lets the receiving server vote normally again, even though corruption or a rollback may have
+  /// removed log entries that it had acknowledged.
   record AcceptLoss(RequestHeader header) implements ServerAdmin {}
 
   /// Makes the primary request its public TLS certificate from the ACME certificate authority now.

@@ -16,12 +16,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/// The `check accept-loss` command. A server whose last log record was corrupt may have lost
-/// entries, so its part in elections is restricted. This command accepts the loss and lifts the
-/// restriction.
+/// The `check accept-loss` command. A server whose last log record was corrupt, or that was rolled
+/// back, may have lost entries, so its part in elections is restricted. This command accepts the
+/// loss and lifts the restriction.
 @Command(
     name = "accept-loss",
-    description = "Let server N vote again after the end of its log was corrupted.",
+    description = "Let server N vote again after its log was corrupted or rolled back.",
     footer = {
       "",
       "Such a server may have lost writes that it acknowledged, so it cannot become primary, or vote for a log that may lack them, until it has "
@@ -39,7 +39,7 @@ final class AcceptLossCommand implements Callable<Integer> {
 
   @ParentCommand private CheckCommand check;
 
-  @Parameters(paramLabel = "N", description = "The server whose log was corrupted.")
+  @Parameters(paramLabel = "N", description = "The server that has lost writes.")
   private ServerId server;
 
   @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -52,21 +52,22 @@ final class AcceptLossCommand implements Callable<Integer> {
     ClusterStatus status = ClusterStatus.queryCluster(config).requireOwn();
     if (!yes) {
       printRisk(config, status);
-      if (!check.isConfirmed("discard the corrupt log record of server " + server)) {
+      if (!check.isConfirmed("continue without the lost writes of server " + server)) {
         return ExitStatus.FAILED;
       }
     }
     try (DirectClient link = OperatorClient.connect(config, member, status.choice())) {
       link.ask(
           new ServerAdmin.AcceptLoss(RequestHeader.PLAIN), OkPayload.Empty.class, RESPONSE_TIMEOUT);
-      check.printLine("server %s can vote again; check its disk".formatted(server));
+      check.printLine(
+          "server %s can vote again; if its log was corrupt, check its disk".formatted(server));
       return 0;
     }
   }
 
   private void printRisk(ServerConfig config, ClusterStatus status) {
     check.printLine(
-        "The last writes before the corruption are lost unless another running server has them.");
+        "The writes that this server has lost are gone unless another running server has them.");
     for (Member member : status.members(config)) {
       if (status.of(member).isEmpty()) {
         check.printLine(

@@ -359,7 +359,7 @@ final class RestoreCommand extends ConfiguredCommand {
                   recovery.chosen().last().index(),
                   HumanUnits.utc(recovery.chosen().time()),
                   recovery.mayHaveLost(false)
-                      ? "Servers that are missing, or whose last log record is corrupt, form a majority"
+                      ? "Servers that are missing or rolled back, or whose last log record is corrupt, form a majority"
                       : "A missing server may have continued alone (survivor.takeover)"));
     } else {
       printLine("no acknowledged write is lost: the missing servers alone are not a majority");

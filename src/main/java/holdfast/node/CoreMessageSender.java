@@ -1,7 +1,6 @@
 package holdfast.node;
 
 import holdfast.node.members.ClusterClock;
-import holdfast.node.status.ClusterViews;
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.log.ServerId;
@@ -10,7 +9,6 @@ import holdfast.wire.peer.Peers;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 
 /// Sends the core's messages to the other servers, and attaches status reports to heartbeats and
 /// heartbeat acks. Owned by the replica thread.
@@ -20,21 +18,17 @@ final class CoreMessageSender {
 
   private final Peers peers;
   private final ClusterClock clock;
-  private final Supplier<PeerFrame.Report> report;
-  private final ClusterViews views;
+  private final StatusPublisher status;
 
   /// The COMMIT messages that are delayed until the end of the current pass of the event loop,
   /// keyed by receiver. A REPLICATE also carries the commit index, so a delayed COMMIT is dropped
   /// if a REPLICATE is sent to the same backup in the meantime.
   private final Map<ServerId, PeerMessage.Commit> commits = new TreeMap<>();
 
-  /// @param report supplies this server's report for heartbeat acks
-  CoreMessageSender(
-      Peers peers, ClusterClock clock, Supplier<PeerFrame.Report> report, ClusterViews views) {
+  CoreMessageSender(Peers peers, ClusterClock clock, StatusPublisher status) {
     this.peers = peers;
     this.clock = clock;
-    this.report = report;
-    this.views = views;
+    this.status = status;
   }
 
   /// Queues a message for its receiver. A COMMIT is held back until `sendCommits` is called.
@@ -53,9 +47,9 @@ final class CoreMessageSender {
               new PeerFrame.Heartbeat(
                   heartbeat,
                   heartbeat.round() % STATUS_INTERVAL_ROUNDS == 0
-                      ? Optional.of(views.clusterReport())
+                      ? Optional.of(status.clusterReport())
                       : Optional.empty());
-          case PeerMessage.HeartbeatAck ack -> new PeerFrame.HeartbeatAck(ack, report.get());
+          case PeerMessage.HeartbeatAck ack -> new PeerFrame.HeartbeatAck(ack, status.report());
           case PeerMessage.VoteResponse vote -> new PeerFrame.VoteResponse(vote, clock.wallMs());
           case PeerMessage other -> new PeerFrame.Core(other);
         };

@@ -17,6 +17,7 @@ import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.SeenPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,6 +77,11 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     rejection.ifPresent(
         why -> post(() -> driver.peerConditions().onRejection(new ServerId(peer), why.sentence())));
     return rejection;
+  }
+
+  @Override
+  public Optional<SeenPosition> seenPosition(int peer) {
+    return driver.seenPositions().of(new ServerId(peer));
   }
 
   /// Returns a rejection if one of the two servers is too old: it runs an unsupported release, or
@@ -217,6 +223,7 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     post(() -> {
       driver.peerConditions().onInbound(new ServerId(peer), Optional.of(from));
       driver.members().onInboundUp(new ServerId(peer), other);
+      driver.checkForRollback(new ServerId(peer), other);
     });
   }
 

@@ -15,6 +15,7 @@ import holdfast.node.members.DedupFreezePolicy;
 import holdfast.node.members.MembershipManager;
 import holdfast.node.members.PrimaryTransfers;
 import holdfast.node.members.Retirement;
+import holdfast.node.members.SeenPositions;
 import holdfast.node.pending.PendingWrites;
 import holdfast.node.pending.PrimaryRoute;
 import holdfast.node.pending.ReadIndexWaiters;
@@ -32,6 +33,7 @@ import holdfast.replication.Event;
 import holdfast.replication.PeerMessage;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;
+import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.member.MemberChange;
@@ -44,6 +46,7 @@ import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
+import holdfast.wire.peer.SeenPosition;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -82,6 +85,7 @@ public final class ReplicaDriver {
   private final MembershipManager members;
   private final ClusterBootstrap bootstrap;
   private final Retirement retirement;
+  private final SeenPositions seenPositions;
   private final SurvivorTakeover takeover;
   private final PrimaryRoute route;
   private final RequestRouter requests;
@@ -142,6 +146,7 @@ public final class ReplicaDriver {
             host::isRevivedAfter,
             host::retire,
             monotonic.nanos());
+    seenPositions = new SeenPositions(replica, store, monotonic.nanos());
     takeover =
         new SurvivorTakeover(
             self,
@@ -182,6 +187,7 @@ public final class ReplicaDriver {
             CommandCodec.noop(),
             host.random());
     core.prefer(settings.preference());
+    core.resume(store.rollbackState());
     return core;
   }
 
@@ -297,8 +303,8 @@ public final class ReplicaDriver {
     bootstrap.request(result);
   }
 
-  /// Tells the core that an operator accepts the loss of any entries that were stored in the
-  /// corrupt end of the log. This server then takes part in elections again.
+  /// Tells the core that an operator accepts the loss of the entries that corruption or a rollback
+  /// has removed from the log. This server then takes part in elections again.
   public void acceptLoss() {
     events.add(new Event.LossAccepted());
   }
@@ -344,6 +350,10 @@ public final class ReplicaDriver {
 
   Retirement retirement() {
     return retirement;
+  }
+
+  SeenPositions seenPositions() {
+    return seenPositions;
   }
 
   SurvivorTakeover takeover() {
@@ -521,6 +531,7 @@ public final class ReplicaDriver {
     clients.onTime(now, requests::propose, replica.roundTripTicks() * settings.tickNanos());
     bootstrap.onTime(now);
     retirement.onTime(now);
+    seenPositions.onTime(now);
     members.dial(statusTable.reportedMembers(), views.current().clusterId());
     events.addAll(members.onTime(now, bootstrap.isJoining()));
     takeover.onTime(now).ifPresent(events::add);
@@ -605,6 +616,7 @@ public final class ReplicaDriver {
 
   private void onPrimaryReport(PeerFrame.ClusterReport report) {
     statusTable.onPrimaryReport(report);
+    seenPositions.onPrimaryReport(report.seen());
     report.push().ifPresent(views::onPushProgress);
     views.onTime(report.time());
   }
@@ -629,6 +641,7 @@ public final class ReplicaDriver {
   /// Called when an authenticated link to `peer` has opened.
   void onLinkUp(ServerId peer, PeerIdentity identity) {
     members.onHandshake(peer, identity);
+    checkForRollback(peer, identity);
     retirement.onAnswer(peer, identity, monotonic.nanos());
     retirement.onDialled(peer);
     if (identity.content().databaseLost()) {
@@ -645,6 +658,12 @@ public final class ReplicaDriver {
     // when the previous link closed.
     sendDiskState(peer);
     requests.onLinkUp(peer);
+  }
+
+  /// Tells the core which entry `peer` has seen this server hold. Called after every handshake.
+  void checkForRollback(ServerId peer, PeerIdentity identity) {
+    LogPosition seen = identity.seen().map(SeenPosition::position).orElse(LogPosition.NONE);
+    events.add(new Event.LogSeen(peer, seen, identity.content().logEntries()));
   }
 
   /// Called when this server has dialled `peer`, and a server of some cluster has rejected it.

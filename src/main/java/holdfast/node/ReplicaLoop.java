@@ -115,8 +115,7 @@ public final class ReplicaLoop {
     this.replica = driver.core();
     this.applier = driver.applier();
     this.requests = driver.requests();
-    this.messages =
-        new CoreMessageSender(peers, driver.clock(), driver.status()::report, driver.views());
+    this.messages = new CoreMessageSender(peers, driver.clock(), driver.status());
     this.monotonic = host.monotonicClock();
     this.tickNanos = settings.tickNanos();
     this.startNanos = monotonic.nanos();
@@ -301,6 +300,7 @@ public final class ReplicaLoop {
       if (!replica.mayHaveLostEntries()) {
         store.clearLostTail(); // any loss of entries has been ruled out or accepted
       }
+      store.saveRollbackState(replica.rollbackState());
     } catch (DiskFullException e) {
       onDiskFull(applied);
       return false;

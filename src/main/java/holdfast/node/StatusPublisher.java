@@ -68,6 +68,11 @@ final class StatusPublisher {
         driver.snapshots().databaseState());
   }
 
+  /// Returns the report that this server, as primary, attaches to heartbeats.
+  PeerFrame.ClusterReport clusterReport() {
+    return views.clusterReport(driver.seenPositions().all());
+  }
+
   /// Publishes a new [ClusterView], and sends this server's warnings to the other members.
   void publish() {
     long now = host.monotonicClock().nanos();
@@ -111,6 +116,9 @@ final class StatusPublisher {
     }
     if (replica.mayHaveLostEntries()) {
       warnings.add(new Condition.LogTailCorrupt(self));
+    }
+    if (replica.isRolledBack()) {
+      warnings.add(new Condition.RolledBack(self));
     }
     warnings.addAll(
         health.warnings(replica, host.stats(), store.syncMs(), driver.isDiskFull(), now));

@@ -84,10 +84,10 @@ public record Recovery(
   }
 
   /// Returns true if there may be acknowledged writes that none of the surviving servers has. A
-  /// voter may have lost a write if its directory is missing or its last log record is corrupt.
-  /// Normally, an acknowledged write can be lost only if a majority of the voters is affected in
-  /// this way. With `survivor.takeover`, a single affected voter is enough, because it may have
-  /// acknowledged writes alone.
+  /// voter may have lost a write if its directory is missing or rolled back, or its last log record
+  /// is corrupt. Normally, an acknowledged write can be lost only if a majority of the voters is
+  /// affected in this way. With `survivor.takeover`, a single affected voter is enough, because it
+  /// may have acknowledged writes alone.
   ///
   /// @param survives whether a server may continue alone (`survivor.takeover`)
   public boolean mayHaveLost(boolean survives) {

@@ -50,6 +50,7 @@ final class Elections {
   private final ElectionTimer timer;
   private final ElectionTimeout timeout;
   private final TimelineFilter filter;
+  private final RollbackGuard rollback;
 
   /// The peers whose process is known to have crashed or exited. They cannot respond, and none of
   /// them is primary.
@@ -101,6 +102,7 @@ final class Elections {
     this.timer = timer;
     this.timeout = timer.timeout();
     this.filter = filter;
+    this.rollback = new RollbackGuard(log);
     this.lastResortTick = afterTimeouts(TIMEOUTS_WITHOUT_CANDIDATE);
     this.hardState = new HardStateTracker(hardState);
     this.state =
@@ -117,6 +119,30 @@ final class Elections {
   /// This server records a vote for itself, so that it votes for no other server in the new term.
   void leaveTerm() {
     hardState.vote(Timeline.termAfter(hardState.term()), self);
+  }
+
+  RollbackGuard rollback() {
+    return rollback;
+  }
+
+  /// Handles a peer's report on this server's log, which may reveal a rollback.
+  void onLogSeen(Event.LogSeen report) {
+    rollback.onReport(report, hardState.term());
+    skipForgottenTerms();
+  }
+
+  /// Moves past the terms that this server may have used before it was rolled back. That deposes
+  /// the current primary, as `leaveTerm` does.
+  void skipForgottenTerms() {
+    if (rollback.mustSkip(hardState.term())) {
+      becomeBackup(rollback.state().term(), Backup.WITHOUT_PRIMARY);
+      leaveTerm();
+    }
+  }
+
+  /// Returns whether this server lacks, or may lack, entries that it has acknowledged.
+  private boolean isIncomplete() {
+    return log.mayHaveLostEntries() || rollback.isPending();
   }
 
   /// Sets the primary preference. This server starts elections later than servers that are
@@ -221,7 +247,7 @@ final class Elections {
   }
 
   private boolean winsAlone() {
-    return !log.mayHaveLostEntries() && Quorum.reached(membership(), self::equals);
+    return !isIncomplete() && Quorum.reached(membership(), self::equals);
   }
 
   /// Starts a pre-vote if this server is eligible to become primary, and otherwise restarts the
@@ -230,12 +256,22 @@ final class Elections {
   /// §4.2.2).
   private void onElectionTimeout() {
     boolean counts = membership().counts(self) || log.memberships().joint().before().counts(self);
-    if (counts && !log.mayHaveLostEntries() && (log.hasState() || isLastResort())) {
+    if (counts && mayHaveNewestLog() && (log.hasState() || isLastResort())) {
       becomePreCandidate();
     } else {
       becomeBackup(hardState.term(), Backup.WITHOUT_PRIMARY);
       timer.restart();
     }
+  }
+
+  /// Returns false if this server's log must not win an election. If all servers were rolled back,
+  /// one of them has the newest log, but it needs other voters to confirm that.
+  private boolean mayHaveNewestLog() {
+    return !log.mayHaveLostEntries()
+        && rollback
+            .denialOf(log.last(), hardState.term())
+            .map(denial -> denial == VoteDenial.ROLLED_BACK && membership().voters().size() > 1)
+            .orElse(true);
   }
 
   /// Returns whether this server may start an election even though it has lost its database. That
@@ -302,7 +338,10 @@ final class Elections {
   // ---- elections: the voter
 
   void onRequestVote(ServerId from, PeerMessage.RequestVote request) {
-    Optional<VoteDenial> denial = voteRules().denialOf(from, request);
+    Optional<VoteDenial> denial =
+        voteRules()
+            .denialOf(from, request)
+            .or(() -> rollback.denialOf(request.last(), hardState.term()));
     boolean granted = denial.isEmpty();
     if (denial.equals(Optional.of(VoteDenial.LOG_BEHIND))) {
       lastResortTick = Math.min(lastResortTick, afterTimeouts(TIMEOUTS_AFTER_REJECTION));
@@ -321,7 +360,7 @@ final class Elections {
         && !denial.equals(Optional.of(VoteDenial.PRIMARY_ALIVE))) {
       becomeBackup(request.term(), Backup.WITHOUT_PRIMARY);
     }
-    if (granted) {
+    if (granted || denial.equals(Optional.of(VoteDenial.ROLLED_BACK))) {
       if (!(state instanceof Backup)) {
         becomeBackup(hardState.term(), Backup.WITHOUT_PRIMARY);
       }
@@ -395,7 +434,12 @@ final class Elections {
 
   private void record(
       Votes votes, ServerId from, PeerMessage.VoteResponse response, long requestedTerm) {
-    if (response.denial().isPresent()) {
+    if (response.denial().equals(Optional.of(VoteDenial.ROLLED_BACK))) {
+      // Like any denial, it carries the voter's own term, which for a pre-vote can be any.
+      if (response.preVote() || response.term() == requestedTerm) {
+        votes.grantedIfUnanimous(from);
+      }
+    } else if (response.denial().isPresent()) {
       // Ignore STALE_TERM. The response has no higher term, so the request that was denied must be
       // from an earlier election.
       if (response.denial().get() != VoteDenial.STALE_TERM) {
@@ -490,7 +534,7 @@ final class Elections {
         && primary().equals(Optional.of(from))
         && !from.equals(self)
         && log.hasState()
-        && !log.mayHaveLostEntries()
+        && !isIncomplete()
         && membership().counts(self)) {
       becomeCandidate(true);
     }
@@ -556,9 +600,7 @@ final class Elections {
     if (isDead(before.primary())) {
       timer.restartSoonAfter(timeout.roundTripTicks());
     }
-    Votes votes = new Votes();
-    votes.granted(self);
-    state = new PreCandidate(votes, before);
+    state = new PreCandidate(ownVote(), before);
     requestVotes(Timeline.termAfter(hardState.term()), true, false);
   }
 
@@ -567,10 +609,18 @@ final class Elections {
     candidacy = Optional.of(new Candidacy(hardState.term(), timer.now()));
     timeout.reset();
     timer.restart();
-    Votes votes = new Votes();
-    votes.granted(self);
-    state = new Candidate(votes);
+    state = new Candidate(ownVote());
     requestVotes(hardState.term(), false, takeOver);
+  }
+
+  private Votes ownVote() {
+    Votes votes = new Votes();
+    if (rollback.isPending()) {
+      votes.grantedIfUnanimous(self);
+    } else {
+      votes.granted(self);
+    }
+    return votes;
   }
 
   private void requestVotes(long term, boolean preVote, boolean takeOver) {
@@ -620,7 +670,7 @@ final class Elections {
   }
 
   private Optional<Membership> soloMembership(Predicate<ServerId> silent) {
-    return filter.higherPrimary().isPresent() || log.mayHaveLostEntries()
+    return filter.higherPrimary().isPresent() || isIncomplete()
         ? Optional.empty()
         : soloRules(silent).flatMap(SoloRules::safeMembership);
   }

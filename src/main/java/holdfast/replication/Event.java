@@ -44,9 +44,16 @@ public sealed interface Event {
   record TimelineProposed(byte[] command, boolean forced) implements Event {}
 
   /// Reports that an operator has accepted the possible loss of entries from this server's corrupt
-  /// log. The server then takes part in elections normally again (see
-  /// `Replica.mayHaveLostEntries`).
+  /// or rolled-back log. The server then takes part in elections normally again (see
+  /// `Replica.mayHaveLostEntries` and `Replica.isRolledBack`).
   record LossAccepted() implements Event {}
+
+  /// Reports that `peer` has seen this server hold the committed entry at `position`, which is
+  /// `NONE` if it knows of no such entry. Submit it for every new link, before that link's
+  /// messages.
+  ///
+  /// @param peerLastIndex the last index of the peer's own log
+  record LogSeen(ServerId peer, LogPosition position, long peerLastIndex) implements Event {}
 
   /// Requests a read index for a linearizable read. The response is `ReadReady` or `ReadRejected`.
   record ReadRequested(long readId) implements Event {}

@@ -40,6 +40,11 @@ public sealed interface PeerMessage {
       return denial.isEmpty();
     }
 
+    /// Returns whether the vote is granted, or counts in a unanimous election.
+    public boolean supports() {
+      return granted() || denial.get() == VoteDenial.ROLLED_BACK;
+    }
+
     @Override
     public String toString() {
       return "VOTE_RESPONSE"
@@ -168,7 +173,10 @@ public sealed interface PeerMessage {
     /// The candidate's log lacks entries that the voter has (thesis §3.6.1).
     LOG_BEHIND,
     /// The voter belongs to a bootstrapped cluster, and the candidate's log is empty.
-    NOT_FOUNDED
+    NOT_FOUNDED,
+    /// The voter would grant its vote, but has forgotten entries (`Replica.isRolledBack`). The vote
+    /// counts only if all voters support the candidate, whose log is then the newest.
+    ROLLED_BACK
   }
 
   /// Election timing that the primary sends with each heartbeat, so that voters do not start

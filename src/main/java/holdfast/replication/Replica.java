@@ -8,7 +8,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.MembershipReader;
 import holdfast.replication.log.ReplicatedLog;
-import holdfast.replication.log.ReplicatedLog.EntriesLostException;
+import holdfast.replication.log.RollbackState;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.replication.log.Timeline;
@@ -82,6 +82,12 @@ public final class Replica {
     elections.prefer(preference);
   }
 
+  /// Restores the `rollbackState` that was saved before a restart. Call it before the first step.
+  public void resume(RollbackState saved) {
+    elections.rollback().resume(saved);
+    elections.skipForgottenTerms();
+  }
+
   /// Advances the replica by one event.
   public Effects step(Event event) {
     return step(List.of(event));
@@ -102,6 +108,7 @@ public final class Replica {
     if (elections.state() instanceof Primary primary) {
       primary.finishStep();
     }
+    elections.rollback().endIfCaughtUp();
     if (!log.hasState()) {
       // Without a database, this server never applies entries. Mark them as applied anyway, so that
       // they can be evicted from memory.
@@ -127,7 +134,11 @@ public final class Replica {
         }
       }
       case Event.TimelineProposed proposed -> elections.onTimelineProposed(memberships, proposed);
-      case Event.LossAccepted _ -> log.acceptLoss();
+      case Event.LossAccepted _ -> {
+        elections.rollback().acceptLoss();
+        log.acceptLoss();
+      }
+      case Event.LogSeen report -> elections.onLogSeen(report);
       case Event.ReadRequested(var readId) -> {
         if (elections.state() instanceof Primary primary) {
           primary.onReadRequested(readId);
@@ -185,7 +196,7 @@ public final class Replica {
       case PeerMessage.Heartbeat heartbeat -> onHeartbeat(from, heartbeat);
       case PeerMessage.Commit commit -> {
         if (elections.tryFollow(from, commit.term())) {
-          commit(commit.commitIndex());
+          commit(from, commit.commitIndex());
         }
       }
       case PeerMessage.TakeOver takeOver -> elections.onTakeOver(from, takeOver);
@@ -223,10 +234,10 @@ public final class Replica {
   // ---- the backup
 
   private void onHeartbeat(ServerId from, PeerMessage.Heartbeat heartbeat) {
-    boolean follows = elections.onHeartbeat(from, heartbeat);
-    if (follows) {
-      commit(heartbeat.commitIndex());
+    if (elections.onHeartbeat(from, heartbeat)) {
+      commit(from, heartbeat.commitIndex());
     }
+    boolean follows = heartbeat.term() == elections.term();
     // Do not echo the round of a heartbeat from a stale term. The response carries this server's
     // current term, and `from` may have become primary of that term by now. It would then mistake
     // the response for an acknowledgement of a new round with the same number.
@@ -244,12 +255,14 @@ public final class Replica {
   }
 
   /// Advances the commit index to `index`. The primary announces only indexes that this server has
-  /// acknowledged, so an index beyond the end of the log means that this server has lost entries.
-  private void commit(long index) {
+  /// acknowledged, so an index beyond the end of the log means that this server was rolled back.
+  private void commit(ServerId primary, long index) {
     if (index > log.last().index()) {
-      throw new EntriesLostException(index, log.last());
+      elections.onLogSeen(
+          new Event.LogSeen(primary, new LogPosition(elections.term(), index), index));
+    } else {
+      log.commit(Math.max(log.commitIndex(), index));
     }
-    log.commit(Math.max(log.commitIndex(), index));
   }
 
   private void onReplicate(ServerId from, PeerMessage.Replicate replicate) {
@@ -352,6 +365,18 @@ public final class Replica {
   /// loss, or when an operator accepts the loss (`Event.LossAccepted`).
   public boolean mayHaveLostEntries() {
     return log.mayHaveLostEntries();
+  }
+
+  /// Returns whether this server has forgotten committed entries that a peer saw it hold. If so,
+  /// its vote counts only in a unanimous election, and it does not continue alone. This ends when
+  /// it has caught up with a primary that was elected since, or with `Event.LossAccepted`.
+  public boolean isRolledBack() {
+    return elections.rollback().isPending();
+  }
+
+  /// Returns the state for `resume`. The server saves it after the entries of each step.
+  public RollbackState rollbackState() {
+    return elections.rollback().state();
   }
 
   /// Returns the position just before the first retained entry.

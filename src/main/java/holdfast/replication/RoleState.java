@@ -7,6 +7,7 @@ import holdfast.replication.member.Quorum;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// A replica's role, together with the state that exists only in that role.
 sealed interface RoleState
@@ -47,6 +48,11 @@ sealed interface RoleState
       responses.put(voter, Optional.empty());
     }
 
+    /// Records the support of a voter that was rolled back; see `VoteDenial.ROLLED_BACK`.
+    void grantedIfUnanimous(ServerId voter) {
+      responses.put(voter, Optional.of(VoteDenial.ROLLED_BACK));
+    }
+
     void denied(ServerId voter, VoteDenial denial) {
       responses.putIfAbsent(voter, Optional.of(denial));
     }
@@ -55,21 +61,27 @@ sealed interface RoleState
     /// *candidate's* membership, are counted; the voters' own memberships may differ. No response
     /// is expected from the servers in `dead`.
     Outcome outcome(Membership membership, Set<ServerId> dead) {
-      if (Quorum.reached(membership, this::hasGranted)) {
+      if (wins(membership, _ -> false)) {
         return Outcome.WON;
       }
       boolean possible =
-          Quorum.reached(
-              membership,
-              voter ->
-                  hasGranted(voter) || (!responses.containsKey(voter) && !dead.contains(voter)));
+          wins(membership, voter -> !responses.containsKey(voter) && !dead.contains(voter));
       return possible ? Outcome.OPEN : Outcome.LOST;
     }
 
-    /// Returns whether a voter denied its vote because the candidate's log is behind or empty. In
-    /// that case, retrying the election early would not help.
+    /// Returns whether the candidate wins if the voters in `expected` also grant their votes.
+    private boolean wins(Membership membership, Predicate<ServerId> expected) {
+      Predicate<ServerId> grants = expected.or(this::hasGranted);
+      return Quorum.reached(membership, grants)
+          || Quorum.unanimous(membership, grants.or(this::isRolledBack));
+    }
+
+    /// Returns whether a voter denied its vote because of the candidate's log or its own. In that
+    /// case, retrying the election early would not help.
     boolean deniedForLog() {
-      return deniedFor(VoteDenial.LOG_BEHIND) || deniedFor(VoteDenial.NOT_FOUNDED);
+      return deniedFor(VoteDenial.LOG_BEHIND)
+          || deniedFor(VoteDenial.NOT_FOUNDED)
+          || deniedFor(VoteDenial.ROLLED_BACK);
     }
 
     /// Returns whether any voter denied its vote for this reason.
@@ -79,6 +91,10 @@ sealed interface RoleState
 
     private boolean hasGranted(ServerId voter) {
       return responses.containsKey(voter) && responses.get(voter).isEmpty();
+    }
+
+    private boolean isRolledBack(ServerId voter) {
+      return Optional.of(VoteDenial.ROLLED_BACK).equals(responses.get(voter));
     }
   }
 }

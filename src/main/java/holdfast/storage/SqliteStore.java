@@ -8,6 +8,8 @@ import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.MembershipReader;
+import holdfast.replication.log.RollbackState;
+import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.Reads.Connections;
 import holdfast.storage.chat.AppliedState;
@@ -18,6 +20,7 @@ import holdfast.storage.index.SearchFile;
 import holdfast.storage.index.SearchIndexer;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.log.LogRepair;
+import holdfast.storage.log.PositionsFile;
 import holdfast.storage.snapshot.DatabaseTrust;
 import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.snapshot.Snapshots;
@@ -41,6 +44,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
@@ -51,6 +55,7 @@ import org.slf4j.LoggerFactory;
 /// - `log/` holds what is specific to this server: identity, term, vote and entries.
 /// - `holdfast.db` holds the replicated state, up to its applied index.
 /// - `search.db` holds the full-text index. It may be deleted.
+/// - `positions` holds what is needed to notice that a server was rolled back.
 ///
 /// Only the replica thread may call its methods, except for `reads`, `check`, `trust`, `syncTimes`
 /// and those marked as thread-safe.
@@ -63,6 +68,7 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   private final DataDirectory data;
   private final LogFiles logFiles;
+  private final PositionsFile positions;
   private final SyncedFile writeAheadLog;
   private final AppliedState state;
   private final boolean hasState;
@@ -161,6 +167,7 @@ public final class SqliteStore implements Store, AutoCloseable {
     DatabaseFile.prepare(data, memberships);
     logFiles = openLog(settings.log(), memberships, writes);
     opened.push(logFiles);
+    positions = new PositionsFile(data.directory(), logFiles.memberKey());
     DatabaseFile.reconcileWith(logFiles, data);
     SyncedFile mainFile = register(new SyncedFile(data.main()));
     main = register(Sqlite.open(data.main(), MAIN_CACHE_KIB, "journal_mode=WAL"));
@@ -308,6 +315,26 @@ public final class SqliteStore implements Store, AutoCloseable {
   @Override
   public void clearLostTail() {
     logFiles.clearLostTail();
+  }
+
+  @Override
+  public RollbackState rollbackState() {
+    return positions.rollback();
+  }
+
+  @Override
+  public void saveRollbackState(RollbackState rollback) {
+    positions.saveRollback(rollback);
+  }
+
+  @Override
+  public Map<ServerId, LogPosition> seenPositions() {
+    return positions.seen();
+  }
+
+  @Override
+  public void saveSeenPositions(Map<ServerId, LogPosition> seen) {
+    positions.saveSeen(seen);
   }
 
   /// Prepares for recovery from the corruption that `failure` reports, and returns whether a

@@ -6,11 +6,14 @@ import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.LogReader;
 import holdfast.replication.log.Membership;
+import holdfast.replication.log.RollbackState;
+import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.snapshot.RescuedWrites;
 import holdfast.storage.snapshot.SnapshotStore;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -122,6 +125,19 @@ public interface Store extends LogReader {
 
   /// Resets `StoredLog.lostTailTerm` to 0. Does no I/O if it is already 0.
   void clearLostTail();
+
+  /// Returns the state that `saveRollbackState` has saved.
+  RollbackState rollbackState();
+
+  /// Saves `state`, and waits until it is on disk. Does no I/O if it is unchanged.
+  void saveRollbackState(RollbackState state);
+
+  /// Returns the positions that `saveSeenPositions` has saved.
+  Map<ServerId, LogPosition> seenPositions();
+
+  /// Saves the last committed entry that each other member was seen to have. Never waits for an
+  /// fsync or throws, so a restart may find older positions, or none.
+  void saveSeenPositions(Map<ServerId, LogPosition> positions);
 
   /// Returns the index of the last log entry.
   long lastIndex();

@@ -7,6 +7,7 @@ import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeCodec;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.SeenPosition;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -69,30 +71,42 @@ final class Handshake {
   private final PeerSocket socket;
   private final PeerLinks.Settings settings;
   private final Supplier<PeerIdentity> identity;
+  private final IntFunction<Optional<SeenPosition>> seen;
   private final LineReader lines;
 
   /// Whether the dialer has authenticated itself to this side.
   private boolean isAuthenticated;
 
   Handshake(PeerSocket socket, PeerLinks.Settings settings, Supplier<PeerIdentity> identity) {
-    this(socket, settings, identity, FRAME_BYTES_MAX);
+    this(socket, settings, identity, _ -> Optional.empty());
+  }
+
+  /// @param seen see `PeerLinks.Handler.seenPosition`
+  Handshake(
+      PeerSocket socket,
+      PeerLinks.Settings settings,
+      Supplier<PeerIdentity> identity,
+      IntFunction<Optional<SeenPosition>> seen) {
+    this(socket, settings, identity, seen, FRAME_BYTES_MAX);
   }
 
   private Handshake(
       PeerSocket socket,
       PeerLinks.Settings settings,
       Supplier<PeerIdentity> identity,
+      IntFunction<Optional<SeenPosition>> seen,
       int frameBytesMax) {
     this.socket = socket;
     this.settings = settings;
     this.identity = identity;
+    this.seen = seen;
     lines = new LineReader(socket.secured().in(), frameBytesMax);
   }
 
   /// Creates a handshake for `requestJoin`, with a frame limit that fits the list of members.
   static Handshake forJoin(
       PeerSocket socket, PeerLinks.Settings settings, Supplier<PeerIdentity> identity) {
-    return new Handshake(socket, settings, identity, JOIN_REPLY_BYTES_MAX);
+    return new Handshake(socket, settings, identity, _ -> Optional.empty(), JOIN_REPLY_BYTES_MAX);
   }
 
   /// Authenticates with any member and asks to join the cluster. Returns the member's response:
@@ -154,7 +168,7 @@ final class Handshake {
     if (!isWanted.getAsBoolean()) {
       return Optional.empty();
     }
-    send(new HandshakeFrame.Identity(identity.get()));
+    sendIdentity(peer);
     HandshakeCodec.Received result = receive();
     if (result.from() != peer) {
       throw unexpected();
@@ -276,7 +290,7 @@ final class Handshake {
       throw new HandshakeException(
           "server " + peer + " was rejected: " + rejection.get().sentence());
     }
-    send(new HandshakeFrame.Identity(identity.get()));
+    sendIdentity(peer);
     return new Accepted(peer, other, Optional.empty());
   }
 
@@ -306,6 +320,10 @@ final class Handshake {
   LineReader frames() {
     lines.enlarge(settings.frameBytesMax());
     return lines;
+  }
+
+  private void sendIdentity(int peer) throws IOException {
+    send(new HandshakeFrame.Identity(identity.get().withSeen(seen.apply(peer))));
   }
 
   private void send(HandshakeFrame frame) throws IOException {

@@ -122,7 +122,7 @@ final class PeerConnector {
       throws IOException, HandshakeException {
     PeerSocket peerSocket =
         PeerSocket.dialed(dialed, settings.encryption(), settings.handshakeTimeout());
-    Handshake handshake = new Handshake(peerSocket, settings, identity);
+    Handshake handshake = new Handshake(peerSocket, settings, identity, handler::seenPosition);
     Optional<PeerIdentity> other = handshake.dial(address.id(), isWanted);
     if (other.isEmpty()) {
       return Optional.empty();

@@ -12,6 +12,7 @@ import holdfast.util.LogThrottle;
 import holdfast.wire.FrameException;
 import holdfast.wire.peer.HandshakeFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.SeenPosition;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
@@ -167,6 +168,11 @@ public final class PeerLinks implements AutoCloseable {
     /// Decides whether to link with an authenticated server. An empty result admits it. Called on
     /// both sides of a link.
     Optional<Rejection> admit(int peer, PeerIdentity identity);
+
+    /// Returns the `PeerIdentity.seen` for the handshake with `peer`.
+    default Optional<SeenPosition> seenPosition(int peer) {
+      return Optional.empty();
+    }
 
     /// Handles frames that arrived together on the authenticated link from `peer`. The `server_id`
     /// inside the frames has not been checked against `peer`. The frames of one peer arrive in
@@ -384,7 +390,7 @@ public final class PeerLinks implements AutoCloseable {
       ReadProgress input = new ReadProgress(socket.getInputStream());
       PeerSocket peerSocket =
           PeerSocket.accepted(socket, input, settings.encryption(), settings.handshakeTimeout());
-      Handshake handshake = new Handshake(peerSocket, settings, identity);
+      Handshake handshake = new Handshake(peerSocket, settings, identity, handler::seenPosition);
       Handshake.Accepted accepted =
           handshake.accept(
               (peer, other) -> rejectIfCopy(peer, other).or(() -> handler.admit(peer, other)));

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.command.HoldfastCommand;
-import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.util.Directories;
@@ -34,13 +33,12 @@ final class CorruptLogTest {
 
   @TempDir private Path tempDir;
   private TestServers servers;
-  private TestUser alice;
-  private int requests;
+  private NotesToSelf notes;
   private final StringWriter output = new StringWriter();
 
   private void start(int count, String... settings) throws Exception {
     servers = TestServers.start(tempDir, count, settings);
-    alice = servers.newUser("alice");
+    notes = new NotesToSelf(servers);
   }
 
   @AfterEach
@@ -50,28 +48,6 @@ final class CorruptLogTest {
 
   private Path directory(int number) {
     return servers.config().directory(new ServerId(number));
-  }
-
-  private void send(String text, int through) throws IOException {
-    String payload = "{'to':'@%s','text':'%s'}".formatted(alice.name(), text);
-    AsyncRequest.RequestSpec spec =
-        AsyncRequest.RequestSpec.of(
-            alice, "SEND", payload, "'request_id':'%d'".formatted(++requests));
-    assertEquals(
-        List.of("OK"),
-        List.copyOf(
-            AsyncRequest.codes(AsyncRequest.lastReplies(servers, through, List.of(spec)))
-                .values()));
-  }
-
-  private String lastMessage(int number) throws IOException {
-    String payload = "{'conversation':'@%s','limit':1}".formatted(alice.name());
-    AsyncRequest.RequestSpec spec =
-        AsyncRequest.RequestSpec.of(alice, "HISTORY", payload, "'read':'linearizable'");
-    return AsyncRequest.lastReplies(servers, number, List.of(spec))
-        .get(spec.name())
-        .at("/payload/messages/0/text")
-        .asString();
   }
 
   private String status(int number, String field) throws IOException {
@@ -115,7 +91,7 @@ final class CorruptLogTest {
     int corrupt = primary % 3 + 1;
     int stopped = corrupt % 3 + 1;
     servers.server(stopped).close();
-    send(LAST, primary);
+    notes.send(LAST, primary);
     servers.closeAll();
     corruptLastMessage(corrupt);
     DataDirectory.delete(directory(corrupt).resolve(DataDirectory.MAIN));
@@ -127,29 +103,29 @@ final class CorruptLogTest {
     assertEquals("", status(stopped, "primary"));
     servers.restart(primary);
     await().until(() -> !status(corrupt, "warning").contains("accept-loss"));
-    assertEquals(LAST, lastMessage(corrupt));
+    assertEquals(LAST, notes.lastMessage(corrupt));
     servers.closeAll();
     servers.restart(corrupt);
     servers.restart(stopped);
     await().until(() -> !status(stopped, "primary").isEmpty());
-    assertEquals(LAST, lastMessage(stopped));
+    assertEquals(LAST, notes.lastMessage(stopped));
   }
 
   @Test
   void singleServerKeepsItsDatabaseAndContinuesAfterAcceptLoss() throws Exception {
     start(1, "log.keep=1MiB");
-    send(LAST, 1);
-    assertEquals(LAST, lastMessage(1));
+    notes.send(LAST, 1);
+    assertEquals(LAST, notes.lastMessage(1));
     servers.closeAll();
     corruptLastMessage(1);
     servers.restart(1);
     await().until(() -> status(1, "why").contains("accept-loss 1"));
     assertEquals(0, command("check", "accept-loss", "1", "--yes"), output::toString);
     await().until(() -> !status(1, "primary").isEmpty());
-    assertEquals(LAST, lastMessage(1));
+    assertEquals(LAST, notes.lastMessage(1));
     servers.closeAll();
     servers.restart(1);
-    send("after the restart", 1);
+    notes.send("after the restart", 1);
     assertTrue(status(1, "warning").contains("log-damaged"));
     Directories.deleteRecursively(directory(1).resolve("log-damaged"));
     await().until(() -> !status(1, "warning").contains("log-damaged"));
@@ -160,10 +136,10 @@ final class CorruptLogTest {
     start(2, "log.keep=1MiB");
     await()
         .until(() -> {
-          send("\ud83d\ude00".repeat(8_000), 1);
+          notes.send("\ud83d\ude00".repeat(8_000), 1);
           return Files.exists(directory(1).resolve("log/0000000003"));
         });
-    send(LAST, 1);
+    notes.send(LAST, 1);
     Path sealed = directory(1).resolve("log/0000000001");
     byte[] bytes = Files.readAllBytes(sealed);
     bytes[20] ^= 1;

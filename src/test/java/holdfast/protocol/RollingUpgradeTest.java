@@ -139,7 +139,8 @@ final class RollingUpgradeTest {
         new Versions(inUse, CommandCodec.VERSION + 1),
         PeerIdentity.FRAME_VERSION + 1,
         Optional.empty(),
-        DirectoryContent.EMPTY);
+        DirectoryContent.EMPTY,
+        Optional.empty());
   }
 
   @Test
@@ -188,6 +189,7 @@ final class RollingUpgradeTest {
         new Versions(1, newest),
         1,
         Optional.empty(),
-        DirectoryContent.EMPTY);
+        DirectoryContent.EMPTY,
+        Optional.empty());
   }
 }

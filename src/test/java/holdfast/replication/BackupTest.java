@@ -5,11 +5,13 @@ import static holdfast.replication.TestLog.entry;
 import static holdfast.replication.TestLog.id;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.replication.Effects.Envelope;
 import holdfast.replication.PeerMessage.Commit;
 import holdfast.replication.PeerMessage.ElectionTiming;
 import holdfast.replication.PeerMessage.Heartbeat;
+import holdfast.replication.PeerMessage.HeartbeatAck;
 import holdfast.replication.PeerMessage.Replicate;
 import holdfast.replication.PeerMessage.ReplicateAck;
 import holdfast.replication.PeerMessage.ReplicateConflict;
@@ -79,9 +81,11 @@ final class BackupTest {
   }
 
   @Test
-  void aCommitIndexBeyondTheLogMeansThatEntriesAreLost() {
+  void aCommitIndexBeyondTheLogRevealsARollback() {
     TestServer server = backup(1, 1, 1);
-    assertThrows(EntriesLostException.class, () -> server.receive(2, new Commit(1, 4)));
+    server.receive(2, new Commit(1, 4));
+    assertTrue(server.replica().isRolledBack());
+    assertEquals(1, server.replica().commitIndex());
   }
 
   @Test
@@ -220,11 +224,12 @@ final class BackupTest {
 
   /// The primary relies on entries that this server acknowledged: its disk has lost them.
   @Test
-  void aCommitIndexBeyondTheLogStopsTheServer() {
+  void aHeartbeatThatRevealsARollbackDeposesItsSender() {
     TestServer server = backup(1, 1);
-    assertThrows(
-        EntriesLostException.class,
-        () -> server.receive(2, new Heartbeat(1, 3, 1, ElectionTiming.UNKNOWN)));
+    server.receive(2, new Heartbeat(1, 3, 1, ElectionTiming.UNKNOWN));
+    HeartbeatAck ack = server.sentTo(2, HeartbeatAck.class).getLast();
+    assertTrue(server.replica().isRolledBack() && ack.term() > 1);
+    assertEquals(HeartbeatAck.NO_ROUND, ack.round());
   }
 
   @Test

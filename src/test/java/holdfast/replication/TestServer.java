@@ -5,6 +5,7 @@ import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
+import holdfast.replication.log.RollbackState;
 import holdfast.replication.log.ServerId;
 import holdfast.util.Check;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ final class TestServer {
   private List<LogEntry> disk;
   private long applied;
   private long lostTailTerm;
+  private RollbackState rollback = RollbackState.NONE;
 
   /// While false, nothing is synced, and messages that need a sync wait.
   private boolean syncing = true;
@@ -134,6 +136,7 @@ final class TestServer {
             TestLog::membershipOf,
             TestLog.NOOP,
             random);
+    replica.resume(rollback);
   }
 
   /// Drops the last entry from the disk, as startup recovery does with a corrupt record.
@@ -202,6 +205,7 @@ final class TestServer {
                       id, saved.term(), saved.vote().map(ServerId::toString).orElse("none")));
         });
     write(effects.entries());
+    rollback = replica.rollbackState();
     if (lostTailTerm > 0 && !replica.mayHaveLostEntries()) {
       lostTailTerm = 0;
       trace.accept(id + " trusts its log again");

@@ -9,6 +9,8 @@ import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
+import holdfast.replication.log.RollbackState;
+import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.Store;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -86,6 +89,8 @@ class Disk implements Store {
   private record LastRecord(List<LogEntry> added, List<LogEntry> replaced, long commitBefore) {}
 
   private long lostTailTerm;
+  private RollbackState rollback = RollbackState.NONE;
+  private Map<ServerId, LogPosition> seenPositions = Map.of();
 
   /// A consistent copy of the chat tables, with the log position that it reflects.
   ///
@@ -416,6 +421,44 @@ class Disk implements Store {
   @Override
   public void clearLostTail() {
     lostTailTerm = 0;
+  }
+
+  @Override
+  public RollbackState rollbackState() {
+    return rollback;
+  }
+
+  @Override
+  public void saveRollbackState(RollbackState state) {
+    if (!state.equals(rollback)) {
+      requireSpace();
+      rollback = state;
+    }
+  }
+
+  @Override
+  public Map<ServerId, LogPosition> seenPositions() {
+    return seenPositions;
+  }
+
+  @Override
+  public void saveSeenPositions(Map<ServerId, LogPosition> positions) {
+    seenPositions = positions;
+  }
+
+  /// Copies the log and the database of a stopped server, as a snapshot of its machine would.
+  Disk copy() {
+    Disk copy = new Disk(key, world, server);
+    copy.log = log.upTo(last().index());
+    copy.hardState = hardState;
+    copy.savedCommit = savedCommit;
+    copy.seenPositions = seenPositions;
+    copy.chat = chat.copy(copy.journal);
+    copy.applied = applied;
+    copy.appliedId = appliedId;
+    copy.digest = digest.clone();
+    copy.restarted();
+    return copy;
   }
 
   /// Closes the store on a clean shutdown.

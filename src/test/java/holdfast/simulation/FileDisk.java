@@ -5,6 +5,8 @@ import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogEntry;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
+import holdfast.replication.log.RollbackState;
+import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
@@ -260,6 +262,26 @@ final class FileDisk extends Disk {
   @Override
   public StoredLog storedLog(Membership configured) {
     return store.storedLog(configured);
+  }
+
+  @Override
+  public RollbackState rollbackState() {
+    return store.rollbackState();
+  }
+
+  @Override
+  public void saveRollbackState(RollbackState state) {
+    store.saveRollbackState(state);
+  }
+
+  @Override
+  public Map<ServerId, LogPosition> seenPositions() {
+    return store.seenPositions();
+  }
+
+  @Override
+  public void saveSeenPositions(Map<ServerId, LogPosition> positions) {
+    store.saveSeenPositions(positions);
   }
 
   @Override

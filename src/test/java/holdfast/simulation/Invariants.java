@@ -145,6 +145,10 @@ abstract class Invariants {
   /// visible outside the process.
   final void observe(ServerProcess process) {
     Replica core = process.replica();
+    ViolationException.unless(
+        !core.isRolledBack() || world.server(process.id()).wasRolledBack(),
+        "server %s wrongly believes that it was rolled back",
+        process.id());
     Seen now = new Seen(core.role(), core.term(), core.commitIndex());
     Seen before = seen.put(process, now);
     if (before.equals(now)) {
@@ -308,6 +312,11 @@ abstract class Invariants {
   final void lost(Server server) {
     disksLost++;
     world.trace().line(world.scheduler().now(), "%s restarts with an empty disk", server.id());
+  }
+
+  /// Records that a server has forgotten its term. It must still not vote twice in one.
+  final void rolledBack(Server server) {
+    termsSent.remove(server.disk().memberKey());
   }
 
   /// Checks that a committed entry is durable on a majority. While a change of voters is pending,

@@ -20,6 +20,8 @@ enum LivenessCheck {
   CONVERGENCE("all healed servers serve and converge"),
   EPILOGUE("an event in the idle cluster has a bounded cost"),
   TOO_FEW_SERVERS("  skipped: fewer than three servers tolerate no failure"),
+  SOME_ROLLED_BACK("less than a quorum is rolled back, and nothing is lost"),
+  ALL_ROLLED_BACK("all servers are rolled back, and elect the newest log"),
   LAST_SURVIVOR("the last survivor serves");
 
   private final String description;

@@ -125,6 +125,15 @@ record Plan(
         && !membersChange();
   }
 
+  /// Returns whether machines are rolled back to older copies at the end of the run.
+  boolean rollsBack() {
+    return chaosUs / Scheduler.MS % 6 == 2
+        && servers >= 2
+        && !files
+        && !survivor()
+        && !membersChange();
+  }
+
   /// Returns whether servers remember so few requests that one can be forgotten while an attempt is
   /// still queued in a paused server. Clients then send `since` with each request. As in a real
   /// server, the limit exceeds the number of requests in flight plus the lag of backups; otherwise

@@ -9,6 +9,7 @@ import holdfast.wire.peer.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// A simulated machine: a disk and a clock, which survive restarts, and at most one running
 /// process. A lost disk is replaced with an empty one that has a new member key.
@@ -21,6 +22,10 @@ final class Server {
   private Membership configured;
   private final List<Disk> lost = new ArrayList<>();
   private Disk disk;
+
+  /// The disk that an older copy has replaced, if any.
+  private Optional<Disk> beforeRollback = Optional.empty();
+
   private long clockAheadMs;
   private Optional<ServerProcess> process = Optional.empty();
   private long slowUs;
@@ -92,6 +97,16 @@ final class Server {
     disk.restore(before);
   }
 
+  /// Replaces the disk with an older copy of it.
+  void rollBack(Disk copy) {
+    beforeRollback = Optional.of(disk);
+    disk = copy;
+  }
+
+  boolean wasRolledBack() {
+    return beforeRollback.isPresent();
+  }
+
   /// Releases resources at the end of the run.
   void discard() {
     lost.forEach(Disk::discard);
@@ -102,10 +117,11 @@ final class Server {
     return !lost.isEmpty();
   }
 
-  /// Returns whether the entry is durable on the current disk, or was durable on a lost one.
+  /// Returns whether the entry is durable on the current disk, or was durable on an earlier one.
   boolean heldDurably(LogPosition position) {
     return disk.holdsDurably(position)
-        || lost.stream().anyMatch(before -> before.holdsDurably(position));
+        || Stream.concat(lost.stream(), beforeRollback.stream())
+            .anyMatch(before -> before.holdsDurably(position));
   }
 
   ServerId id() {

@@ -63,7 +63,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
   /// The links that this server has dialed.
   private final Map<ServerId, Link> linked = new TreeMap<>();
 
-  private record Link(ServerProcess to, String memberKey) {}
+  private record Link(ServerProcess to, Disk disk) {}
 
   private Predicate<byte[]> propose = _ -> false;
 
@@ -288,7 +288,7 @@ final class ServerProcess implements Peers, LocalClients, Host {
       world.trace().line(world.scheduler().now(), "%s->%s %s", id(), to, text(frame, message));
     }
     message.ifPresent(m -> world.invariants().sent(id(), new Envelope(to, m)));
-    world.deliver(this, to, linked.get(to).memberKey(), frame);
+    world.deliver(this, to, linked.get(to).disk(), frame);
     return true;
   }
 
@@ -351,11 +351,15 @@ final class ServerProcess implements Peers, LocalClients, Host {
 
   /// Reports to both sides that this server has dialed `peer`.
   void onLinkUp(ServerProcess peer) {
-    PeerIdentity identity = World.identity(peer.server);
-    linked.put(peer.id(), new Link(peer, identity.memberKey()));
-    peer.links.onInboundUp(id().value(), World.identity(server), "localhost");
+    PeerIdentity identity = peer.identityFor(id());
+    linked.put(peer.id(), new Link(peer, peer.disk()));
+    peer.links.onInboundUp(id().value(), identityFor(peer.id()), "localhost");
     // The simulated network routes by id, so a link verifies no address.
     links.onLinkUp(peer.id().value(), identity.at(Optional.empty()));
+  }
+
+  private PeerIdentity identityFor(ServerId peer) {
+    return World.identity(server).withSeen(links.seenPosition(peer.value()));
   }
 
   void onLinkDown(ServerId peer) {

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 /// 1. Faults are injected while clients write and read.
 /// 2. A majority is healed, and must make progress.
 /// 3. All servers are healed, and must converge.
-/// 4. One more event with a known maximum cost is injected into the idle cluster.
+/// 4. One more event with a known maximum cost is injected into the idle cluster, or machines are
+///    rolled back.
 /// 5. If the plan changes members, a voter misses some changes, and phases 2 and 3 are repeated.
 final class Simulation {
   /// Every seed that is a multiple of this number runs in survivor mode.
@@ -126,6 +127,12 @@ final class Simulation {
     return seed == onFiles(seed / FILES_EVERY * 2) || seed == onFiles(seed / FILES_EVERY * 2 + 1);
   }
 
+  /// Returns whether the run rolls machines back.
+  static boolean rollsBack(long seed) {
+    return seed % SURVIVORS_EVERY != 0
+        && Plan.drawn(new SplittableRandom(seed).split(), isOnFiles(seed)).rollsBack();
+  }
+
   /// Returns the `number`th seed that uses the real store.
   static long onFiles(long number) {
     return number / 2 * FILES_EVERY + (number % 2 == 0 ? FILES_EVERY / 2 + 2 : FILES_EVERY - 1);
@@ -173,7 +180,11 @@ final class Simulation {
     world.scheduler().runUntil(world.scheduler().now() + SETTLE_US);
     requireConvergence();
     checks.add(LivenessCheck.CONVERGENCE);
-    epilogue();
+    if (plan.rollsBack()) {
+      rollBack();
+    } else {
+      epilogue();
+    }
     if (plan.membersChange()) {
       missChanges();
     }
@@ -311,6 +322,34 @@ final class Simulation {
     phase("heal all again");
     chaos.heal(world.servers());
     requireConvergence();
+  }
+
+  /// Rolls back some or all machines, and injects further faults while they recover.
+  private void rollBack() {
+    RollbackFaults rollbacks = new RollbackFaults(world, random);
+    LivenessCheck check =
+        random.nextBoolean() ? LivenessCheck.SOME_ROLLED_BACK : LivenessCheck.ALL_ROLLED_BACK;
+    phase(check.name());
+    if (check == LivenessCheck.SOME_ROLLED_BACK) {
+      rollbacks.rollBackSome();
+    } else {
+      rollbacks.rollBackAll();
+    }
+    Chaos more = new Chaos(world, operator, random);
+    more.heal(world.servers());
+    more.begin();
+    Client writer = world.newClient();
+    world.scheduler().runUntil(world.scheduler().now() + random.nextLong(QUIET_US));
+    more.stop();
+    phase("heal all again");
+    more.heal(world.servers());
+    requireProgress();
+    writer.stop();
+    requireConvergence();
+    await(
+        "all servers vote again",
+        () -> world.servers().stream().noneMatch(s -> s.disk().rollbackState().isPending()));
+    checks.add(check);
   }
 
   private boolean hasLearner() {

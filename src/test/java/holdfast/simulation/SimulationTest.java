@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.util.Cases;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -94,6 +95,19 @@ final class SimulationTest {
             .limit(2)
             .count();
     assertEquals(2, runs);
+  }
+
+  /// Searches for such runs, as above.
+  @Tag("slow")
+  @Test
+  void rolledBackServersLoseNoEntryThatAnotherServerHas() {
+    Set<LivenessCheck> unmet =
+        EnumSet.of(LivenessCheck.SOME_ROLLED_BACK, LivenessCheck.ALL_ROLLED_BACK);
+    LongStream.rangeClosed(1, 300)
+        .filter(Simulation::rollsBack)
+        .limit(6)
+        .forEach(seed -> unmet.removeAll(Simulation.run(seed, new Trace(false)).checks()));
+    assertEquals(Set.of(), unmet);
   }
 
   private static List<Simulation.Report> assertInvariantsHold(long from, long count) {

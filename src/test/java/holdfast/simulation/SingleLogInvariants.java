@@ -58,6 +58,13 @@ final class SingleLogInvariants extends Invariants {
     return world.configured();
   }
 
+  /// Forgets the entries after `index`, which no disk has any more. No client may have seen them.
+  void forgetAfter(long index) {
+    for (List<?> history : List.of(committed, committedIn, results)) {
+      history.subList((int) Math.min(index, history.size()), history.size()).clear();
+    }
+  }
+
   // ---- the core
 
   /// Checks Leader Completeness: a new primary has every entry that was committed in an earlier

@@ -255,6 +255,13 @@ final class World {
     trace.line(scheduler.now(), "%s has lost its disk", server.id());
   }
 
+  /// Replaces the disk of a stopped server with an older copy of it.
+  void rollBack(Server server, Disk copy) {
+    server.rollBack(copy);
+    invariants.rolledBack(server);
+    trace.line(scheduler.now(), "%s is rolled back to %s", server.id(), copy.last());
+  }
+
   List<Client> clients() {
     return clients;
   }
@@ -317,9 +324,9 @@ final class World {
   /// Sends a frame. Core messages must tolerate any network fault. Forwarding and snapshot frames
   /// rely on their link, which preserves order and loses frames only when it closes.
   ///
-  /// @param toKey the member key for which the link was established; a different key means a
-  ///   different server
-  void deliver(ServerProcess sender, ServerId to, String toKey, PeerFrame frame) {
+  /// @param toDisk the disk for which the link was established; a different one needs a new
+  ///   handshake
+  void deliver(ServerProcess sender, ServerId to, Disk toDisk, PeerFrame frame) {
     if (snapshotsStalled && frame instanceof PeerFrame.SnapshotRows) {
       return;
     }
@@ -342,7 +349,7 @@ final class World {
             target
                 .process()
                 .filter(p -> ofCore || linked.equals(Optional.of(p)))
-                .filter(p -> p.disk().memberKey().equals(toKey))
+                .filter(p -> p.disk().equals(toDisk))
                 .ifPresent(p -> p.arrive(() -> p.driver().onFrame(sender.id(), fromKey, frame))));
   }
 

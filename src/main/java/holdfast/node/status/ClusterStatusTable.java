@@ -1,5 +1,6 @@
 package holdfast.node.status;
 
+import holdfast.api.ConditionCode;
 import holdfast.api.NoLink;
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
@@ -475,8 +476,24 @@ public final class ClusterStatusTable {
     if (replica.mayHaveLostEntries()) {
       return Optional.of(new Condition.Abstaining(self));
     }
+    List<ServerId> rolledBack =
+        membership.voters().stream()
+            .filter(voter -> voter.equals(self) ? replica.isRolledBack() : isRolledBack(voter))
+            .toList();
+    if (reachable - rolledBack.size() < membership.quorum()) {
+      return Optional.of(new Condition.AwaitingAllVoters(rolledBack.getFirst(), unlinked));
+    }
     return oneWayLinks(membership, reachable)
         .or(() -> Optional.of(new Condition.Electing(self, membership.quorum())));
+  }
+
+  /// Returns whether `peer` is reachable, and reports that it was rolled back.
+  private boolean isRolledBack(ServerId peer) {
+    return linked.contains(peer)
+        && conditions.warnings(monotonic.nanos()).stream()
+            .map(Warning::condition)
+            .anyMatch(
+                one -> one.is(ConditionCode.ROLLED_BACK) && one.server().equals(peer.toString()));
   }
 
   /// Detects one-way connectivity: this server reaches the other voters, but they cannot reach it,

@@ -15,6 +15,7 @@ import holdfast.util.MonotonicClock;
 import holdfast.wire.peer.HandshakeFrame.Versions;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerIdentity;
+import holdfast.wire.peer.SeenPosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -182,13 +183,14 @@ public final class ClusterViews {
   }
 
   /// Returns the report that this server, as primary, attaches to heartbeats.
-  public PeerFrame.ClusterReport clusterReport() {
+  public PeerFrame.ClusterReport clusterReport(List<SeenPosition> seen) {
     return new PeerFrame.ClusterReport(
         current.servers(),
         current.failuresTolerated() - current.failuresAwaitingFiles(),
         current.failuresAwaitingFiles(),
         time(),
-        pushProgress);
+        pushProgress,
+        seen);
   }
 
   /// Returns the command versions that this server announces to its peers.

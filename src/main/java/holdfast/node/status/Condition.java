@@ -53,6 +53,7 @@ public sealed interface Condition {
       case DiskSlow _ -> ConditionCode.DISK_SLOW;
       case LogCorrupt _ -> ConditionCode.LOG_CORRUPT;
       case LogTailCorrupt _ -> ConditionCode.LOG_TAIL_CORRUPT;
+      case RolledBack _ -> ConditionCode.ROLLED_BACK;
       case LogUnreadable one ->
           one.entry().isNewer() ? ConditionCode.LOG_TOO_NEW : ConditionCode.LOG_UNREADABLE;
       case DatabaseCorrupt one ->
@@ -95,7 +96,7 @@ public sealed interface Condition {
       case NoQuorum _ -> ConditionCode.NO_QUORUM;
       case OneWayLinks _ -> ConditionCode.ONE_WAY_LINKS;
       case Electing _ -> ConditionCode.ELECTING;
-      case Abstaining _ -> ConditionCode.ABSTAINING;
+      case Abstaining _, AwaitingAllVoters _ -> ConditionCode.ABSTAINING;
       case JoiningTimeline _ -> ConditionCode.JOINING_TIMELINE;
       case ReplicaStalled _ -> ConditionCode.REPLICA_STALLED;
       case AwaitingBootstrap one ->
@@ -184,6 +185,15 @@ public sealed interface Condition {
     @Override
     public String text() {
       return "the end of the log of server %s was corrupt, so the server may have lost acknowledged writes. Until it has caught up with a primary, it cannot become primary, and does not vote for candidates that may also lack those writes. Start all servers. If they still cannot elect a primary, run `check accept-loss %s` to accept the loss"
+          .formatted(server, server);
+    }
+  }
+
+  /// The server has forgotten committed entries that another server saw it hold.
+  record RolledBack(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "server %s has forgotten acknowledged writes: its data directory was rolled back to an older copy. It catches up by itself once there is a primary. Until then, it does not continue alone, and its vote counts only if all voters are present, so start all servers. If that is impossible and there is no primary, `check accept-loss %s` continues without the writes that no running server has"
           .formatted(server, server);
     }
   }
@@ -727,6 +737,26 @@ public sealed interface Condition {
     public String text() {
       return "server %s does not vote, because the end of its log was corrupt, and the available candidates may lack the writes that were stored there; start all servers, or see `check accept-loss %s`"
           .formatted(server, server);
+    }
+  }
+
+  /// A quorum is reachable only with the vote of `server`, which was rolled back.
+  ///
+  /// @param absent the voters that are not reachable
+  record AwaitingAllVoters(ServerId server, List<ServerId> absent) implements Condition {
+    @Override
+    public String text() {
+      return "server %s was rolled back to an older copy, so its vote counts only if all voters are present. %s, see `check accept-loss %s`"
+          .formatted(
+              server,
+              absent.isEmpty()
+                  ? "If this lasts, no voter has the forgotten writes"
+                  : absent.stream()
+                      .map(id -> "server " + id)
+                      .collect(
+                          Collectors.joining(
+                              " and ", "Start ", ", if you can. If there is still no primary")),
+              server);
     }
   }
 

@@ -101,7 +101,7 @@ public final class ElectionLog {
 
   public void onVote(ServerId from, PeerMessage.VoteResponse vote) {
     // Late votes of earlier terms do not count.
-    if (vote.granted() && !vote.preVote() && vote.term() >= votesTerm) {
+    if (vote.supports() && !vote.preVote() && vote.term() >= votesTerm) {
       if (vote.term() > votesTerm) {
         votes.clear();
         votesTerm = vote.term();

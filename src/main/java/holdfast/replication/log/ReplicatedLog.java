@@ -425,18 +425,10 @@ public final class ReplicatedLog {
         last);
   }
 
-  /// Thrown if acknowledged entries are missing from this server's log or from the primary's log,
-  /// because a disk has lost data or was restored from an older copy. That disk may also have lost
-  /// the record of a vote (thesis §3.8).
+  /// Thrown if committed entries are missing from the primary's log, because other disks have lost
+  /// data (thesis §3.8).
   public static final class EntriesLostException extends IllegalStateException implements DataLoss {
     private static final long serialVersionUID = 1L;
-
-    /// @param acknowledged the last index that this server has acknowledged to the primary
-    public EntriesLostException(long acknowledged, LogPosition last) {
-      super(
-          "this server has acknowledged the log up to entry %d, but the log on its disk ends at entry %d: either the data directory was restored from an older copy, or the disk has lost data. Keep the directory. See `status`, and \"A disk is lost\" in REFERENCE.md"
-              .formatted(acknowledged, last.index()));
-    }
 
     private EntriesLostException(String remedy) {
       super(remedy);

@@ -52,10 +52,15 @@ public record Timeline(int number, int creator) implements Comparable<Timeline> 
 
   /// Returns the term after `term`, in the same timeline.
   public static long termAfter(long term) {
-    long next = term + 1;
+    return termAfter(term, 1);
+  }
+
+  /// Returns the term `count` elections after `term`, in the same timeline.
+  public static long termAfter(long term, int count) {
+    long next = term + count;
     Check.that(
         next >>> TERM_BITS == term >>> TERM_BITS,
-        "term %d is the last possible term of its timeline",
+        "term %d is too close to the last possible term of its timeline",
         term);
     return next;
   }

@@ -27,6 +27,12 @@ public final class Quorum {
     return count >= membership.quorum();
   }
 
+  /// Returns whether `has` is true for all voters that count, and these form a quorum.
+  public static boolean unanimous(Membership membership, Predicate<ServerId> has) {
+    return reached(membership, has)
+        && membership.voters().stream().filter(membership::counts).allMatch(has);
+  }
+
   /// Returns the highest log index that is stored on a quorum of `joint.latest()` and also on a
   /// quorum of `joint.before()`. The commit index may advance at most to this index.
   public static long index(JointMembership joint, ToLongFunction<ServerId> match) {

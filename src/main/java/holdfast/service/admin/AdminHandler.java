@@ -243,11 +243,13 @@ public final class AdminHandler {
     return new OkPayload.Empty();
   }
 
-  // ---- a corrupt log
+  // ---- lost log entries
 
   private OkPayload acceptLoss() throws RequestRejectedException, InterruptedException {
     Condition mayHaveLostEntries =
-        () -> replicaExecutor.call((driver, _) -> driver.core().mayHaveLostEntries());
+        () ->
+            replicaExecutor.call(
+                (driver, _) -> driver.core().mayHaveLostEntries() || driver.core().isRolledBack());
     if (!mayHaveLostEntries.holds()) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,

@@ -164,7 +164,7 @@ public final class AuditLog {
       case ServerAdmin.ReadSlice r ->
           r.skip().filter(skip -> skip == 0).map(_ -> "read rows of table " + r.table());
       case ServerAdmin.FoundCluster _ -> Optional.of("bootstrap a cluster");
-      case ServerAdmin.AcceptLoss _ -> Optional.of("accept the loss of corrupt log entries");
+      case ServerAdmin.AcceptLoss _ -> Optional.of("accept the loss of log entries");
       case ServerAdmin.OrderCertificate _ -> Optional.of("order the public certificate");
       case ServerAdmin.Survive _ -> Optional.of("let this server continue alone");
       case ServerAdmin.Unreplayable r ->

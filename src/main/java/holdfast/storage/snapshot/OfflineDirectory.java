@@ -5,6 +5,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.MembershipReader;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.log.LogFiles;
+import holdfast.storage.log.PositionsFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
@@ -27,7 +28,8 @@ import java.util.stream.Stream;
 /// @param appliedIndex the index up to which entries are known to be committed
 /// @param time the time of the last applied command, ms since the epoch
 /// @param membership the latest membership in its log
-/// @param mayHaveLostEntries whether corruption may have destroyed acknowledged entries in its log
+/// @param mayHaveLostEntries whether corruption or a rollback may have removed acknowledged entries
+///   from its log
 public record OfflineDirectory(
     Path directory,
     String memberKey,
@@ -72,7 +74,8 @@ public record OfflineDirectory(
           stored.commitIndex(),
           sqlite.number("SELECT time FROM state"),
           stored.memberships().getLast(),
-          stored.lostTailTerm() > 0);
+          stored.lostTailTerm() > 0
+              || new PositionsFile(directory, log.memberKey()).rollback().isPending());
     } catch (DiskFullException | DiskFailedException e) {
       throw new StoreException(
           Kind.REJECTED, "cannot read %s: %s".formatted(directory, e.getMessage()), e);

@@ -42,15 +42,17 @@ public sealed interface PeerFrame {
   /// @param failuresAwaitingFiles see `OkPayload.Status`
   /// @param time the cluster time, in milliseconds since the epoch
   /// @param push the progress of push notifications, or empty if the primary does not know it yet
+  /// @param seen the last committed entry that each member was seen to have
   record ClusterReport(
       List<ServerStatus> servers,
       @JsonInclude(NON_DEFAULT) int failuresTolerated,
       @JsonInclude(NON_DEFAULT) int failuresAwaitingFiles,
       long time,
-      Optional<PushProgress> push) {
+      Optional<PushProgress> push,
+      @JsonInclude(NON_EMPTY) List<SeenPosition> seen) {
     /// Creates the report of a primary that does not know the progress of push notifications yet.
     public ClusterReport(List<ServerStatus> servers, int failuresTolerated, long time) {
-      this(servers, failuresTolerated, 0, time, Optional.empty());
+      this(servers, failuresTolerated, 0, time, Optional.empty(), List.of());
     }
   }
 

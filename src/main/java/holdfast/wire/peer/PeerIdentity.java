@@ -19,6 +19,7 @@ import java.util.Optional;
 /// @param frameVersion the newest peer frame version that it can read
 /// @param address its listening address, if it announces one
 /// @param content a summary of its data directory
+/// @param seen the last committed entry that it has seen the receiver of this identity hold
 public record PeerIdentity(
     @JsonInclude(ALWAYS) Optional<String> clusterId,
     String memberKey,
@@ -26,7 +27,8 @@ public record PeerIdentity(
     @JsonProperty("command_version") Versions commandVersions,
     int frameVersion,
     Optional<Address> address,
-    @JsonUnwrapped DirectoryContent content) {
+    @JsonUnwrapped DirectoryContent content,
+    Optional<SeenPosition> seen) {
   /// The address at which a server listens for clients and peers.
   public record Address(String host, int clientPort, int peerPort) {
     /// Returns whether a peer could connect to this address.
@@ -60,7 +62,15 @@ public record PeerIdentity(
       String bootId,
       Versions commandVersions,
       DirectoryContent content) {
-    this(clusterId, memberKey, bootId, commandVersions, FRAME_VERSION, Optional.empty(), content);
+    this(
+        clusterId,
+        memberKey,
+        bootId,
+        commandVersions,
+        FRAME_VERSION,
+        Optional.empty(),
+        content,
+        Optional.empty());
   }
 
   /// Returns the command versions that a server announces. Two servers connect only if their ranges
@@ -76,7 +86,13 @@ public record PeerIdentity(
   /// Returns a copy that announces `own` as its address, or no address if `own` is empty.
   public PeerIdentity at(Optional<Address> own) {
     return new PeerIdentity(
-        clusterId, memberKey, bootId, commandVersions, frameVersion, own, content);
+        clusterId, memberKey, bootId, commandVersions, frameVersion, own, content, seen);
+  }
+
+  /// Returns a copy for a receiver that was seen at `position`.
+  public PeerIdentity withSeen(Optional<SeenPosition> position) {
+    return new PeerIdentity(
+        clusterId, memberKey, bootId, commandVersions, frameVersion, address, content, position);
   }
 
   /// Returns whether the server belongs to a cluster. A server that has log entries but no cluster

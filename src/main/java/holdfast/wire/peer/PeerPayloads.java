@@ -1,6 +1,7 @@
 package holdfast.wire.peer;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.ALWAYS;
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static holdfast.wire.FrameException.require;
 import static holdfast.wire.Json.INTEGER_MAX;
 
@@ -44,16 +45,26 @@ final class PeerPayloads {
     }
   }
 
+  /// @param rolledBack stands for `VoteDenial.ROLLED_BACK`. Release 1.4 would reject that as a
+  ///   `reason`, so it reads LOG_BEHIND
   record VoteResponse(
-      boolean preVote, boolean granted, Optional<VoteDenial> reason, @Max(INTEGER_MAX) long time) {
+      boolean preVote,
+      boolean granted,
+      Optional<VoteDenial> reason,
+      @JsonInclude(NON_DEFAULT) boolean rolledBack,
+      @Max(INTEGER_MAX) long time) {
     static VoteResponse of(PeerFrame.VoteResponse frame) {
       PeerMessage.VoteResponse m = frame.message();
-      return new VoteResponse(m.preVote(), m.granted(), m.denial(), frame.time());
+      boolean rolledBack = m.denial().equals(Optional.of(VoteDenial.ROLLED_BACK));
+      Optional<VoteDenial> reason = rolledBack ? Optional.of(VoteDenial.LOG_BEHIND) : m.denial();
+      return new VoteResponse(m.preVote(), m.granted(), reason, rolledBack, frame.time());
     }
 
     PeerFrame frame(long term) throws FrameException {
       Optional<VoteDenial> denial =
-          granted ? Optional.empty() : Optional.of(require("reason", reason));
+          granted
+              ? Optional.empty()
+              : Optional.of(rolledBack ? VoteDenial.ROLLED_BACK : require("reason", reason));
       return new PeerFrame.VoteResponse(new PeerMessage.VoteResponse(term, preVote, denial), time);
     }
   }

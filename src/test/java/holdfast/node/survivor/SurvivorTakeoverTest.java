@@ -20,6 +20,7 @@ import holdfast.replication.ReplicaSettings;
 import holdfast.replication.Role;
 import holdfast.replication.SettingsBuilder;
 import holdfast.replication.log.LogEntry;
+import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
@@ -123,6 +124,14 @@ final class SurvivorTakeoverTest {
     clusterTime = 1_234_567;
     assertEquals(
         clusterTime, checkTimelineCreated(takeoverOf(silent(oneOfTwo())).onTime(0), false).time());
+  }
+
+  @Test
+  void rolledBackVoterOutranksNoTimeline() {
+    TestCore core = oneOfTwo();
+    assertTrue(takeoverOf(core).outrank(TestCore.TWO).isPresent());
+    core.step(new Event.LogSeen(TestCore.TWO, new LogPosition(1, 9), 9));
+    assertEquals(Optional.empty(), takeoverOf(core).outrank(TestCore.TWO));
   }
 
   @Test

@@ -25,7 +25,8 @@ public class HandshakeCodecTest {
         new HandshakeFrame.Versions(1, 2),
         1,
         Optional.empty(),
-        DirectoryContent.EMPTY);
+        DirectoryContent.EMPTY,
+        Optional.empty());
   }
 
   public static List<HandshakeFrame> frames() {
@@ -63,7 +64,8 @@ public class HandshakeCodecTest {
                 new HandshakeFrame.Versions(1, 2),
                 1,
                 Optional.empty(),
-                new DirectoryContent(41, 12, Optional.of("older data in data/server-2.old-1")))),
+                new DirectoryContent(41, 12, Optional.of("older data in data/server-2.old-1")),
+                Optional.empty())),
         new HandshakeFrame.Identity(
             new PeerIdentity(
                 Optional.of("cl"),
@@ -72,7 +74,8 @@ public class HandshakeCodecTest {
                 new HandshakeFrame.Versions(1, 2),
                 2,
                 Optional.empty(),
-                DirectoryContent.EMPTY)),
+                DirectoryContent.EMPTY,
+                Optional.empty())),
         new HandshakeFrame.Identity(
             new PeerIdentity(
                 Optional.of("cl"),
@@ -81,7 +84,10 @@ public class HandshakeCodecTest {
                 new HandshakeFrame.Versions(1, 2),
                 2,
                 Optional.of(new PeerIdentity.Address("10.0.0.3", 8091, 8081)),
-                DirectoryContent.EMPTY)));
+                DirectoryContent.EMPTY,
+                Optional.empty())),
+        new HandshakeFrame.Identity(
+            IDENTITY.withSeen(Optional.of(new SeenPosition(new ServerId(2), 6, 41)))));
   }
 
   @ParameterizedTest

@@ -188,8 +188,8 @@ public class PeerCodecTest {
                     0,
                     0,
                     Optional.of(
-                        new PeerFrame.PushProgress(
-                            BIG, List.of(new PeerFrame.PushBacklog(4, 17))))))),
+                        new PeerFrame.PushProgress(BIG, List.of(new PeerFrame.PushBacklog(4, 17)))),
+                    List.of()))),
         new PeerFrame.ScrubAsk(7, 3, "1.0", 77, "message", Long.toString(Long.MIN_VALUE)),
         new PeerFrame.ScrubReply(7, 3, Optional.of("ab"), Optional.of("-5"), 900, false),
         new PeerFrame.ScrubReply(7, 3, Optional.empty(), Optional.empty(), 0, false),
@@ -214,7 +214,19 @@ public class PeerCodecTest {
                 0,
                 Optional.empty(),
                 Optional.of(new PeerFrame.Corruption(true, 2)),
-                Optional.of(40L))));
+                Optional.of(40L))),
+        new PeerFrame.VoteResponse(
+            new PeerMessage.VoteResponse(7, false, Optional.of(VoteDenial.ROLLED_BACK)), 5),
+        new PeerFrame.Heartbeat(
+            HEARTBEAT,
+            Optional.of(
+                new PeerFrame.ClusterReport(
+                    List.of(),
+                    1,
+                    0,
+                    0,
+                    Optional.empty(),
+                    List.of(new SeenPosition(new ServerId(3), 7, BIG))))));
   }
 
   @ParameterizedTest
