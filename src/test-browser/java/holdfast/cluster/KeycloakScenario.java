@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// An imported team moves to required single sign-on, with a real Keycloak and Chromium. Only
 /// `test-scripts/keycloak.sh` runs this class, because it needs a large download.
@@ -46,6 +48,7 @@ final class KeycloakScenario {
   private Browsers browsers;
 
   @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES) // Keycloak alone may take 10 to start.
   void importedTeamMovesToRequiredSingleSignOn() throws Exception {
     try (ServerProcesses cluster = ServerProcesses.create(3);
         Keycloak keycloak =
