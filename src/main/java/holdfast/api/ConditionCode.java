@@ -21,6 +21,7 @@ public enum ConditionCode {
   NO_DATABASE_MAJORITY(Level.ERROR),
   INDEX_CORRUPT(Level.WARNING),
   INDEX_MISMATCH(Level.WARNING),
+  NO_PAGE_CHECKSUMS(Level.WARNING),
 
   // ---- backups
   BACKUP_FAILED(Level.WARNING),

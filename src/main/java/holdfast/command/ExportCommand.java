@@ -2,6 +2,7 @@ package holdfast.command;
 
 import holdfast.importexport.MattermostWriter;
 import holdfast.storage.snapshot.BackupChecksum;
+import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -67,6 +68,10 @@ final class ExportCommand extends ConfiguredCommand {
         printError("incomplete: the backup lacks %d files".formatted(written.missingFiles()));
       }
       return written.missingFiles() > 0 ? ExitStatus.FAILED : 0;
+    } catch (DiskFailedException e) {
+      throw new IOException(
+          "cannot read the backup: %s. `restore` can salvage its rows".formatted(e.getMessage()),
+          e);
     } finally {
       Directories.deleteRecursively(
           Files.exists(directory.resolve("import.jsonl")) ? scratch : directory);

@@ -62,7 +62,8 @@ public final class Node {
     this.executor = new ReplicaExecutor(settings, store, peers, clients, host);
     this.driver = executor.loop().driver();
     this.consistency = new ReadConsistency(executor, store.reads());
-    this.indexRepair = new IndexRepair(self, store, scrub.delay(), this::restartIfTolerated);
+    this.indexRepair =
+        new IndexRepair(self, store, scrub.delay(), this::restartIfTolerated, host::restart);
     this.scrubber =
         driver.addScrubber(
             scrub,
@@ -118,7 +119,7 @@ public final class Node {
     return scrubber.counts();
   }
 
-  /// Returns warnings about corrupt indexes on this server, for STATUS.
+  /// Returns warnings about the integrity of this server's database, for STATUS.
   public List<Condition> warnings() {
     return indexRepair.warnings(views().current().membership().members().size() == 1);
   }

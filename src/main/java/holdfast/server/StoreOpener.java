@@ -5,6 +5,8 @@ import holdfast.config.ServerConfig;
 import holdfast.node.members.ClusterBootstrap;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
+import holdfast.service.backup.ScheduledBackups;
+import holdfast.storage.LogReplay;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.snapshot.NewDirectories;
@@ -92,7 +94,8 @@ final class StoreOpener {
             .withWalReserved(sizes.walBytes())
             .withCommitDelay(COMMIT_INTERVAL),
         new CommandCodec(),
-        new CommandCodec());
+        new CommandCodec(),
+        new LogReplay(() -> ScheduledBackups.newestFirst(config, clock)));
   }
 
   /// Completes an interrupted `restore` command by moving the restored data directory into place.

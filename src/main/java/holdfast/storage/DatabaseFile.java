@@ -6,7 +6,6 @@ import static holdfast.storage.sqlite.CorruptionMarker.UNREADABLE;
 
 import holdfast.chat.RunningDigest;
 import holdfast.chat.model.EntryId;
-import holdfast.replication.log.Membership;
 import holdfast.replication.log.MembershipReader;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexCheck;
@@ -15,18 +14,18 @@ import holdfast.storage.log.LogRepair;
 import holdfast.storage.snapshot.DatabaseTrust;
 import holdfast.storage.snapshot.Salvage;
 import holdfast.storage.snapshot.SnapshotState;
+import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.DowngradeMarker;
+import holdfast.storage.sqlite.PageStamp;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -34,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /// Checks and recovers `holdfast.db` at startup. If only derived data is corrupt, the database is
 /// rebuilt from its rows. If it is otherwise corrupt, missing, or older than the log, it is
-/// replaced with an empty one. The empty database is then refilled from the log, or from a snapshot
-/// if the log has been compacted.
+/// replaced with an empty one. The empty database is then refilled from the log. If the log has
+/// been compacted, that takes a snapshot or, on a cluster's only server, a backup (`LogReplay`).
 public final class DatabaseFile {
   private static final Logger log = LoggerFactory.getLogger(DatabaseFile.class);
   private static final int CACHE_KIB = 1024;
@@ -44,12 +43,8 @@ public final class DatabaseFile {
   /// database.
   private static final String REBUILT = "rebuilt.db";
 
-  // The database header: sqlite.org/fileformat.html, §1.3.
-  private static final int HEADER_BYTES = 100;
-  private static final int WRITE_VERSION_AT = 18;
-  private static final int WRITE_VERSION_MAX = 2;
-  private static final int SCHEMA_FORMAT_AT = 44;
-  private static final int SCHEMA_FORMAT_MAX = 4;
+  /// The file name of a new database that is not complete yet.
+  private static final String DRAFT = REBUILT + ".draft";
 
   private DatabaseFile() {}
 
@@ -95,8 +90,8 @@ public final class DatabaseFile {
     /// A running server marked the database as corrupt. Rebuild the database if possible, and
     /// otherwise replace it.
     REBUILD_OR_REPLACE,
-    /// A running server reported a corrupt index. Rebuild the database if possible, and otherwise
-    /// keep it as it is.
+    /// A running server reported a corrupt page or index. Rebuild the database if possible, and
+    /// otherwise keep it as it is.
     REBUILD_OR_KEEP,
     NONE
   }
@@ -107,13 +102,18 @@ public final class DatabaseFile {
   /// @throws StoreException if the file belongs to another program or has a newer schema version,
   ///   or if this is the cluster's only server and it lacks the disk space to rebuild its corrupt
   ///   database
-  static void prepare(DataDirectory data, MembershipReader memberships)
+  static void prepare(DataDirectory data, MembershipReader memberships, LogReplay replay)
       throws IOException, StoreException {
+    DataDirectory.delete(data.file(DRAFT));
+    DataDirectory.delete(data.file(PageConversion.DRAFT));
+    if (Files.exists(data.main()) && Files.exists(DataDirectory.withSuffix(data.main(), "-wal"))) {
+      Sqlite.recoverWal(data.main());
+    }
     switch (chooseRecovery(data)) {
       case INSTALL_REBUILT -> installRebuilt(data, "is corrupt");
       case CREATE_EMPTY -> replace(data, "is missing");
       case REBUILD_OR_REPLACE -> rebuildOrReplace(data, memberships);
-      case REBUILD_OR_KEEP -> rebuildOrKeep(data);
+      case REBUILD_OR_KEEP -> rebuildOrKeep(data, memberships, replay);
       case NONE -> {}
     }
     UNREADABLE.delete(data.main());
@@ -149,10 +149,17 @@ public final class DatabaseFile {
     }
   }
 
-  private static void rebuildOrKeep(DataDirectory data) throws IOException, StoreException {
+  /// Rebuilds a suspected database from its rows or, on a cluster's only server, from the log.
+  private static void rebuildOrKeep(
+      DataDirectory data, MembershipReader memberships, LogReplay replay)
+      throws IOException, StoreException {
     Optional<String> fault = findCorruption(data, true);
-    if (fault.isPresent()) {
-      var _ = rebuild(data, fault.get(), false);
+    if (fault.isPresent()
+        && !rebuild(data, fault.get(), false)
+        && inspectLog(data, memberships)
+            .filter(entries -> LogReplay.isOnlyMember(entries) && replay.isPossible(entries))
+            .isPresent()) {
+      replace(data, fault.get());
     }
   }
 
@@ -174,14 +181,15 @@ public final class DatabaseFile {
   /// which is possible because the log has not been repaired yet.
   private static boolean isOnlyMember(DataDirectory data, MembershipReader memberships)
       throws IOException {
+    return inspectLog(data, memberships).map(LogReplay::isOnlyMember).orElse(true);
+  }
+
+  private static Optional<LogFiles> inspectLog(DataDirectory data, MembershipReader memberships)
+      throws IOException {
     try {
-      List<Membership> known =
-          LogFiles.inspect(data.directory(), memberships)
-              .storedLog(new Membership(0, List.of()), 0)
-              .memberships();
-      return known.isEmpty() || known.getLast().members().size() == 1;
+      return Optional.of(LogFiles.inspect(data.directory(), memberships));
     } catch (DiskFailedException e) {
-      return true;
+      return Optional.empty();
     }
   }
 
@@ -201,8 +209,8 @@ public final class DatabaseFile {
     }
   }
 
-  /// Rebuilds a corrupt database by copying its rows into a new file. If any row cannot be copied,
-  /// changes nothing and returns false.
+  /// Rebuilds a corrupt database by copying its rows into a new file. If any row cannot be copied
+  /// or verified, changes nothing and returns false.
   ///
   /// @param isOnlyCopy whether this is the cluster's only database. If so, replacing it with an
   ///   empty database would lose the cluster's data
@@ -210,7 +218,7 @@ public final class DatabaseFile {
   ///   rebuild
   private static boolean rebuild(DataDirectory data, String reason, boolean isOnlyCopy)
       throws IOException, StoreException {
-    Path temporary = data.file(REBUILT + ".draft");
+    Path temporary = data.file(DRAFT);
     try {
       List<String> losses = Salvage.run(data.main(), temporary);
       if (!losses.isEmpty()) {
@@ -288,7 +296,6 @@ public final class DatabaseFile {
   /// @param checkAllPages whether to check every page even if the database is large
   private static void createOrCheck(DataDirectory data, boolean checkAllPages)
       throws IOException, StoreException {
-    checkHeader(data.main());
     try (Sqlite main = Sqlite.open(data.main(), CACHE_KIB, "synchronous=FULL")) {
       if (Schema.isEmpty(main)) {
         main.run("PRAGMA page_size=" + Schema.PAGE_BYTES);
@@ -312,20 +319,8 @@ public final class DatabaseFile {
         throw new DiskFailedException(
             data.main(), "the applied index does not match the id of the last applied command");
       }
+      DowngradeMarker.place(main);
       main.run("PRAGMA journal_mode=WAL");
-    }
-  }
-
-  /// Checks two fields of SQLite's file header: the write version and the schema format. If one of
-  /// them is corrupt, SQLite does not report corruption. It reports a read-only file or an
-  /// unsupported format instead.
-  private static void checkHeader(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      ByteBuffer header = ByteBuffer.wrap(Arrays.copyOf(in.readNBytes(HEADER_BYTES), HEADER_BYTES));
-      if (Byte.toUnsignedInt(header.get(WRITE_VERSION_AT)) > WRITE_VERSION_MAX
-          || Integer.toUnsignedLong(header.getInt(SCHEMA_FORMAT_AT)) > SCHEMA_FORMAT_MAX) {
-        throw new DiskFailedException(file, "the SQLite file header is invalid");
-      }
     }
   }
 
@@ -345,52 +340,65 @@ public final class DatabaseFile {
     OTHER_CLUSTER,
     /// The entries that follow the applied index have been compacted away.
     OLDER_THAN_LOG,
-    /// The cluster id or the key salt in the database is corrupt, and the log cannot correct it.
-    CORRUPT_CLUSTER_ID,
     /// The log does not contain the last entry applied to the database, so the log must have lost
     /// entries.
     AHEAD_OF_LOG,
     CONSISTENT
   }
 
-  /// Replaces the database if the log cannot bring it up to date. If the database and the log
-  /// disagree about the cluster id or the key salt, the log is trusted, because only the log has
-  /// checksums.
+  /// Replaces the database if the log cannot bring it up to date. On a cluster's only server, a
+  /// backup then takes the place of an empty database that the log cannot fill.
   ///
   /// @throws StoreException if the log lacks an entry that the database has applied
-  static void reconcileWith(LogFiles entries, DataDirectory data)
+  static void reconcileWith(LogFiles entries, DataDirectory data, LogReplay replay)
       throws IOException, StoreException {
-    SnapshotState state;
-    try (Sqlite main = Sqlite.openQueryOnly(data.main(), CACHE_KIB)) {
-      state = SnapshotState.of(main);
-    }
-    switch (compare(entries, state)) {
-      case EMPTY -> {}
+    LogRepair.Applied state = applied(data);
+    LogMatch match = compare(entries, state);
+    switch (match) {
+      case EMPTY, CONSISTENT -> {}
       case OTHER_CLUSTER -> recreate(data, "belongs to another cluster");
       case OLDER_THAN_LOG -> recreate(data, "is older than the log");
-      case CORRUPT_CLUSTER_ID ->
-          recreate(data, "is corrupt (its cluster id or key salt is invalid)");
       case AHEAD_OF_LOG ->
           throw DataDirectory.corruptionError(
               data.file(DataDirectory.LOG),
               "the log lacks entry %s, which the database has already applied"
                   .formatted(state.position()));
-      case CONSISTENT -> correctSalt(entries.cluster(), state, data);
+    }
+    if (match != LogMatch.CONSISTENT
+        && entries.start().index() > 0
+        && LogReplay.isOnlyMember(entries)) {
+      Optional<StateFile> backup = replay.backupFor(entries);
+      if (backup.isPresent()) {
+        installBackup(data, backup.get());
+      }
     }
   }
 
-  private static LogMatch compare(LogFiles entries, SnapshotState state) {
+  /// Replaces the empty database with a copy of `backup`.
+  private static void installBackup(DataDirectory data, StateFile backup)
+      throws IOException, StoreException {
+    log.warn("rebuilding {} from the backup {} and the log", data.main(), backup.file());
+    try {
+      backup.copyTo(data.file(DRAFT));
+      DataDirectory.delete(data.main());
+      data.sync();
+      Files.move(data.file(DRAFT), data.main(), StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      DataDirectory.delete(data.file(DRAFT));
+    }
+    data.sync();
+    createOrCheck(data, false);
+  }
+
+  private static LogMatch compare(LogFiles entries, LogRepair.Applied state) {
     if (state.position().index() == 0) {
       return LogMatch.EMPTY;
     }
-    if (!List.of("", state.clusterId()).contains(entries.cluster().id())) {
+    if (!List.of("", state.cluster().id()).contains(entries.cluster().id())) {
       return LogMatch.OTHER_CLUSTER;
     }
     if (state.position().index() < entries.start().index()) {
       return LogMatch.OLDER_THAN_LOG;
-    }
-    if (hasCorruptClusterId(entries, state)) {
-      return LogMatch.CORRUPT_CLUSTER_ID;
     }
     return entries.has(state.position()) ? LogMatch.CONSISTENT : LogMatch.AHEAD_OF_LOG;
   }
@@ -400,32 +408,6 @@ public final class DatabaseFile {
       throws IOException, StoreException {
     replace(data, reason);
     createOrCheck(data, false);
-  }
-
-  /// Returns whether the database's cluster id or key salt is corrupt. Bootstrapping sets both to
-  /// the same value, so a difference reveals corruption.
-  ///
-  /// In a restored cluster, the two values legitimately differ. The log of a restored cluster does
-  /// not begin with the bootstrap entry, so only a log that begins with that entry is checked. The
-  /// check is also skipped once the log has its own copy of the two values.
-  private static boolean hasCorruptClusterId(LogFiles entries, SnapshotState state) {
-    return entries.cluster().equals(LogFiles.Cluster.UNKNOWN)
-        && entries.start().index() == 0
-        && !state.keySalt().equals(state.clusterId());
-  }
-
-  /// Restores the key salt from the log. With a wrong salt, every sign-in fails, or clients see a
-  /// different certificate.
-  private static void correctSalt(LogFiles.Cluster known, SnapshotState state, DataDirectory data) {
-    if (known.equals(LogFiles.Cluster.UNKNOWN) || known.keySalt().equals(state.keySalt())) {
-      return;
-    }
-    try (Sqlite main = Sqlite.open(data.main(), CACHE_KIB, "synchronous=FULL")) {
-      main.prepare("UPDATE state SET key_salt = ?").set(1, known.keySalt()).update();
-    }
-    log.warn(
-        "{}: the key salt was corrupt, and has been restored from the log; check the disk",
-        data.main());
   }
 
   private static void quarantine(DataDirectory data, String reason) throws IOException {
@@ -453,12 +435,12 @@ public final class DatabaseFile {
     SUSPECTED.delete(database);
   }
 
-  /// Quarantines what is left of the database, and creates an empty file.
+  /// Quarantines what is left of the database, and creates one without tables.
   private static void replace(DataDirectory data, String reason) throws IOException {
     quarantine(data, reason);
     DataDirectory.delete(data.search());
     new DatabaseTrust(data).clearCorruption();
-    DataDirectory.create(data.main());
+    PageStamp.createDatabase(data.main());
     data.sync();
   }
 }

@@ -203,9 +203,7 @@ public final class Reads {
       if (e.isInvalidRow()) {
         throw e;
       }
-      if (e.corruptFile().filter(file -> file.endsWith(DataDirectory.MAIN)).isPresent()) {
-        index.corruption().report(e.getMessage());
-      }
+      index.corruption().onFailure(e);
       onFailure.accept(e);
       throw e;
     }

@@ -26,6 +26,7 @@ import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.snapshot.Snapshots;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
 import holdfast.storage.sqlite.Ballast;
+import holdfast.storage.sqlite.CorruptionMarker;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
@@ -80,6 +81,12 @@ public final class SqliteStore implements Store, AutoCloseable {
   private final Snapshots snapshots;
   private final DatabaseTrust trust;
   private final DiskMonitor disk;
+  private final LogReplay replay;
+  private final Optional<String> whyUnverified;
+
+  /// True if this start could not repair a database that was suspected of being corrupt.
+  private final boolean isKeptSuspected;
+
   private final long commitDelayNanos;
 
   /// The resources to close, most recently opened first.
@@ -100,15 +107,27 @@ public final class SqliteStore implements Store, AutoCloseable {
 
   private long bytesBeforeFreeze;
 
+  /// Opens a directory that has no daily backups.
+  public static SqliteStore open(
+      Path directory, StoreSettings settings, MembershipReader memberships, WriteCodec writes)
+      throws StoreException {
+    return open(directory, settings, memberships, writes, LogReplay.WITHOUT_BACKUPS);
+  }
+
   /// Opens the directory, creating it if necessary, and installs a pending snapshot. After a
   /// restore, indexing takes a few seconds per million messages.
   public static SqliteStore open(
-      Path directory, StoreSettings settings, MembershipReader memberships, WriteCodec writes)
+      Path directory,
+      StoreSettings settings,
+      MembershipReader memberships,
+      WriteCodec writes,
+      LogReplay replay)
       throws StoreException {
     for (boolean isRetry = false; ; isRetry = true) {
       Deque<AutoCloseable> opened = new ArrayDeque<>();
       try {
-        SqliteStore store = new SqliteStore(directory, settings, memberships, writes, opened);
+        SqliteStore store =
+            new SqliteStore(directory, settings, memberships, writes, replay, opened);
         opened = new ArrayDeque<>();
         Ballast.create(directory);
         return store;
@@ -152,9 +171,11 @@ public final class SqliteStore implements Store, AutoCloseable {
       StoreSettings settings,
       MembershipReader memberships,
       WriteCodec writes,
+      LogReplay replay,
       Deque<AutoCloseable> opened)
       throws IOException, StoreException {
     this.opened = opened;
+    this.replay = replay;
     commitDelayNanos = settings.commitDelayNanos();
     data = register(DataDirectory.lockForServer(directory));
     disk = new DiskMonitor(data.directory());
@@ -164,11 +185,13 @@ public final class SqliteStore implements Store, AutoCloseable {
       DatabaseFile.requireAbsent(data);
       LogFiles.create(directory, settings.log(), LogFiles.Cluster.UNKNOWN, 0, LogPosition.NONE);
     }
-    DatabaseFile.prepare(data, memberships);
+    DatabaseFile.prepare(data, memberships, replay);
+    isKeptSuspected = CorruptionMarker.SUSPECTED.exists(data.main());
     logFiles = openLog(settings.log(), memberships, writes);
     opened.push(logFiles);
     positions = new PositionsFile(data.directory(), logFiles.memberKey());
-    DatabaseFile.reconcileWith(logFiles, data);
+    DatabaseFile.reconcileWith(logFiles, data, replay);
+    whyUnverified = PageConversion.run(data, space);
     SyncedFile mainFile = register(new SyncedFile(data.main()));
     main = register(Sqlite.open(data.main(), MAIN_CACHE_KIB, "journal_mode=WAL"));
     main.run("PRAGMA synchronous=NORMAL");
@@ -194,7 +217,8 @@ public final class SqliteStore implements Store, AutoCloseable {
     reads =
         new Reads(pool, index, settings, clusterId().orElse(""), appliedId(), state.timelines());
     Sqlite searched = register(Sqlite.openQueryOnly(data.main(), SEARCH_CACHE_KIB));
-    SearchIndexer search = register(new SearchIndexer(searched, words, reads::announcedId));
+    SearchIndexer search =
+        register(new SearchIndexer(searched, index.corruption(), words, reads::announcedId));
     checkpointer = register(new Checkpointer(data.main(), mainFile, settings.log().clock()));
     if (settings.log().background()) {
       search.start();
@@ -532,6 +556,17 @@ public final class SqliteStore implements Store, AutoCloseable {
   /// Returns what is known about corruption of the database's indexes. Thread-safe.
   public IndexCorruption indexCorruption() {
     return index.corruption();
+  }
+
+  /// Returns why the database has no page checksums, or empty if it has them. Thread-safe.
+  public Optional<String> whyUnverified() {
+    return whyUnverified;
+  }
+
+  /// Returns whether this is the cluster's only member, and a restart is likely to rebuild its
+  /// corrupt database without a loss. Reads the backups. Thread-safe.
+  public boolean mayRebuildAlone() {
+    return !isKeptSuspected && LogReplay.isOnlyMember(logFiles) && replay.seemsPossible(logFiles);
   }
 
   /// Returns whether `search.db` was found corrupt and deleted since startup. Thread-safe.

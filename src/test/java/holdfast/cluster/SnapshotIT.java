@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.protocol.RawClient;
+import holdfast.storage.RawSql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -268,11 +269,9 @@ final class SnapshotIT {
         int corrupt = primary % 3 + 1;
         servers.signal(corrupt, "TERM");
         assertEquals(0, servers.awaitExit(corrupt));
-        try (Connection connection = open(servers, corrupt);
-            Statement statement = connection.createStatement()) {
-          statement.executeUpdate("UPDATE message SET text = 'forged' WHERE seq = 3");
-          statement.executeUpdate("UPDATE state SET running_digest = zeroblob(32)");
-        }
+        Path database = database(servers, corrupt);
+        RawSql.change(database, "UPDATE message SET text = 'forged' WHERE seq = 3");
+        RawSql.change(database, "UPDATE state SET running_digest = zeroblob(32)");
         String forged = "SELECT count(*) FROM message WHERE text = 'forged'";
         assertTrue(number(servers, corrupt, forged) > 0);
         servers.start(corrupt);

@@ -126,20 +126,24 @@ final class RestoreCommandTest {
     byte[] bytes = Files.readAllBytes(backup);
     String hash = HexFormat.of().formatHex(Digest.sha256().digest(bytes));
     assertEquals(hash + "  monday.backup\n", Files.readString(checksum));
+    byte[] intact = bytes.clone();
     bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("pay 1000") + 4] = '9';
     Files.write(backup, bytes);
 
     assertEquals(4, run(directory, "check", backup.toString()), printed::toString);
     Facts.assertMentions(printed.toString(), checksum.toString());
-    assertEquals(0, run(directory, "export", "--backup=" + backup, backup + ".export"));
-    Facts.assertMentions(printed.toString(), checksum.toString());
+    assertEquals(1, run(directory, "export", "--backup=" + backup, backup + ".export"));
+    Facts.assertMentions(printed.toString(), checksum.toString(), "restore");
     Path fresh = Files.createDirectories(directory.resolve("new"));
     Files.copy(directory.resolve("servers.properties"), fresh.resolve("servers.properties"));
     assertEquals(1, run(fresh, "restore", backup.toString()), printed::toString);
     Facts.assertMentions(printed.toString().lines().toList().getLast(), "yes", "checksum");
     assertEquals(0, run(fresh, "restore", backup.toString(), "--yes"), printed::toString);
+    Facts.assertMentions(printed.toString(), "unverified", "@alice");
 
     Files.delete(checksum);
+    assertEquals(4, run(directory, "check", backup.toString()), printed::toString);
+    Files.write(backup, intact);
     assertEquals(0, run(directory, "check", backup.toString()), printed::toString);
     Facts.assertMentions(printed.toString(), "no checksum");
   }

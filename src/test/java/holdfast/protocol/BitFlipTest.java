@@ -208,9 +208,7 @@ final class BitFlipTest {
     }
     Set<String> missing = new TreeSet<>(cluster.texts());
     missing.removeAll(cluster.textsAt(1));
-    // Rows have no checksum, so one message may be lost silently: the bit may be in its text or in
-    // its deletion flag.
-    assertTrue(missing.size() <= 1 || !losses.isEmpty(), () -> "silently missing: " + missing);
+    assertTrue(missing.isEmpty() || !losses.isEmpty(), () -> "silently missing: " + missing);
     assertTrue(flip.kind().equals("holdfast.db") || missing.isEmpty(), () -> "missing: " + missing);
     cluster.stopAll();
     missing.removeIf(text -> cluster.isOnDisk(text.getBytes(StandardCharsets.UTF_8)));

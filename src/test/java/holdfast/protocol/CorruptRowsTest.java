@@ -10,7 +10,10 @@ import holdfast.api.EventCursor;
 import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.DatabaseFile;
+import holdfast.storage.RawSql;
+import holdfast.storage.snapshot.Salvage;
 import holdfast.storage.sqlite.Schema;
+import holdfast.util.Facts;
 import holdfast.util.LogLines;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -132,24 +135,12 @@ final class CorruptRowsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"ban_of_account", "sqlite_autoindex_account_1", "message_index", "sqlite_master"})
+  @ValueSource(strings = {"ban_of_account", "sqlite_autoindex_account_1", "message_index"})
   void indexWithCorruptPageIsRebuilt(String index) throws Exception {
     start();
     String before = seenBy(bob) + seenBy(ann);
     servers.closeAll();
-    long page =
-        Long.parseLong(
-            value(
-                "SELECT coalesce(max(rootpage), 1) FROM sqlite_master WHERE name = '%s'"
-                    .formatted(index)));
-    try (RandomAccessFile file =
-        new RandomAccessFile(directory().resolve("holdfast.db").toFile(), "rw")) {
-      // The schema table starts on page 1, after the file header.
-      int header = page == 1 ? 100 : 0;
-      file.seek((page - 1) * Schema.PAGE_BYTES + header);
-      file.write(new byte[Schema.PAGE_BYTES - header]);
-    }
+    clearRootPage(index);
     try (LogLines log = new LogLines(DatabaseFile.class)) {
       servers.restart(1);
       // Check the log output, because replaying the log into an empty database would also pass the
@@ -159,6 +150,33 @@ final class CorruptRowsTest {
     servers.awaitPrimary();
     assertEquals(texts(before), texts(seenBy(bob) + seenBy(ann)));
     assertEquals(List.of(), faults());
+  }
+
+  @Test
+  void rowsAreSalvagedAsUnverifiedIfTheSchemaIsCorrupt() throws Exception {
+    start();
+    servers.closeAll();
+    clearRootPage("sqlite_master");
+    Path saved = tempDir.resolve("saved.db");
+    List<String> losses = Salvage.run(directory().resolve("holdfast.db"), saved);
+    assertEquals(1, losses.size(), losses::toString);
+    Facts.assertMentions(losses.getFirst(), "unverified");
+    assertEquals(4, RawSql.countMessages(saved));
+  }
+
+  private void clearRootPage(String name) throws Exception {
+    long page =
+        Long.parseLong(
+            value(
+                "SELECT coalesce(max(rootpage), 1) FROM sqlite_master WHERE name = '%s'"
+                    .formatted(name)));
+    try (RandomAccessFile file =
+        new RandomAccessFile(directory().resolve("holdfast.db").toFile(), "rw")) {
+      // The schema table starts on page 1, after the file header.
+      int header = page == 1 ? 100 : 0;
+      file.seek((page - 1) * Schema.PAGE_BYTES + header);
+      file.write(new byte[Schema.PAGE_BYTES - header]);
+    }
   }
 
   private static Set<String> texts(String seen) {
@@ -236,11 +254,8 @@ final class CorruptRowsTest {
 
   private void restartAfter(String... changes) throws Exception {
     servers.closeAll();
-    try (Connection connection = connect();
-        Statement statement = connection.createStatement()) {
-      for (String change : changes) {
-        assertTrue(statement.executeUpdate(change) > 0, change);
-      }
+    for (String change : changes) {
+      assertTrue(RawSql.change(directory().resolve("holdfast.db"), change) > 0, change);
     }
     servers.restart(1);
     servers.awaitPrimary();

@@ -44,7 +44,7 @@ final class LastBackupTest {
   @TempDir private Path tempDir;
 
   /// Runs a command that must succeed.
-  private static void run(Path config, String... arguments) {
+  static void run(Path config, String... arguments) {
     StringWriter printed = new StringWriter();
     CommandLine line = HoldfastCommand.commandLine();
     line.setOut(new PrintWriter(printed, true));

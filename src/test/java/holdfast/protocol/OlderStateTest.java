@@ -17,12 +17,9 @@ import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
 import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
+import holdfast.storage.RawSql;
 import holdfast.util.Facts;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -35,12 +32,9 @@ import tools.jackson.databind.JsonNode;
 public final class OlderStateTest {
   @TempDir Path tempDir;
 
-  private static void update(TestServers servers, int number, String sql) throws SQLException {
+  private static void update(TestServers servers, int number, String sql) {
     Path database = servers.config().directory(new ServerId(number)).resolve("holdfast.db");
-    try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + database);
-        Statement statement = connection.createStatement()) {
-      assertEquals(1, statement.executeUpdate(sql));
-    }
+    assertEquals(1, RawSql.change(database, sql));
   }
 
   /// Restarts servers 1 and 2 with the command version of 1.4, which stays while server 3 is down.

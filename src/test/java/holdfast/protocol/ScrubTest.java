@@ -13,6 +13,7 @@ import holdfast.protocol.TestServers.ServerRole;
 import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
+import holdfast.storage.RawSql;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
@@ -114,10 +115,7 @@ final class ScrubTest {
     int backup = servers.backup();
     servers.server(backup).close();
     // Enlarge the database, because a small one is verified completely at startup.
-    try (Connection connection = connect(backup);
-        Statement statement = connection.createStatement()) {
-      statement.execute("CREATE TABLE filler AS SELECT zeroblob(40000000)");
-    }
+    RawSql.change(database(backup), "CREATE TABLE filler AS SELECT zeroblob(40000000)");
     long offset =
         Long.parseLong(
             value(
@@ -139,10 +137,7 @@ final class ScrubTest {
     int backup = servers.backup();
     texts(MESSAGES);
     servers.server(backup).close();
-    try (Connection connection = connect(backup);
-        Statement statement = connection.createStatement()) {
-      statement.execute("UPDATE message_index SET last_seq = last_seq + 1");
-    }
+    RawSql.change(database(backup), "UPDATE message_index SET last_seq = last_seq + 1");
     servers.restart(backup);
     install(backup, exit(backup));
     try (RawClient operator = servers.operator(backup)) {
@@ -363,10 +358,7 @@ final class ScrubTest {
     start(ON_CHECK);
     int backup = servers.backup();
     servers.server(backup).close();
-    try (Connection connection = connect(backup);
-        Statement statement = connection.createStatement()) {
-      statement.execute("UPDATE state SET running_digest = zeroblob(32)");
-    }
+    RawSql.change(database(backup), "UPDATE state SET running_digest = zeroblob(32)");
     servers.restart(backup);
     CompletableFuture<Integer> exit = exit(backup);
     try (RawClient client = servers.as(alice, servers.primary())) {
@@ -520,10 +512,7 @@ final class ScrubTest {
 
   /// Updates a message directly in the database file, as soon as the server has stored it.
   private void change(int number, String update) throws Exception {
-    try (Connection connection = connect(number);
-        Statement statement = connection.createStatement()) {
-      await("the message").until(() -> statement.executeUpdate(update) == 1);
-    }
+    await("the message").until(() -> RawSql.change(database(number), update) == 1);
   }
 
   /// Returns the text of message `seq` on each server.

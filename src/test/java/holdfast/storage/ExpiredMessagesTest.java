@@ -17,6 +17,7 @@ import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexCheck;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.snapshot.Salvage;
+import holdfast.storage.sqlite.PageFaults;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -105,9 +106,9 @@ final class ExpiredMessagesTest {
   }
 
   /// Returns a copy of the running database, whose index is still in memory.
-  private Path copy() {
+  private Path copy() throws Exception {
     Path copy = directory.resolve("copy.db");
-    fixture.store.main.query("VACUUM INTO ?").set(1, copy.toString()).update();
+    PageFaults.runWithoutChecksums(fixture.store.main.file(), "VACUUM INTO '%s'".formatted(copy));
     return copy;
   }
 

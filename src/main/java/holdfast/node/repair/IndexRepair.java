@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /// When an index disagrees with its table, either of the two may be corrupt. A scrub round must
 /// therefore first confirm that the table's rows match those of the other servers. If they do not
 /// match, the whole database is replaced by a snapshot. In a single-server cluster no comparison is
-/// possible, so the server only raises a warning.
+/// possible. That server restarts if a page is corrupt and its log can rebuild the database, and
+/// otherwise only raises a warning.
 public final class IndexRepair implements Workers.Work {
   private static final Duration POLL = Duration.ofMillis(500);
 
@@ -37,6 +38,7 @@ public final class IndexRepair implements Workers.Work {
   private final DatabaseTrust trust;
   private final Duration delay;
   private final Runnable restartIfTolerated;
+  private final Runnable restart;
 
   /// Identifies this server's first request for a scrub round since it detected the corrupt index.
   /// Only a round that started after this request can confirm the rows.
@@ -50,11 +52,19 @@ public final class IndexRepair implements Workers.Work {
   /// Whether the delay before the restart has begun.
   private boolean hasWaited;
 
+  /// Whether `step` has asked the store if its log can repair a corrupt page.
+  private boolean isReplayChecked;
+
   /// @param delay how long to wait before this server restarts. If an operator's `check` command
   ///   found the corruption, the delay lets that command finish.
   /// @param restartIfTolerated restarts this server if the cluster can accept writes without it
   public IndexRepair(
-      ServerId self, SqliteStore store, Duration delay, Runnable restartIfTolerated) {
+      ServerId self,
+      SqliteStore store,
+      Duration delay,
+      Runnable restartIfTolerated,
+      Runnable restart) {
+    this.restart = restart;
     this.self = self;
     this.store = store;
     this.corruption = store.indexCorruption();
@@ -65,6 +75,13 @@ public final class IndexRepair implements Workers.Work {
 
   @Override
   public long step() {
+    if (corruption.hasBadPage() && !isReplayChecked) {
+      isReplayChecked = true;
+      if (store.mayRebuildAlone()) {
+        log.warn("restarting to rebuild the corrupt database");
+        restart.run();
+      }
+    }
     if (corruption.fault().isPresent() && !isConfirmed) {
       awaitConfirmation();
     }
@@ -107,6 +124,7 @@ public final class IndexRepair implements Workers.Work {
         .filter(_ -> !isConfirmed && trust.corruption().isEmpty())
         .map(fault -> new Condition.IndexMismatch(self, fault, restoreFrom))
         .ifPresent(warnings::add);
+    store.whyUnverified().ifPresent(why -> warnings.add(new Condition.NoPageChecksums(self, why)));
     return warnings;
   }
 

@@ -62,6 +62,7 @@ public sealed interface Condition {
           one.isDecided() ? ConditionCode.DATABASE_DIFFERS : ConditionCode.NO_DATABASE_MAJORITY;
       case IndexCorrupt _ -> ConditionCode.INDEX_CORRUPT;
       case IndexMismatch _ -> ConditionCode.INDEX_MISMATCH;
+      case NoPageChecksums _ -> ConditionCode.NO_PAGE_CHECKSUMS;
       case BackupFailed _ -> ConditionCode.BACKUP_FAILED;
       case BackupSkipped _ -> ConditionCode.BACKUP_SKIPPED;
       case BackupLacksFiles _, BackupFilesFailed _ -> ConditionCode.BACKUP_INCOMPLETE;
@@ -354,6 +355,14 @@ public sealed interface Condition {
                           ::formatted)
                   .orElse(
                       "the database will be repaired once a majority of the servers have compared their rows"));
+    }
+  }
+
+  record NoPageChecksums(ServerId server, String reason) implements Condition {
+    @Override
+    public String text() {
+      return "the database of server %s has no page checksums, so corruption may go unnoticed: %s. The server tries again to add them at its next start"
+          .formatted(server, reason);
     }
   }
 

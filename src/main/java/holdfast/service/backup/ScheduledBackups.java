@@ -1,6 +1,7 @@
 package holdfast.service.backup;
 
 import holdfast.api.service.RequestRejectedException;
+import holdfast.config.ServerConfig;
 import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
@@ -89,6 +90,16 @@ public final class ScheduledBackups {
         new BackupSchedule(self, config.map(BackupConfig::hour).orElse(0), clock.millis());
     this.clock = clock;
     directory.ifPresent(this::scan);
+  }
+
+  /// Returns the files of the daily backups, newest first.
+  public static List<Path> newestFirst(ServerConfig config, InstantSource clock)
+      throws IOException {
+    if (config.backups().isEmpty()) {
+      return List.of();
+    }
+    BackupDirectory all = new BackupDirectory(config.backups().get(), config.clusterName(), clock);
+    return all.newestFirst().stream().map(Backup::file).toList();
   }
 
   /// Returns the start time of the newest complete backup in this server's directory, in ms since

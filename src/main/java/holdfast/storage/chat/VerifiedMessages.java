@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// Returns messages only if their row and their entry in the conversation index agree on the
-/// conversation and the seq. A single flipped bit in either could disclose a message to the wrong
-/// users, so every read of a message goes through this class. On a mismatch, it reports corruption
-/// and omits the message.
+/// conversation and the seq. A wrong value in either could disclose a message to the wrong users,
+/// so every read of a message goes through this class. On a mismatch, it reports corruption and
+/// omits the message.
 public final class VerifiedMessages {
   private final ChatRows rows;
   private final IndexRows index;

@@ -1,6 +1,7 @@
 package holdfast.storage.index;
 
 import holdfast.storage.sqlite.CorruptionMarker;
+import holdfast.storage.sqlite.DiskFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,6 +18,8 @@ public final class IndexCorruption {
   private final Path database;
   private final AtomicReference<String> firstFault = new AtomicReference<>();
 
+  private volatile boolean hasBadPage;
+
   public IndexCorruption(Path database) {
     this.database = database;
   }
@@ -27,6 +30,21 @@ public final class IndexCorruption {
       log.warn("{} is corrupt: {}", database, fault);
       writeMarker(CorruptionMarker.SUSPECTED);
     }
+  }
+
+  /// Records a failed read, if it shows that this database is corrupt.
+  public void onFailure(DiskFailedException failure) {
+    if (failure.corruptFile().equals(Optional.of(database))) {
+      report(failure.getMessage());
+      if (failure.isBadPage()) {
+        hasBadPage = true;
+      }
+    }
+  }
+
+  /// Returns whether `onFailure` has seen a page that is malformed or fails its checksum.
+  public boolean hasBadPage() {
+    return hasBadPage;
   }
 
   /// Reports that a row and the conversation index disagree about a message. Returns the

@@ -74,6 +74,7 @@ public final class SearchIndexer implements AutoCloseable {
 
   private final LogThrottle diskFullLog = new LogThrottle(DISK_FULL_LOG_INTERVAL);
   private final Sqlite main;
+  private final IndexCorruption corruption;
   private final SearchFile index;
   private final Pacer pacer;
   private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -105,8 +106,10 @@ public final class SearchIndexer implements AutoCloseable {
   /// @param main a connection for this thread only
   /// @param newestId supplies the id of the last applied command, from which the load is measured.
   ///   The database's own applied id is not suitable, because it advances only at each SQL commit
-  public SearchIndexer(Sqlite main, SearchFile index, LongSupplier newestId) {
+  public SearchIndexer(
+      Sqlite main, IndexCorruption corruption, SearchFile index, LongSupplier newestId) {
     this.main = main;
+    this.corruption = corruption;
     this.index = index;
     pacer = new Pacer(() -> newestId.getAsLong() / BUSY_COMMANDS, PACE, System.nanoTime());
     thread = ProcessEnd.criticalThread("search-index").daemon().unstarted(this::run);
@@ -125,6 +128,7 @@ public final class SearchIndexer implements AutoCloseable {
     } catch (DiskFailedException e) {
       log.error("search indexing has stopped until the next restart", e);
       SearchFile.deleteIfCorrupt(index.file(), e);
+      corruption.onFailure(e);
     }
   }
 

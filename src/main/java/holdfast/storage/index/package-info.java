@@ -12,6 +12,6 @@
 /// - [IndexCorruption] records a mismatch. `IndexRepair` schedules a rebuild once other servers
 ///   have confirmed the rows.
 ///
-/// Rows have no checksum. A single server therefore cannot detect a bit flip in a value that is not
-/// duplicated in an index. Neither can `restore`, because a backup has no index.
+/// These checks find what page checksums cannot: lost writes, faulty memory, and corruption from
+/// before a database had checksums.
 package holdfast.storage.index;

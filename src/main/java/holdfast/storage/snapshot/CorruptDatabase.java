@@ -2,6 +2,7 @@ package holdfast.storage.snapshot;
 
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.PageStamp;
 import holdfast.storage.sqlite.PreparedQuery.RowReader;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
@@ -16,10 +17,13 @@ import java.util.stream.Collectors;
 /// Reads as much as SQLite can from the tables of a corrupt database. It works on a scratch copy,
 /// in which it rewrites the header and the schema, and removes the SQL indexes. No data is lost
 /// that way, because the header, the schema and the indexes can all be reconstructed.
+///
+/// The copy is read without checksums. `readVerified` reads the original instead.
 final class CorruptDatabase implements AutoCloseable {
   // The database header: sqlite.org/fileformat.html, §1.3.
   private static final byte[] FORMAT =
       "SQLite format 3\0\020\0\2\2\0@  ".getBytes(StandardCharsets.US_ASCII);
+  private static final int RESERVED_AT = 20;
   private static final int PAGE_COUNT_AT = 28;
   private static final int SCHEMA_FORMAT_AT = 44;
   private static final int SCHEMA_FORMAT = 4;
@@ -27,17 +31,40 @@ final class CorruptDatabase implements AutoCloseable {
   private static final int HEADER_BYTES = 100;
 
   /// The page header of an empty table leaf page: sqlite.org/fileformat.html, §1.6.
-  private static final byte[] EMPTY_LEAF = {13, 0, 0, 0, 0, Schema.PAGE_BYTES >> Byte.SIZE, 0, 0};
+  private static final byte[] EMPTY_LEAF = {13, 0, 0, 0, 0, 0, 0, 0};
+
+  private static final int CONTENT_START_AT = HEADER_BYTES + 5;
+  private static final int CACHE_KIB = 1024;
 
   private final Sqlite sqlite;
   private final Sqlite model;
+  private final boolean hasChecksums;
+
+  /// The original, if its pages can be verified.
+  private final Optional<Sqlite> verified;
 
   /// A range of keys in which rows could not be read.
   record Gap(long from, long to) {}
 
-  private CorruptDatabase(Sqlite sqlite, Sqlite model) {
+  private CorruptDatabase(Sqlite sqlite, Sqlite model, Path source, boolean hasChecksums) {
     this.sqlite = sqlite;
     this.model = model;
+    this.hasChecksums = hasChecksums;
+    verified = hasChecksums ? openVerified(source) : Optional.empty();
+  }
+
+  /// Opens the original. Returns empty if its header or its schema cannot be verified.
+  private static Optional<Sqlite> openVerified(Path source) {
+    try {
+      Sqlite original = Sqlite.openReadOnly(source, CACHE_KIB);
+      if (original.hasChecksums()) {
+        return Optional.of(original);
+      }
+      original.close();
+      return Optional.empty();
+    } catch (DiskFailedException e) {
+      return Optional.empty();
+    }
   }
 
   /// Copies `source` to the path `scratch`, and opens the copy. `close` deletes the copy.
@@ -48,25 +75,29 @@ final class CorruptDatabase implements AutoCloseable {
     try {
       DataDirectory.delete(scratch);
       SnapshotFiles.copyDatabase(source, scratch);
-      repairHeader(scratch);
+      boolean hasChecksums = PageStamp.isInUse(scratch);
+      int reservedBytes = PageStamp.reservedBytes(scratch);
+      repairHeader(scratch, reservedBytes);
       try (Sqlite copy = Sqlite.openCorrupt(scratch)) {
         repairSchema(copy, Schema.definitions(model));
       } catch (DiskFailedException e) {
         if (e.corruptFile().isEmpty()) {
           throw e;
         }
-        replaceSchema(scratch, model);
+        replaceSchema(scratch, reservedBytes, model);
       }
-      return new CorruptDatabase(Sqlite.openCorrupt(scratch), model);
+      return new CorruptDatabase(Sqlite.openCorrupt(scratch), model, source, hasChecksums);
     } catch (IOException | RuntimeException e) {
       DataDirectory.delete(scratch);
       throw e;
     }
   }
 
-  private static void repairHeader(Path file) throws IOException {
+  private static void repairHeader(Path file, int reservedBytes) throws IOException {
     try (RandomAccessFile header = new RandomAccessFile(file.toFile(), "rw")) {
       header.write(FORMAT);
+      header.seek(RESERVED_AT);
+      header.write(reservedBytes);
       // Let SQLite derive the page count from the file size, and empty the free list.
       header.seek(PAGE_COUNT_AT);
       header.write(new byte[3 * Integer.BYTES]);
@@ -81,11 +112,13 @@ final class CorruptDatabase implements AutoCloseable {
   /// Replaces an unreadable schema table with the table definitions of the intact database `model`.
   /// Every database creates its tables in the same order, so each table has the same root page in
   /// `file` as in `model`.
-  private static void replaceSchema(Path file, Sqlite model) throws IOException {
-    repairHeader(file);
+  private static void replaceSchema(Path file, int reservedBytes, Sqlite model) throws IOException {
+    repairHeader(file, reservedBytes);
     try (RandomAccessFile firstPage = new RandomAccessFile(file.toFile(), "rw")) {
       firstPage.seek(HEADER_BYTES);
       firstPage.write(EMPTY_LEAF);
+      firstPage.seek(CONTENT_START_AT);
+      firstPage.writeShort(Schema.PAGE_BYTES - reservedBytes);
     }
     try (Sqlite copy = Sqlite.openCorrupt(file)) {
       model
@@ -139,13 +172,29 @@ final class CorruptDatabase implements AutoCloseable {
   /// Passes all readable rows of a table to `visitor`, possibly with duplicates. Skips rows with a
   /// value of the wrong type. Returns the range of keys that could not be read completely, if any.
   Optional<Gap> read(String table, RowReader<Boolean> visitor) {
-    return new TableScan(table, visitor).run();
+    return new TableScan(sqlite, table, visitor).run();
+  }
+
+  /// Returns whether the pages should match checksums.
+  boolean hasChecksums() {
+    return hasChecksums;
+  }
+
+  /// Returns whether `readVerified` can read anything.
+  boolean isVerifiable() {
+    return verified.isPresent();
+  }
+
+  /// Reads like `read`, but only pages that match their checksum. Returns whether all of the
+  /// table's pages do.
+  boolean readVerified(String table, RowReader<Boolean> visitor) {
+    return new TableScan(verified.orElseThrow(), table, visitor).run().isEmpty();
   }
 
   @Override
   public void close() throws IOException {
-    try {
-      sqlite.close();
+    try (sqlite) {
+      verified.ifPresent(Sqlite::close);
     } finally {
       DataDirectory.delete(sqlite.file());
     }
@@ -154,6 +203,7 @@ final class CorruptDatabase implements AutoCloseable {
   /// Reads one table. In this class, a row's *key* is the first column of its primary key, which is
   /// always an integer.
   private final class TableScan {
+    private final Sqlite connection;
     private final String select;
     private final String key;
     private final RowReader<Boolean> visitor;
@@ -161,7 +211,8 @@ final class CorruptDatabase implements AutoCloseable {
     /// The key of the last row that the current query has returned.
     private long reached;
 
-    TableScan(String table, RowReader<Boolean> visitor) {
+    TableScan(Sqlite connection, String table, RowReader<Boolean> visitor) {
+      this.connection = connection;
       this.visitor = visitor;
       key =
           model
@@ -176,7 +227,7 @@ final class CorruptDatabase implements AutoCloseable {
               .list(row -> hasType(row.getString(1), row.getString(2)))
               .stream()
               .collect(Collectors.joining(" AND "));
-      select = "SELECT * FROM %s WHERE %s".formatted(table, typed);
+      select = "SELECT * FROM %s NOT INDEXED WHERE %s".formatted(table, typed);
     }
 
     private static String hasType(String column, String type) {
@@ -214,7 +265,7 @@ final class CorruptDatabase implements AutoCloseable {
     private boolean scan(String clauses, long start) {
       reached = start;
       try {
-        sqlite
+        connection
             .prepare(select + clauses)
             .visit(row -> {
               reached = row.getLong(key);

@@ -7,6 +7,7 @@ import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.ExpiredRows;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.FilesColumn;
+import holdfast.storage.sqlite.PreparedQuery.RowReader;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
@@ -93,27 +94,32 @@ final class MessageSalvage {
   /// would then show the message to the wrong users.
   private void compareWithOldIndex() {
     Map<Long, Location> disputed = new HashMap<>();
-    source.read(
-        "message_index",
-        row -> {
-          compare(row, disputed);
-          return true;
-        });
+    readOldIndex(row -> {
+      compare(row, disputed);
+      return true;
+    });
     if (disputed.isEmpty()) {
       return;
     }
-    source.read(
-        "message_index",
-        row -> {
-          locationsIn(row).forEach((id, location) -> disputed.remove(id, location));
-          return true;
-        });
+    readOldIndex(row -> {
+      locationsIn(row).forEach((id, location) -> disputed.remove(id, location));
+      return true;
+    });
     disputed.forEach((id, location) -> {
       target.query("DELETE FROM message WHERE id = ?").with(id).update();
       losses.add(
           "dropped the message with id %d: its row and the index disagree about its conversation"
               .formatted(id));
     });
+  }
+
+  /// Reads `message_index`. Skips pages that fail their checksum, so that they cost no message.
+  private void readOldIndex(RowReader<Boolean> visitor) {
+    if (source.isVerifiable()) {
+      var _ = source.readVerified("message_index", visitor);
+    } else {
+      var _ = source.read("message_index", visitor);
+    }
   }
 
   /// Compares one entry of the old index with the rows of the messages listed in it. If exactly one
@@ -337,7 +343,7 @@ final class MessageSalvage {
     return "%s, message %d".formatted(nameOf(location.low, location.high), location.seq);
   }
 
-  private String nameOf(long low, long high) {
+  String nameOf(long low, long high) {
     return low == 0
         ? name("SELECT name FROM room WHERE id = ?", high).orElse("#lost-" + high)
         : "@%s with @%s".formatted(username(low), username(high));

@@ -12,7 +12,9 @@ import holdfast.storage.sqlite.CorruptionMarker;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.PageStamp;
 import holdfast.storage.sqlite.PreparedQuery;
+import holdfast.storage.sqlite.PreparedQuery.RowReader;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
@@ -33,8 +35,9 @@ import java.util.stream.Stream;
 /// Copies the readable rows of a corrupt database into a new one, makes them consistent, and
 /// reports what is missing. All derived data is rebuilt. The corrupt file is not modified.
 ///
-/// A server uses the result at startup only if nothing is missing. Otherwise an operator must run
-/// `restore`.
+/// Rows from pages that fail their checksum are copied too, and reported as unverified. A server
+/// uses the result at startup only if nothing is missing or unverified. Otherwise an operator must
+/// run `restore`.
 public final class Salvage {
   private static final int CACHE_KIB = 8 * 1024;
 
@@ -112,6 +115,7 @@ public final class Salvage {
   private final CorruptDatabase source;
   private final Sqlite target;
   private final List<String> losses = new ArrayList<>();
+  private final List<UnverifiedRows> unverified = new ArrayList<>();
 
   private record Repair(String table, String what, String sql) {}
 
@@ -159,7 +163,7 @@ public final class Salvage {
     try {
       new SpareSpace(target.toAbsolutePath().getParent())
           .require("salvaging a corrupt database", 2 * Files.size(source));
-      DataDirectory.create(target);
+      PageStamp.createDatabase(target);
       losses = copy(source, target, version);
     } catch (DiskFullException e) {
       throw StoreException.disk("cannot write " + target, e);
@@ -189,9 +193,14 @@ public final class Salvage {
   private void copyAll() {
     // An earlier schema version lacks some tables.
     List<String> known = Schema.definitions(target).stream().map(Schema.Definition::name).toList();
+    if (source.hasChecksums() && !source.isVerifiable()) {
+      losses.add("the checksums of the header or the schema fail, so all rows are unverified");
+    }
     SnapshotTables.ALL.stream().filter(known::contains).forEach(this::copyTable);
+    MessageSalvage messages = new MessageSalvage(source, target);
+    unverified.forEach(rows -> losses.addAll(rows.describe(messages::nameOf)));
     repairState();
-    losses.addAll(new MessageSalvage(source, target).run());
+    losses.addAll(messages.run());
     for (Repair repair : REPAIRS) {
       int rows = known.contains(repair.table) ? target.query(repair.sql).update() : 0;
       if (rows > 0) {
@@ -208,14 +217,19 @@ public final class Salvage {
             "INSERT OR IGNORE INTO %s VALUES (%s)"
                 .formatted(table, String.join(", ", Collections.nCopies(columns, "?"))));
     long[] read = {0};
-    Optional<CorruptDatabase.Gap> gap =
-        source.read(
-            table,
-            row -> {
-              read[0]++;
-              insert(insert, row, columns);
-              return true;
-            });
+    RowReader<Boolean> copy =
+        row -> {
+          read[0]++;
+          insert(insert, row, columns);
+          return true;
+        };
+    Optional<CorruptDatabase.Gap> gap = Optional.empty();
+    if (!source.isVerifiable()) {
+      gap = source.read(table, copy);
+    } else if (!source.readVerified(table, copy)) {
+      read[0] = 0;
+      gap = copyUnverified(table, insert, columns);
+    }
     long saved = target.number("SELECT count(*) FROM " + table);
     if (gap.isPresent()) {
       losses.add(
@@ -228,6 +242,21 @@ public final class Salvage {
     }
   }
 
+  /// Adds the rows that are not copied yet, because they are in pages that fail their checksum.
+  private Optional<CorruptDatabase.Gap> copyUnverified(
+      String table, PreparedQuery insert, int columns) {
+    UnverifiedRows rows = new UnverifiedRows(table);
+    unverified.add(rows);
+    return source.read(
+        table,
+        row -> {
+          if (insert(insert, row, columns)) {
+            rows.add(row);
+          }
+          return true;
+        });
+  }
+
   private static String describe(CorruptDatabase.Gap gap) {
     if (gap.from() == Long.MIN_VALUE) {
       return gap.to() == Long.MAX_VALUE ? "other rows" : "rows before id " + gap.to();
@@ -237,7 +266,9 @@ public final class Salvage {
         : "rows between ids %d and %d".formatted(gap.from(), gap.to());
   }
 
-  private static void insert(PreparedQuery insert, ResultSet row, int columns) throws SQLException {
+  /// Inserts `row`, unless its key exists. Returns whether it was inserted.
+  private static boolean insert(PreparedQuery insert, ResultSet row, int columns)
+      throws SQLException {
     for (int i = 1; i <= columns; i++) {
       switch (row.getObject(i)) {
         case Number number -> insert.set(i, number.longValue());
@@ -247,7 +278,7 @@ public final class Salvage {
         case null, default -> insert.set(i, new byte[0]);
       }
     }
-    insert.update();
+    return insert.update() > 0;
   }
 
   /// Repairs the position of the last applied command. If the stored position is missing or

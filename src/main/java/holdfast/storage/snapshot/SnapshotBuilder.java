@@ -4,6 +4,8 @@ import holdfast.replication.log.SnapshotPart;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.DiskMonitor;
+import holdfast.storage.sqlite.PageStamp;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareSpace;
@@ -133,7 +135,14 @@ public final class SnapshotBuilder implements AutoCloseable {
 
   private void begin(int schema) throws IOException, StoreException {
     drop();
-    DataDirectory.create(file);
+    try {
+      PageStamp.createDatabase(file);
+    } catch (IOException e) {
+      if (DiskMonitor.isFull(file, e)) {
+        throw DiskMonitor.failure(file, e);
+      }
+      throw e;
+    }
     Sqlite copy = open();
     sqlite = Optional.of(copy);
     copy.run("BEGIN IMMEDIATE");

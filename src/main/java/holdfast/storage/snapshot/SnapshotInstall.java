@@ -11,6 +11,7 @@ import holdfast.storage.log.LogSummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.DowngradeMarker;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
@@ -109,7 +110,7 @@ public final class SnapshotInstall {
   /// Waits until no other program has `database` open, and returns whether it has rows. SQLite
   /// deletes the companion files when the last connection that may write closes, so each attempt
   /// opens the database again.
-  private static boolean awaitUnused(Path database) throws IOException {
+  public static boolean awaitUnused(Path database) throws IOException {
     long deadline = System.nanoTime() + READER_TIMEOUT.toNanos();
     while (true) {
       boolean hasRows = hasRows(database);
@@ -214,9 +215,13 @@ public final class SnapshotInstall {
     return entries;
   }
 
-  /// Drops the tables in which a snapshot carries the sender's log.
+  /// Drops the tables in which a snapshot carries the sender's log. `DowngradeMarker` drops
+  /// `copied_log`, and may take its name.
   public static void dropCopiedLog(Sqlite database) {
-    database.run("DROP TABLE IF EXISTS copied_summary");
-    database.run("DROP TABLE IF EXISTS copied_log");
+    if (Schema.definitions(database).stream()
+        .anyMatch(one -> one.name().equals("copied_summary"))) {
+      database.inTransaction(
+          () -> DowngradeMarker.without(database, () -> database.run("DROP TABLE copied_summary")));
+    }
   }
 }

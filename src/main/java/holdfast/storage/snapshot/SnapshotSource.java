@@ -203,9 +203,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     try {
       return index.read(sqlite, indexed -> read(reached, cursor, indexed));
     } catch (DiskFailedException e) {
-      if (e.corruptFile().equals(Optional.of(sqlite.file()))) {
-        index.corruption().report(e.getMessage());
-      }
+      index.corruption().onFailure(e);
       throw e;
     }
   }

@@ -27,6 +27,11 @@ public record StateFile(
     return new StateFile(moved, clusterId, position, time, accounts, messages);
   }
 
+  /// Copies the file to the new file `target`, which is on disk when this returns.
+  public void copyTo(Path target) throws IOException {
+    SnapshotFiles.copy(file, target);
+  }
+
   /// Opens `file` and checks all its pages.
   ///
   /// @throws StoreException if it is not a copy of a cluster's state, has an unknown schema

@@ -2,6 +2,7 @@ package holdfast.storage.sqlite;
 
 import holdfast.util.ProcessEnd.DataLoss;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.Optional;
 
 /// Thrown when the disk fails or a file is corrupt. After a failed fsync, earlier writes may be
@@ -40,6 +41,11 @@ public final class DiskFailedException extends RuntimeException implements DataL
   /// servers shows whether this server is at fault.
   public boolean isInvalidRow() {
     return corruptFile.isPresent() && getCause() instanceof RuntimeException;
+  }
+
+  /// Returns whether SQLite rejected a page, because it is malformed or fails its checksum.
+  public boolean isBadPage() {
+    return corruptFile.isPresent() && getCause() instanceof SQLException;
   }
 
   /// Returns advice for the operator if the log is corrupt. Other failures need no advice, because

@@ -98,8 +98,7 @@ public final class PreparedQuery {
     }
   }
 
-  /// Converts a row. Rows have no checksum, so a value that cannot be converted is treated as
-  /// corruption.
+  /// Converts a row. A value that cannot be converted is treated as corruption.
   private <T> T convert(RowReader<T> reader, ResultSet row) throws SQLException {
     try {
       return reader.read(row);

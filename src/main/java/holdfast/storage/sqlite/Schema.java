@@ -118,7 +118,8 @@ public final class Schema {
         next <= version() && migrationTo(next).commandVersion() <= commandVersion;
         next++) {
       log.info("{}: migrating schema from version {} to {}", sqlite.file(), next - 1, next);
-      advance(sqlite, next);
+      int version = next;
+      DowngradeMarker.without(sqlite, () -> advance(sqlite, version));
     }
   }
 

@@ -27,6 +27,8 @@ import org.sqlite.SQLiteOpenMode;
 /// A connection to a database file, used by one thread at a time. A statement outside an explicit
 /// transaction commits immediately.
 ///
+/// If the file has page checksums, the connection writes and verifies them ([ChecksumVfs]).
+///
 /// JDBC's transaction methods are not used. They start a new transaction after each commit, and
 /// `PRAGMA synchronous` cannot be changed inside a transaction.
 public final class Sqlite implements AutoCloseable {
@@ -54,16 +56,21 @@ public final class Sqlite implements AutoCloseable {
   /// memory-mapped WAL index (`-shm`) kills the process with SIGBUS.
   private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "bcachefs");
 
+  /// SQLite's default VFS.
+  static final String VFS = "unix";
+
   /// Makes SQLite keep the WAL index on the heap. No other process can then open the file.
-  private static final String EXCLUSIVE_VFS = "?vfs=unix-excl";
+  static final String EXCLUSIVE_VFS = "unix-excl";
 
   private final Path file;
   private final Connection connection;
+  private final boolean hasChecksums;
   private final Map<String, PreparedQuery> statements = new HashMap<>();
 
-  private Sqlite(Path file, Connection connection) {
+  private Sqlite(Path file, Connection connection, boolean hasChecksums) {
     this.file = file;
     this.connection = connection;
+    this.hasChecksums = hasChecksums;
   }
 
   /// Opens `file` with a page cache of `cacheKib`, and runs `pragmas`. Does not check the content.
@@ -79,16 +86,13 @@ public final class Sqlite implements AutoCloseable {
     config.setGetGeneratedKeys(false);
     // Used by one thread at a time, so SQLite need not lock the connection.
     config.setOpenMode(SQLiteOpenMode.NOMUTEX);
-    Connection connection;
-    loadLibrary(file);
+    Sqlite sqlite = connectVerified(file, config, exclusive);
     try {
-      connection = config.createConnection(url(file) + (exclusive ? EXCLUSIVE_VFS : ""));
       // Otherwise the driver would try to begin a transaction after each statement.
-      connection.unwrap(SQLiteConnection.class).getConnectionConfig().setAutoCommit(false);
+      sqlite.connection.unwrap(SQLiteConnection.class).getConnectionConfig().setAutoCommit(false);
     } catch (SQLException e) {
       throw failure(file, e);
     }
-    Sqlite sqlite = new Sqlite(file, connection);
     try {
       sqlite.run("PRAGMA cache_size=-" + cacheKib);
       sqlite.run("PRAGMA temp_store=MEMORY");
@@ -117,56 +121,79 @@ public final class Sqlite implements AutoCloseable {
   /// to checkpoint the write-ahead log of a crashed process. Large results spill to temporary
   /// files.
   public static Sqlite openReadOnly(Path file, int cacheKib) {
-    return openReadOnly(file, "cache_size=-" + cacheKib);
+    return connectVerified(file, readOnly(), false).with("cache_size=-" + cacheKib);
   }
 
-  /// Opens `file` like `openReadOnly`, but tolerates invalid table and index definitions.
+  /// Opens `file` like `openReadOnly`, but verifies no checksums, and tolerates invalid table and
+  /// index definitions.
   static Sqlite openReadOnlyLenient(Path file) {
-    return openReadOnly(file, "writable_schema=ON");
+    return connect(file, readOnly(), url(file)).with("writable_schema=ON");
   }
 
-  private static Sqlite openReadOnly(Path file, String pragma) {
+  private static SQLiteConfig readOnly() {
     SQLiteConfig config = new SQLiteConfig();
     config.setBusyTimeout(BUSY_TIMEOUT_MS);
     config.setReadOnly(true);
-    loadLibrary(file);
+    return config;
+  }
+
+  /// Runs a pragma on a new connection, and closes the connection if that fails.
+  private Sqlite with(String pragma) {
     try {
-      Sqlite sqlite = new Sqlite(file, config.createConnection(url(file)));
-      try {
-        sqlite.run("PRAGMA " + pragma);
-      } catch (RuntimeException e) {
-        sqlite.close();
-        throw e;
-      }
-      return sqlite;
-    } catch (SQLException e) {
-      throw failure(file, e);
+      run("PRAGMA " + pragma);
+      return this;
+    } catch (RuntimeException e) {
+      close();
+      throw e;
     }
   }
 
-  /// Opens a scratch copy of a corrupt file. The connection tolerates an invalid schema, and may
-  /// modify the schema table.
+  /// Opens a scratch copy of a corrupt file. The connection verifies no checksums, tolerates an
+  /// invalid schema, and may modify the schema table.
   public static Sqlite openCorrupt(Path file) {
-    Sqlite sqlite = connect(file, url(file));
-    try {
-      sqlite.run("PRAGMA writable_schema=ON");
-      sqlite.run("PRAGMA cell_size_check=ON");
-      return sqlite;
-    } catch (RuntimeException e) {
-      sqlite.close();
-      throw e;
+    return connect(file, new SQLiteConfig(), url(file))
+        .with("writable_schema=ON")
+        .with("cell_size_check=ON");
+  }
+
+  /// Copies the write-ahead log of a crashed process into `file`, with the checksums as they are.
+  /// Only then does the file show whether that process kept them up to date. Does nothing if the
+  /// file is unreadable or in use.
+  public static void recoverWal(Path file) {
+    String url = isOnCopyOnWriteFileSystem(file) ? url(file, EXCLUSIVE_VFS) : url(file);
+    // The last connection that closes runs a checkpoint.
+    try (Sqlite sqlite = connect(file, new SQLiteConfig(), url)) {
+      sqlite.run("PRAGMA user_version");
+    } catch (DiskFailedException e) {
+      log.debug("cannot recover the write-ahead log", e);
     }
   }
 
   /// Opens an empty in-memory database. `reference` only supplies the path for error messages.
   static Sqlite inMemory(Sqlite reference) {
-    return connect(reference.file, "jdbc:sqlite::memory:");
+    return connect(reference.file, new SQLiteConfig(), "jdbc:sqlite::memory:");
   }
 
-  private static Sqlite connect(Path file, String url) {
+  /// Connects through `ChecksumVfs`, unless the file has no checksums or the platform lacks them.
+  private static Sqlite connectVerified(Path file, SQLiteConfig config, boolean exclusive) {
+    loadLibrary(file);
+    if (PageChecksums.failure(file).isEmpty()) {
+      String vfs = ChecksumVfs.PREFIX + (exclusive ? EXCLUSIVE_VFS : VFS);
+      try {
+        return new Sqlite(file, config.createConnection(url(file, vfs)), true);
+      } catch (SQLException e) {
+        if (e.getErrorCode() != ChecksumVfs.NO_STAMPS.code) {
+          throw failure(file, e);
+        }
+      }
+    }
+    return connect(file, config, exclusive ? url(file, EXCLUSIVE_VFS) : url(file));
+  }
+
+  private static Sqlite connect(Path file, SQLiteConfig config, String url) {
     loadLibrary(file);
     try {
-      return new Sqlite(file, new SQLiteConfig().createConnection(url));
+      return new Sqlite(file, config.createConnection(url), false);
     } catch (SQLException e) {
       throw failure(file, e);
     }
@@ -187,6 +214,10 @@ public final class Sqlite implements AutoCloseable {
     return "jdbc:sqlite:" + file.toUri();
   }
 
+  static String url(Path file, String vfs) {
+    return url(file) + "?vfs=" + vfs;
+  }
+
   private static void loadLibrary(Path file) {
     try {
       NativeLibrary.load(file);
@@ -197,6 +228,17 @@ public final class Sqlite implements AutoCloseable {
 
   public Path file() {
     return file;
+  }
+
+  /// Returns whether this connection verifies each page that it reads.
+  public boolean hasChecksums() {
+    return hasChecksums;
+  }
+
+  /// Attaches a database without verifying its checksums. It must have no write-ahead log, and must
+  /// not change while it is attached.
+  public void attachUnverified(Path other, String name) {
+    prepare("ATTACH ? AS " + name).set(1, other.toUri() + "?immutable=1&vfs=" + VFS).update();
   }
 
   /// Returns the cached statement for `sql`, and prepares it on first use. The cache is never
@@ -298,7 +340,7 @@ public final class Sqlite implements AutoCloseable {
     }
   }
 
-  /// Checks the structure of every page of the file.
+  /// Checks the structure of every page that is in use, and its checksum if it has one.
   ///
   /// @throws DiskFailedException if a page is corrupt
   public void checkPages() {
@@ -410,7 +452,7 @@ public final class Sqlite implements AutoCloseable {
         primary == SQLiteErrorCode.SQLITE_CORRUPT.code
             || primary == SQLiteErrorCode.SQLITE_NOTADB.code;
     return isCorrupt
-        ? new DiskFailedException(file, message, e)
+        ? new DiskFailedException(file, message + ", or a page fails its checksum", e)
         : new DiskFailedException(message, e);
   }
 

@@ -22,6 +22,7 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreFixture;
 import holdfast.storage.TableDigests;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.PageFaults;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.wire.CommandCodec;
@@ -282,8 +283,10 @@ final class MigrationTest {
     fixture.write(List.of(MIGRATE, newMessage()));
     List<String> before = digests(fixture.store);
     fixture.close();
-    try (RandomAccessFile file =
-        new RandomAccessFile(fixture.directory.resolve(DataDirectory.MAIN).toFile(), "rw")) {
+    Path database = fixture.directory.resolve(DataDirectory.MAIN);
+    // Clears the checksums, with which the log would be replayed instead.
+    PageFaults.runWithoutChecksums(database, "VACUUM");
+    try (RandomAccessFile file = new RandomAccessFile(database.toFile(), "rw")) {
       file.seek(60); // user_version
       file.writeInt(flipped);
     }

@@ -282,29 +282,6 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aCorruptKeySaltIsRestoredFromTheLog() {
-    writeThreeFiles(true);
-    change(main(), "UPDATE state SET key_salt = 'c0fgee'");
-    try (SqliteStore store = open()) {
-      assertEquals(Optional.of("c0ffee"), store.keySalt());
-      assertEquals(3, store.appliedIndex());
-    }
-  }
-
-  @Test
-  void aCorruptKeySaltInANewClusterIsRepairedByReplayingTheLog() throws IOException {
-    try (StoreFixture fixture = new StoreFixture(data())) {
-      fixture.write(TestCommands.bootstrap(1, "c0ffee", new byte[32]));
-    }
-    change(main(), "UPDATE state SET key_salt = 'c0fgee'");
-    try (SqliteStore store = open()) {
-      assertEquals(0, store.appliedIndex());
-      assertEquals(1, store.savedCommitIndex());
-      assertEquals(1, putAside().size());
-    }
-  }
-
-  @Test
   void aLogWithAllEntriesReplacesTheDatabase() throws IOException {
     writeThreeFiles(false);
     Files.delete(main());

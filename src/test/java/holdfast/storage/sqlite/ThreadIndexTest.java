@@ -146,9 +146,9 @@ final class ThreadIndexTest {
     assertEquals(List.of(), Salvage.run(copy, temp.resolve("saved.db")));
   }
 
-  private Path copyAsVersion1() {
+  private Path copyAsVersion1() throws Exception {
     Path copy = temp.resolve("old.db");
-    fixture.store.main.prepare("VACUUM INTO ?").set(1, copy.toString()).update();
+    PageFaults.runWithoutChecksums(fixture.store.main.file(), "VACUUM INTO '%s'".formatted(copy));
     try (Sqlite old = Sqlite.open(copy, 1_024)) {
       old.run("DROP TABLE reply");
       old.run("DROP TABLE message_flag");
