@@ -278,11 +278,18 @@ final class InitCommand extends SetupCommand {
                         ", and port %d only to your monitoring"
                             .formatted(http.portFor(own.clientPort())))
                     .orElse(""),
-                AcmeState.isNeeded(config)
-                    ? "The certificate is ordered once these names reach running servers; `status` reports problems."
-                    : "Browsers get the certificate in tls.certificate, or else a self-signed one: Let's Encrypt needs port 443.",
+                certificateSource(config),
                 config.web().url().orElseThrow(),
                 signIn));
     return 0;
+  }
+
+  private static String certificateSource(ServerConfig config) {
+    if (config.encryption().certificate().isPresent()) {
+      return "Browsers get the certificate in tls.certificate, which must cover these names.";
+    }
+    return AcmeState.isNeeded(config)
+        ? "The certificate is ordered once these names reach running servers; `status` reports problems."
+        : "Browsers get a self-signed certificate until you set tls.certificate: Let's Encrypt needs port 443.";
   }
 }

@@ -327,7 +327,7 @@ public record ServerConfig(
           name(),
           secretFile,
           secret,
-          encryption(hasSecret || web.isOpen()),
+          encryption(),
           servers,
           LocalServer.read(all, missingSecret.filter(_ -> needsSecret)),
           path(valueOf(ConfigKey.DATA_DIR)),
@@ -507,8 +507,8 @@ public record ServerConfig(
       return entry.value();
     }
 
-    private EncryptionConfig encryption(boolean hasSecret) throws ConfigException {
-      return new EncryptionConfig(isOn(ConfigKey.CLIENT_PLAINTEXT), certificate(hasSecret));
+    private EncryptionConfig encryption() throws ConfigException {
+      return new EncryptionConfig(isOn(ConfigKey.CLIENT_PLAINTEXT), certificate());
     }
 
     private boolean isOn(ConfigKey setting) throws ConfigException {
@@ -525,8 +525,7 @@ public record ServerConfig(
       return entry.value().equals(one);
     }
 
-    private Optional<EncryptionConfig.CertificateFiles> certificate(boolean hasSecret)
-        throws ConfigException {
+    private Optional<EncryptionConfig.CertificateFiles> certificate() throws ConfigException {
       ConfigValue certificate = valueOf(ConfigKey.TLS_CERTIFICATE);
       ConfigValue key = valueOf(ConfigKey.TLS_KEY);
       boolean hasCertificate = all.containsKey(certificate.key());
@@ -536,9 +535,6 @@ public record ServerConfig(
       }
       if (!hasCertificate) {
         return Optional.empty();
-      }
-      if (!hasSecret) {
-        throw certificate.invalid("needs a cluster.secret, because TLS is off without a secret");
       }
       return Optional.of(new EncryptionConfig.CertificateFiles(path(certificate), path(key)));
     }

@@ -1,6 +1,7 @@
 package holdfast.cluster;
 
 import static holdfast.util.Facts.assertMentions;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -94,6 +95,20 @@ final class InitIT {
       client.ok("LOGIN", TestServers.credentials("anna"));
       assertMentions(client.ok("HISTORY", "{'conversation':'#general'}").toString(), "welcome");
     }
+  }
+
+  /// The server reports the invalid file only if it tries to use the certificate.
+  @Test
+  void ownCertificateCanBeConfiguredFirst() throws Exception {
+    Files.writeString(servers.file(1).resolveSibling("chain.pem"), "invalid");
+    servers.configure(1, "tls.certificate=chain.pem", "tls.key=chain.pem");
+
+    assertMentions(Commands.ok(servers, "init", host, url, "anna"), "tls.certificate");
+
+    try (RawClient client = client()) {
+      await().until(() -> client.ok("STATUS", "{}").toString().contains("chain.pem"));
+    }
+    servers.passed();
   }
 
   @Test

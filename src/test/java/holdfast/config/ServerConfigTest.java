@@ -393,16 +393,13 @@ final class ServerConfigTest {
   }
 
   @Test
-  void theCertificateNeedsItsKeyAndTheSecret() throws Exception {
+  void theCertificateNeedsItsKeyButNoSecretYet() throws Exception {
     String secret = "cluster.secret=0123456789abcdef\n";
     String certificate = "tls.certificate=a.pem\n";
     assertEquals(
         "servers.properties:2: tls.certificate=a.pem: also needs tls.key",
         errorOf(ONE + certificate));
-    assertMentions(
-        errorOf(ONE + certificate + "tls.key=b.pem\n"),
-        "servers.properties:2: tls.certificate=a.pem",
-        "cluster.secret");
+    assertTrue(load(ONE + certificate + "tls.key=b.pem\n").encryption().certificate().isPresent());
     EncryptionConfig encryption =
         load(ONE + certificate + "tls.key=b.pem\nclient.plaintext=yes\n" + secret).encryption();
     assertTrue(encryption.certificate().isPresent() && encryption.plainClients());

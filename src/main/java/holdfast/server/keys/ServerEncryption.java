@@ -48,6 +48,10 @@ public final class ServerEncryption implements AutoCloseable {
       Supplier<List<String>> browserHosts,
       InstantSource clock) {
     if (!config.isOpen()) {
+      if (config.encryption().certificate().isPresent()) {
+        log.info(
+            "tls.certificate is unused until `init` or `open` puts this server on the network");
+      }
       return new ServerEncryption(Optional.empty(), Optional.empty());
     }
     ServerCertificates certificates =
