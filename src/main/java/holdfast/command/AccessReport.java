@@ -26,7 +26,7 @@ final class AccessReport {
                 ? "this machine's data ends at %s. Repeat any later changes"
                     .formatted(HumanUnits.utc(changes.knownUntil().getAsLong()))
                 : "this machine has no readable, later data of that cluster to compare with. Repeat any later changes")
-            + " that keep people out: disabled or deleted accounts, changed passwords, revoked invite codes and webhooks, and bans");
+            + " that keep people out or remove text: disabled or deleted accounts, changed passwords, revoked invite codes and webhooks, bans, rooms made private, and deleted rooms and messages");
     return lines;
   }
 
@@ -40,7 +40,10 @@ final class AccessReport {
           "former administrators who get the role back (`user admin NAME --remove`)";
       case PRIVATE_ROOM -> "former members who are back in private rooms";
       case BAN -> "bans that are lifted";
-      case SETTING -> "settings that admit more people again";
+      case SETTING -> "settings that become less strict again";
+      case PUBLIC_ROOM -> "rooms that were made private, and are public again";
+      case DELETED_ROOM -> "deleted rooms that return (`room delete '#ROOM'`)";
+      case REMOVED_TEXT -> "deleted or edited messages whose earlier text returns, by sender";
     };
   }
 }

@@ -143,6 +143,38 @@ final class RestoredAccessTest {
   }
 
   @Test
+  void textThatReturnsIsListed() throws Exception {
+    String backup;
+    try (RawClient anna = servers.as(servers.register("anna"), 1);
+        RawClient leaver = servers.as(servers.register("leaver"), 1)) {
+      for (String room : List.of("#kept", "#hidden", "#dropped")) {
+        anna.ok("CREATE_ROOM", "{'room':'%s'}".formatted(room));
+      }
+      leaver.ok("JOIN_ROOM", "{'room':'#kept'}");
+      for (RawClient sender : List.of(anna, anna, anna, anna, leaver, leaver)) {
+        sender.ok("SEND", "{'to':'#kept','text':'first'}");
+      }
+      anna.ok("EDIT", "{'conversation':'#kept','seq':1,'text':'before the backup'}");
+      anna.ok("DELETE", "{'conversation':'#kept','seq':2}");
+      backup = backUp("monday");
+      anna.ok("EDIT", "{'conversation':'#kept','seq':3,'text':'after the backup'}");
+      anna.ok("SEND", "{'to':'#kept','text':'not in the backup'}");
+      anna.ok("DELETE", "{'conversation':'#kept','seq':7}");
+      anna.ok("SET_PRIVATE", "{'room':'#hidden','private':true}");
+      anna.ok("DELETE_ROOM", "{'room':'#dropped'}");
+    }
+    run("user", "delete", "leaver", "--messages", "--yes");
+    run("retention", "30", "--yes");
+
+    String printed = restore(backup);
+
+    assertTrue(line(printed, "by sender").endsWith(": anna (1), leaver (2)"), printed);
+    assertTrue(line(printed, "public again").endsWith(": #hidden"), printed);
+    assertTrue(line(printed, "room delete").endsWith(": #dropped"), printed);
+    Facts.assertMentions(line(printed, "settings"), "retention", "off", "30");
+  }
+
+  @Test
   void secondRestoreKnowsWhatTheFirstReplacedAndStartsALaterTimeline() throws Exception {
     servers.register("early");
     String monday = backUp("monday");

@@ -1,8 +1,10 @@
 package holdfast.storage.snapshot;
 
 import holdfast.chat.model.Account;
+import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
+import holdfast.chat.model.Retention;
 import holdfast.chat.model.SsoPolicy;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.sqlite.DataDirectory;
@@ -31,7 +33,7 @@ import java.util.stream.Stream;
 ///
 /// @param lockouts the backup's enabled accounts that were disabled or deleted since
 /// @param regained what else the backup allows and later data does not, as sorted names. It omits
-///   what belongs to accounts that stay disabled
+///   the permissions of accounts that stay disabled
 /// @param knownUntil the time of the newest data that could be compared, in ms since the epoch
 public record AccessChanges(
     List<Lockout> lockouts, Map<Kind, List<String>> regained, OptionalLong knownUntil) {
@@ -55,7 +57,10 @@ public record AccessChanges(
     ADMINISTRATOR,
     PRIVATE_ROOM,
     BAN,
-    SETTING
+    SETTING,
+    PUBLIC_ROOM,
+    DELETED_ROOM,
+    REMOVED_TEXT
   }
 
   /// One permission, or for [Kind#BAN] one prohibition.
@@ -64,18 +69,23 @@ public record AccessChanges(
   /// @param account the account that has it or issued it, or 0
   private record Grant(Kind kind, String key, long account, String name) {}
 
-  /// The part of a database that decides who gets in.
+  private record RoomState(String name, boolean isPrivate, boolean isClosed) {}
+
+  /// The part of a database that decides who gets in, and what they can read.
   ///
   /// @param keySalt is the same in all clusters that were restored from one another, whose accounts
   ///   therefore have the same ids
   /// @param accounts the registered accounts; the `time` of an enabled one is 0
   private record Access(
+      Path file,
       String keySalt,
       long time,
       Map<Long, Lockout> accounts,
       Set<Grant> grants,
+      Map<Long, RoomState> rooms,
       Registration registration,
-      SsoPolicy sso) {}
+      SsoPolicy sso,
+      Retention retention) {}
 
   /// Compares `backup` with the databases in `directories`. Skips those that are missing,
   /// unreadable, older than the backup, or of an unrelated cluster.
@@ -107,8 +117,9 @@ public record AccessChanges(
             .map(Lockout::account)
             .collect(Collectors.toSet());
     Map<Kind, List<String>> regained =
-        newestFirst.stream()
-            .flatMap(later -> regained(then, later).stream())
+        Stream.concat(
+                newestFirst.stream().flatMap(later -> regained(then, later).stream()),
+                removedText(then, newestFirst))
             .filter(grant -> !locked.contains(grant.account()))
             .distinct()
             .sorted(Comparator.comparing(Grant::name))
@@ -144,7 +155,40 @@ public record AccessChanges(
     if (later.sso().required() && !then.sso().required()) {
       found.add(setting("sso", "optional", "required"));
     }
+    long keptMs = then.retention().ageMs();
+    long keptLaterMs = later.retention().ageMs();
+    if (keptLaterMs > 0 && (keptMs == 0 || keptMs > keptLaterMs)) {
+      found.add(setting("retention", keptMs == 0 ? "off" : days(keptMs), days(keptLaterMs)));
+    }
+    then.rooms()
+        .forEach((id, room) ->
+            exposure(room, later.rooms().getOrDefault(id, room))
+                .ifPresent(kind -> found.add(new Grant(kind, id.toString(), 0, room.name()))));
     return found;
+  }
+
+  /// Returns how restoring the room as it was `then` shows more than `later` does.
+  private static Optional<Kind> exposure(RoomState then, RoomState later) {
+    if (then.isClosed()) {
+      return Optional.empty();
+    }
+    if (later.isClosed()) {
+      return Optional.of(Kind.DELETED_ROOM);
+    }
+    return Optional.of(Kind.PUBLIC_ROOM).filter(_ -> later.isPrivate() && !then.isPrivate());
+  }
+
+  private static Stream<Grant> removedText(Access then, List<Access> later) {
+    return RemovedText.countBySender(then.file(), later.stream().map(Access::file).toList())
+        .entrySet()
+        .stream()
+        .map(sent ->
+            new Grant(
+                Kind.REMOVED_TEXT, sent.getKey(), 0, sent.getKey() + " (" + sent.getValue() + ")"));
+  }
+
+  private static String days(long ms) {
+    return ms / ChatLimits.DAY_MS + " days";
   }
 
   private static Grant setting(String name, String restored, String replaced) {
@@ -173,13 +217,25 @@ public record AccessChanges(
         .list(row -> new Lockout(row.getLong(1), row.getString(2), row.getLong(3)))
         .forEach(account -> accounts.put(account.account(), account));
     ChatRows rows = new ChatRows(sqlite);
+    Map<Long, RoomState> rooms = new HashMap<>();
+    sqlite
+        .prepare("SELECT id, name, private, closed FROM room")
+        .visit(row -> {
+          rooms.put(
+              row.getLong(1),
+              new RoomState(row.getString(2), row.getLong(3) != 0, row.getLong(4) != 0));
+          return true;
+        });
     return new Access(
+        sqlite.file(),
         SnapshotState.of(sqlite).keySalt(),
         sqlite.number("SELECT time FROM state"),
         accounts,
         grants(sqlite, now),
+        rooms,
         Registration.ofPreference(rows.preference(0, Registration.PREFERENCE)),
-        SsoPolicy.ofPreference(rows.preference(0, SsoPolicy.PREFERENCE)));
+        SsoPolicy.ofPreference(rows.preference(0, SsoPolicy.PREFERENCE)),
+        Retention.ofPreference(rows.preference(0, Retention.PREFERENCE)));
   }
 
   private static Set<Grant> grants(Sqlite sqlite, long now) {
