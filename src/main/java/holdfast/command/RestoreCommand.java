@@ -24,6 +24,7 @@ import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.storage.snapshot.DirectorySeeder;
 import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.snapshot.NewDirectories;
 import holdfast.storage.snapshot.OfflineDirectory;
 import holdfast.storage.snapshot.Salvage;
 import holdfast.storage.snapshot.SqliteRescuedWrites;
@@ -132,18 +133,28 @@ final class RestoreCommand extends ConfiguredCommand {
   }
 
   private int revive(ServerConfig config) throws ConfigException, IOException {
+    List<Member> here = LocalAddresses.localServers(config, List.of());
     List<Member> revived = new ArrayList<>();
-    for (Member member : LocalAddresses.localServers(config, List.of())) {
+    for (Member member : here) {
       if (RetirementMarker.revive(config.directory(member.id()))) {
         revived.add(member);
       }
     }
     if (revived.isEmpty()) {
       printLine("no server on this machine is retired");
+      for (Member member : here) {
+        Path directory = config.directory(member.id());
+        List<Path> renamed = NewDirectories.renamed(directory);
+        if (!renamed.isEmpty()) {
+          printLine(
+              "to undo the last restore or join on this machine, stop server %s, rename %s, and give that name to %s"
+                  .formatted(member.id(), directory, renamed.getLast()));
+        }
+      }
       return ExitStatus.FAILED;
     }
     printLine(
-        "%s may run again. Stop the restored cluster, or users will write to both. Then start: %s"
+        "%s may run again. Stop the restored cluster, or users will write to both; on its machines, this command names the old data. Then start: %s"
             .formatted(
                 serverList(revived),
                 Systemd.startCommand(config, revived.stream().map(Member::id).toList())));

@@ -12,6 +12,7 @@ import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import holdfast.server.StartException;
+import holdfast.storage.snapshot.NewDirectories;
 import holdfast.util.Directories;
 import holdfast.util.Facts;
 import holdfast.util.Processes;
@@ -124,6 +125,23 @@ final class ReplacedClusterTest {
       await().until(() -> acknowledges(2));
     }
     run(1, old.config().file(), "restore", "--revive");
+  }
+
+  @Test
+  void reviveOnTheMachineThatRestoredNamesTheDataWithWhichItsServerReturns() throws Exception {
+    old.closeAll();
+    Path directory = old.config().directory(new ServerId(1));
+    run(0, old.config().file(), "restore", backup, "--yes", "--set=" + ONLY_FIRST);
+    Path renamed = NewDirectories.renamed(directory).getFirst();
+
+    run(1, old.config().file(), "restore", "--revive", "--set=" + ONLY_FIRST);
+
+    Facts.assertMentions(printed.toString(), renamed.toString());
+    Files.move(directory, tempDir.resolve("restored"));
+    Files.move(renamed, directory);
+    old.restart(1);
+    old.restart(2);
+    await().until(() -> acknowledges(1));
   }
 
   @Test
