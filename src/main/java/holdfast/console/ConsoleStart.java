@@ -19,6 +19,7 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.Optional;
+import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
 /// Starts the right kind of console for this process: for a full terminal, a dumb terminal, a pipe
@@ -115,6 +116,28 @@ public final class ConsoleStart {
     return new LineNumberReader(new InputStreamReader(System.in, charset));
   }
 
+  private static Optional<String> readWithoutEcho(
+      String prompt, BufferedReader in, PrintWriter out) {
+    // JLine cannot switch off the echo of a terminal whose type is `dumb`. Closing restores it.
+    try (Terminal terminal =
+        TerminalBuilder.builder()
+            .system(true)
+            .type("ansi")
+            .dumb(false)
+            .graphemeCluster(false)
+            .nativeSignals(false)
+            .build()) {
+      terminal.echo(false);
+      out.append(prompt).flush();
+      String line = in.readLine();
+      out.println();
+      out.flush();
+      return Optional.ofNullable(line);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private static Screen screen(Options options, Map<String, String> environment) {
     Optional<java.io.Console> console =
         Optional.ofNullable(System.console()).filter(java.io.Console::isTerminal);
@@ -125,18 +148,11 @@ public final class ConsoleStart {
           Optional.empty());
     }
     if (options.plain() || isDumb(environment)) {
-      java.io.Console typed = console.get();
-      return new Screen.Plain(
-          new BufferedReader(typed.reader()) {
-            // The console's own reader never reports waiting input.
-            @Override
-            public boolean ready() throws IOException {
-              return super.ready() || System.in.available() > 0;
-            }
-          },
-          typed.writer(),
-          Optional.of(
-              prompt -> Optional.ofNullable(typed.readPassword("%s", prompt)).map(String::new)));
+      // The console's own reader would hide the rest of a paste: it reads ahead, and never reports
+      // waiting input.
+      BufferedReader in = input();
+      PrintWriter out = console.get().writer();
+      return new Screen.Plain(in, out, Optional.of(prompt -> readWithoutEcho(prompt, in, out)));
     }
     try {
       // Otherwise JLine would turn some keys into signals that stop the line editor.

@@ -92,7 +92,12 @@ interface Screen extends AutoCloseable {
 
     @Override
     public Optional<String> readSecret(String prompt) {
-      return secrets.isPresent() ? secrets.get().apply(prompt) : readLine(prompt);
+      reading.lock();
+      try {
+        return secrets.isPresent() ? secrets.get().apply(prompt) : readLine(prompt);
+      } finally {
+        reading.unlock();
+      }
     }
 
     @Override

@@ -352,9 +352,14 @@ final class ConsoleIT {
       plain.line("note to self");
       plain.line("/conversations");
       plain.await(name + ": note to self");
+      plain.line("/room #general");
+      plain.await("-- #general --");
+      plain.type("/msg " + name + " pasted\rsecret\r/yes\r");
+      plain.await("no question is open");
       plain.line("/quit");
       plain.await("ended with 0");
       assertFalse(plain.coloured().contains("\u001b["), plain.coloured());
+      assertFalse(String.join("\n", plain.scrollbackAndScreen()).contains(PASSWORD));
     }
   }
 
