@@ -4,7 +4,7 @@ import { withMemberChange } from '../../main/resources/holdfast/web/core/members
 import { revised, revisionOf } from '../../main/resources/holdfast/web/core/revisions.js';
 import { onEvent } from '../../main/resources/holdfast/web/core/state.js';
 import { unreadOf } from '../../main/resources/holdfast/web/core/unread.js';
-import { ROOM, twoPeople } from './fakes/scenario.js';
+import { ROOM, texts, twoPeople } from './fakes/scenario.js';
 
 test('room events change the loaded members, and duplicates change nothing', () => {
   const events = [
@@ -33,4 +33,29 @@ test('expired messages leave the view, the unread count and every list', async (
 
   const copies = [{ conversation: ROOM, seq: 2 }, { conversation: ROOM, seq: 3 }, { conversation: '@bob', seq: 1 }];
   assert.deepEqual(revised(copies, revisionOf('EXPIRED', { conversation: ROOM, seq: 2 }, 'alice')), copies.slice(1));
+});
+
+test('a reply whose root expires moves into the main view, whether that is open or kept', async () => {
+  const { clock, cluster, alice, bob, within } = await twoPeople();
+  const send = (text, replyTo) => cluster.chat.write('bob', 'SEND', { to: ROOM, text, reply_to: replyTo });
+  send('old root');
+  send('first reply', 1);
+  send('new root');
+  send('second reply', 1);
+  send('reply to the new root', 3);
+  cluster.push();
+  await clock.until(() => texts(alice).length === 2 && texts(bob).length === 2, 'the roots');
+  await within(bob.open('@alice'));
+
+  cluster.chat.skippedMax = 1;
+  const expire = async seq => {
+    cluster.chat.expire(ROOM, seq);
+    cluster.push();
+    await clock.advance(2_000);
+  };
+  await expire(1);
+  assert.deepEqual(texts(alice), ['first reply', 'new root']);
+  assert.deepEqual(bob.state.kept[0].messages.map(({ text }) => text), ['first reply', 'new root']);
+  await expire(3);
+  assert.deepEqual(texts(alice), ['second reply', 'reply to the new root']);
 });

@@ -73,6 +73,14 @@ export class Chat {
     return conversation;
   }
 
+  // Deletes a room's messages up to `seq`, as retention does. The oldest remaining reply stands in for an expired root.
+  expire(room, seq) {
+    const found = Object.assign(this.conversations.get(room), { expired: seq });
+    const orphans = found.messages.filter(each => each.seq > seq && each.root && each.root <= seq);
+    for (const { root } of orphans) orphans.find(each => each.root === root).broadcast = true;
+    this.#event('EXPIRED', [...found.members], () => ({ conversation: room, seq }));
+  }
+
   // ---- writes
 
   REGISTER(_, { username, password }) {
@@ -275,7 +283,7 @@ export class Chat {
     const found = this.find(account, conversation);
     if (!found) return rejection('NO_SUCH_ROOM');
     if (!found.members.includes(account)) return rejection('NOT_A_MEMBER');
-    const all = found.messages.filter(each => each.seq < (before ?? Infinity) && each.seq > (after ?? 0));
+    const all = found.messages.filter(each => each.seq < (before ?? Infinity) && each.seq > Math.max(after ?? 0, found.expired ?? 0));
     const nearestFirst = after === undefined ? all.toReversed() : all;
     const page = [];
     let skipped = 0;
@@ -286,7 +294,7 @@ export class Chat {
     }
     const next = page.length === 0 ? nearestFirst[skipped - 1]?.seq : undefined;
     const messages = page.sort((a, b) => a.seq - b.seq).map(message => this.#withThread(found, message, account));
-    return { messages, more: all.length > page.length + skipped, next };
+    return { messages, more: all.length > page.length + skipped, next, expired: found.expired };
   }
 
   UNREACHED(account, { conversation, seq }) {

@@ -37,6 +37,7 @@ const NEW_TOKEN_WAIT_MS = 500;
 
 const READ_MARK_DELAY_MS = 300;
 const PREFERENCES_DELAY_MS = 200;
+const STAND_INS_DELAY_MS = 500; // Retention deletes in steps, and each has an event.
 const TYPING_INTERVAL_MS = 3_000;
 
 // Creates the chat client that the UI uses. Tests pass `replacements` for parts of the browser environment.
@@ -461,6 +462,10 @@ class Client {
     if (type === 'MESSAGE' && event.notifies?.includes(this.state.me)) this.#profiles.want(event.sender);
     if (event.cursor) this.#session.cursor = event.cursor;
     if (type === 'ROOM') this.#room.onEvent(event);
+    if (type === 'EXPIRED') {
+      const { conversation: name } = event;
+      this.#timers.once(`expired ${name}`, STAND_INS_DELAY_MS, () => this.#mainView.loadStandIns(name));
+    }
   }
 
   // ---- reading

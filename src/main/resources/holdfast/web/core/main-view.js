@@ -2,7 +2,7 @@
 /** @import { Store } from './store.js' */
 import { CONTEXT, trim, fromServer, merge, sentMessages, withUnsent } from './messages.js';
 import { opened, UNREAD_LISTED_MAX } from './model.js';
-import { conversationOf, inAllMessages, isListed, onEvent } from './state.js';
+import { conversationOf, inAllMessages, inMessages, isListed, loadedOf, onEvent } from './state.js';
 import { firstUnreadSeq, isIgnored, positionOf, unreadOf } from './unread.js';
 
 const PAGE = 50;
@@ -149,6 +149,16 @@ export class MainView {
       const loaded = page.messages.filter(message => message.seq === seq).map(fromServer);
       return { ...state, open: { ...open, quoted: [...others, ...loaded] } };
     });
+  }
+
+  // Loads the replies that stand in for expired roots. Retention moves them into the main view, but no event lists them.
+  async loadStandIns(name) {
+    let after = 0;
+    for (let range; (range = loadedRange(this.#store.state, name)) && after < range.last;) {
+      const request = { conversation: name, after: Math.max(after, range.after), limit: PAGE_MAX, timeline: true };
+      const page = await this.#read('HISTORY', request, (state, { messages }) => withStandIns(state, name, messages));
+      after = page.more ? (page.messages.at(-1)?.seq ?? page.next) : Infinity;
+    }
   }
 
   // Jumps to the newest messages.
@@ -307,6 +317,28 @@ function hasPlace(state, { name, messages, hasOlder, hasNewer }, seq) {
   if (first === null) return !hasNewer;
   const sent = sentMessages(messages);
   return (!hasOlder || sent[0]?.seq <= first) && (!hasNewer || sent.at(-1)?.seq >= first);
+}
+
+// Returns the seqs that the loaded main view of a room covers, as { after, last }, or null if none is loaded.
+/** @param {State} state */
+function loadedRange(state, name) {
+  const loaded = loadedOf(state, name);
+  if (!name.startsWith('#') || loaded?.status !== 'ready') return null;
+  const sent = sentMessages(loaded.messages);
+  return {
+    after: (loaded.hasOlder && sent[0]?.seq) || loaded.expired,
+    last: (loaded.hasNewer ? sent.at(-1)?.seq : conversationOf(state, name)?.lastSeq) ?? 0,
+  };
+}
+
+// Adds the replies in a page of the main view that are missing between the loaded messages.
+/** @param {State} state */
+function withStandIns(state, name, page) {
+  const range = loadedRange(state, name);
+  if (!range) return state;
+  const known = new Set(loadedOf(state, name).messages.map(message => message.seq));
+  const missing = page.filter(({ seq, root }) => root && seq > range.after && seq <= range.last && !known.has(seq));
+  return missing.length === 0 ? state : inMessages(state, name, messages => merge(messages, missing.map(fromServer)));
 }
 
 // Returns what stays in memory of a conversation that the user leaves.

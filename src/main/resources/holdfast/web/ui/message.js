@@ -363,6 +363,7 @@ function useOriginal(seq, original) {
 function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
   const message = useOriginal(seq, original);
   const isHidden = useChat(state => Boolean(message) && isIgnored(state.preferences, message.sender));
+  const isExpired = useChat(state => seq <= state.open?.expired);
   const address = root
     ? threadAddress(conversation, root, seq === root ? null : seq)
     : conversationAddress(conversation, seq);
@@ -370,7 +371,7 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
     <a class="quote" href=${address}>
       <${Icon} name="reply" size=${14} /><span class="visually-hidden">In reply to </span>
         ${message ? html`<bdi class="sender">${senderName(message.sender)}</bdi> <span class="quote-text" dir="auto">
-          ${isHidden ? 'Hidden message' : message.text === null ? 'Deleted message' : plain(message.text)}</span>` : `message ${seq}`}
+          ${isHidden ? 'Hidden message' : message.text === null ? 'Deleted message' : plain(message.text)}</span>` : isExpired ? 'Deleted message' : `message ${seq}`}
     </a>`;
 }
 
