@@ -78,6 +78,7 @@ final class WebPageOutcomesIT {
       aFormThatIsSubmittedTwiceActsOnce();
       aRoomIsDeletedByItsName();
       aMessageForADeletedRoomIsShown();
+      aDraftOutlivesItsMessageBox();
       anAccountTakesOnlyTheChosenRoomsWithIt();
       assertEquals(List.of(), browsers.problems());
       servers.passed();
@@ -189,6 +190,12 @@ final class WebPageOutcomesIT {
     }
     ann.button("Write").tap();
     page.waitForURL(url -> url.endsWith("/ann-bob-cat-2"));
+
+    bob.ok("LOGIN", TestServers.credentials("dan"));
+    bob.ok("JOIN_ROOM", "{'room':'#ann-bob-cat'}");
+    bob.ok("LOGIN", TestServers.credentials("bob"));
+    go("ann-bob-cat");
+    assertThat(page.locator("header.head")).containsText("dan, ann, bob, cat");
   }
 
   private void linksAreCreatedOnceAndOnlyIfTheyWork() {
@@ -264,6 +271,31 @@ final class WebPageOutcomesIT {
     screenshot("unsent");
     ann.button("Discard").click();
     assertThat(page.getByLabel("Unsent messages")).hasCount(0);
+  }
+
+  private void aDraftOutlivesItsMessageBox() throws IOException {
+    go("");
+    bob.ok("CREATE_ROOM", "{'room':'#plans'}");
+    ann.enterRoom("#plans");
+    page.getByPlaceholder("Write to #plans").fill("half a thought");
+    Locator draft = page.getByLabel("Your draft");
+    bob.ok("SET_ROOM", "{'room':'#plans','posting':'nobody'}");
+    assertThat(draft).containsText("half a thought");
+    screenshot("draft");
+
+    bob.ok("SET_ROOM", "{'room':'#plans','posting':'members'}");
+    assertThat(ann.textbox("Message")).hasValue("half a thought");
+    ann.textbox("Message").fill("a whole thought");
+    bob.ok("DELETE_ROOM", "{'room':'#plans'}");
+    assertThat(draft).containsText("a whole thought");
+    assertThat(ann.button("Pinned")).hasCount(0);
+    ann.button("Discard the draft").click();
+    assertThat(draft).hasCount(0);
+
+    bob.ok("CREATE_ROOM", "{'room':'#plans'}");
+    go("");
+    ann.enterRoom("#plans");
+    assertThat(page.getByPlaceholder("Write to #plans")).hasValue("");
   }
 
   private void anAccountTakesOnlyTheChosenRoomsWithIt() throws IOException {

@@ -13,6 +13,7 @@ import { askToReveal, AttachButton, Tray, useAttached } from './files.js';
 import { closePopup, openPopup, toast } from './layers.js';
 import { autoResize, isSendKey } from './message.js';
 import { Icon, IconButton } from './parts.js';
+import { StrandedDraft } from './stranded-draft.js';
 import { plain } from './text.js';
 import { focusMessageBox, REPLY_BOX } from './viewport.js';
 
@@ -85,15 +86,18 @@ export function useWriting(messages, box, name, place = name) {
   return { replyTo: current, endReply: () => setReplyTo(null), editing, editLast, actions };
 }
 
+/** Returns the name under which the draft of a conversation, or of its thread `root`, is stored. */
+const placeOf = (name, root) => (root ? `${name}/${root}` : name);
+
 /** The message box, or the reason why the user cannot post in the room. */
 export function Composer(props) {
   const posting = useChat(state => conversationOf(state, props.name)?.posting);
   // The box is shown until the role is known, or a moderator's first words would be lost.
   const mayModerate = useChat(({ open }) => open?.name !== props.name || !open.room || canModerate(open.room));
-  if (posting === 'nobody')
-    return html`<p class="no-posting">This room is archived. You can still read and search it.</p>`;
-  if (posting === 'moderators' && !mayModerate)
-    return html`<p class="no-posting">Only moderators can post here. You can react.</p>`;
+  const closed = why =>
+    html`<${StrandedDraft} place=${placeOf(props.name, props.root)} /><p class="no-posting">${why}</p>`;
+  if (posting === 'nobody') return closed('This room is archived. You can still read and search it.');
+  if (posting === 'moderators' && !mayModerate) return closed('Only moderators can post here. You can react.');
   return html`<${MessageBox} ...${props} />`;
 }
 
@@ -104,7 +108,7 @@ export function Composer(props) {
  */
 function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast }) {
   const box = useRef();
-  const place = root ? `${name}/${root}` : name;
+  const place = placeOf(name, root);
   const [text, setText] = useState(() => client.draft(place));
   const [author] = useState(client.state.me);
   const keep = useDraft(place, author);

@@ -14,6 +14,7 @@ import { attempt, Failure } from './message.js';
 import { count } from './parts.js';
 import { Pins } from './pins.js';
 import { ConnectionStatus } from './status.js';
+import { StrandedDraft } from './stranded-draft.js';
 import { focusMessageBox, hasMouse, MESSAGE_BOX } from './viewport.js';
 
 export function Conversation({ name, address }) {
@@ -42,7 +43,7 @@ export function Conversation({ name, address }) {
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">
       <${Head} name=${name} open=${open} panel=${panel} />
-      ${isRejected ? html`<${Rejected} name=${name} error=${open.error} /><${Unsent} open=${open} />` : html`
+      ${isRejected ? html`<${Rejected} name=${name} error=${open.error} /><${Unsent} open=${open} /><${StrandedDraft} place=${name} />` : html`
         ${isReady && html`<${Missed} name=${name} openRoot=${address.root} />`}
         ${open && html`<${Log} key=${isReady} open=${open} address=${address} peerReadSeq=${peerReadSeq} ignored=${ignored}
           isReplaying=${isReplaying} editing=${editing} actions=${actions} />`}

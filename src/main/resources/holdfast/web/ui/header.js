@@ -16,12 +16,19 @@ import { titleOf } from './titles.js';
 const READERS_MAX = 30; // More names fit on no screen.
 
 /**
- * Names the readers of a group, because its title need not. The invited ones come first, so that they stay in view.
+ * Names the readers of a group, because its title need not. A phone has room for two or three, so the unexpected ones
+ * come first: those who are invited, then the members who were not among those that the room is named after.
  *
  * @param {Open} open
  */
-function readers({ members, invited }) {
-  const all = [...invited.map(name => `${name} (invited)`), ...members.map(one => one.username)];
+function readers({ name: room, members, invited }) {
+  const isNamed = name => `-${room.slice(1)}-`.includes(`-${name}-`);
+  const names = members.map(one => one.username);
+  const all = [
+    ...invited.map(name => `${name} (invited)`),
+    ...names.filter(name => !isNamed(name)),
+    ...names.filter(isNamed),
+  ];
   return [...all.slice(0, READERS_MAX), ...(all.length > READERS_MAX ? ['…'] : [])].join(', ');
 }
 
@@ -55,7 +62,7 @@ export function Head({ name, open, panel }) {
       </div>
       ${isListed && html`<${IconButton} icon="star" label="Favourite" class="icon-button star" aria-pressed=${isStarred}
         onClick=${() => attempt(client.setPreference(`favourite.${name}`, isStarred ? undefined : 'on'))} />`}
-      ${room && html`<${IconButton} icon="pin" label="Pinned" aria-pressed=${panel === 'pins'}
+      ${room && open.status !== 'rejected' && html`<${IconButton} icon="pin" label="Pinned" aria-pressed=${panel === 'pins'}
         onClick=${() => togglePanel(name, 'pins', panel)} />`}
       ${open?.status !== 'rejected' && html`<a class="icon-button head-search" href=${searchAddress(`in:${name} `)}
         aria-label="Search in this conversation" title="Search in this conversation"><${Icon} name="search" /></a>`}
