@@ -418,10 +418,10 @@ final class Client {
     if (choice <= 3 && room.isPresent()) {
       return request(self, "join", key -> time -> new Command.JoinRoom(time, key, room.get()));
     }
+    if (choice == 19 && room.isPresent() && isUpToDate()) {
+      return deletion(self, room.get(), message);
+    }
     if (choice == 4 && room.isPresent()) {
-      if (isUpToDate() && made % 2 == 0) {
-        return deletion(self, room.get(), message);
-      }
       return request(self, "leave", key -> time -> TestCommands.leaveRoom(time, key, room.get()));
     }
     if (choice <= 6 && message.isPresent()) {
@@ -554,8 +554,13 @@ final class Client {
   private Request deletion(long self, long room, Optional<KnownIds.Known> message) {
     long other = world.knownIds().anyAccount(random).orElse(self);
     return switch (random.nextInt(message.isPresent() ? 4 : 3)) {
-      case 0 ->
-          request(self, "delete-room", key -> time -> new Command.DeleteRoom(time, key, room));
+      case 0 -> {
+        List<Long> owners = connection.orElseThrow().process.disk().chat().owners(room);
+        yield request(
+            owners.isEmpty() ? self : owners.getFirst(),
+            "delete-room",
+            key -> time -> new Command.DeleteRoom(time, key, room));
+      }
       case 1 -> request(0, "remove-room", key -> time -> new Command.RemoveRoom(time, key, room));
       case 2 ->
           request(

@@ -44,6 +44,7 @@ final class SimulationTest {
           "SetRegistration",
           "SetRetention",
           "Expire",
+          "DeleteRoom",
           "RemoveRoom",
           "RemoveAccount",
           "SsoRegister",
