@@ -91,6 +91,20 @@ class IrcTest {
     }
   }
 
+  @Test
+  void signInSaysThatNotAllInvitationsAreReported() throws Exception {
+    String alice = servers.newUser("alice").name();
+    try (RawClient bob = servers.as(servers.newUser("bob"), 1)) {
+      for (int i = 0; i <= 50; i++) {
+        bob.ok("CREATE_ROOM", "{'room':'#%s-%d'}".formatted(alice, i));
+        bob.ok("INVITE", "{'room':'#%s-%d','username':'%s'}".formatted(alice, i, alice));
+      }
+    }
+    try (IrcSocket client = IrcSocket.signIn(irc, alice, "")) {
+      Facts.assertMentions(client.until("invitations").getLast(), "NOTICE", "50");
+    }
+  }
+
   // ---- sign-in
 
   @Test

@@ -52,6 +52,9 @@ final class SignIn {
   /// Maximum number of unread messages per conversation that are sent to a new device.
   private static final int UNREAD_MAX = 50;
 
+  /// Maximum number of invitations in a CONVERSATIONS response (PROTOCOL, Requests).
+  private static final int INVITED_MAX = 50;
+
   private final IrcClient client;
   private final EventStream events;
   private boolean isNegotiating;
@@ -434,6 +437,11 @@ final class SignIn {
     ClientRequest list = new ClientRequest.Conversations(RequestHeader.PLAIN, Optional.empty(), 1);
     List<String> invited =
         reply.request(list, OkPayload.Conversations.class).invited().orElse(List.of());
+    if (invited.size() == INVITED_MAX) {
+      reply.notice(
+          "Only your invitations to the %d newest rooms are reported. The web client lists all."
+              .formatted(invited.size()));
+    }
     events.deviceCursor().loadLeftRooms(reply);
     invited.forEach(client.leftRooms()::remove);
     if (storedCursor.isPresent()) {
