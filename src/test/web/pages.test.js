@@ -191,6 +191,26 @@ test('a sender is shown as online, even under the name of a former guest', async
   await clock.until(() => alice.state.presence.bob, 'the arrival');
 });
 
+test('presence is loaded for every direct conversation, after a reload and after a reconnect', async () => {
+  const { clock, cluster, browsers, alice } = await twoPeople();
+  const names = Array.from({ length: 70 }, (_, i) => `user${i}`);
+  for (const username of names) {
+    cluster.chat.write(null, 'REGISTER', { username, password: 'correct horse' });
+    cluster.chat.write(username, 'SEND', { to: '@alice', text: 'hello' });
+  }
+  const reloaded = alice.reload();
+  const online = () => names.filter(name => reloaded.state.presence[name]);
+  await clock.advance(2_000);
+  assert.deepEqual(online(), names);
+
+  browsers.alice.goOffline();
+  names.slice(1).forEach(name => cluster.chat.offline.add(name));
+  await clock.advance(2_000);
+  browsers.alice.goOnline();
+  await clock.advance(20_000);
+  assert.deepEqual(online(), ['user0']);
+});
+
 test('a reload sends each request once', async () => {
   const { clock, cluster, alice } = await twoPeople();
   cluster.requests.length = 0;

@@ -21,6 +21,14 @@ test('room events change the loaded members, and duplicates change nothing', () 
   assert.deepEqual([members.map(({ username, role }) => [username, role]), invited], [[['cat', 'owner']], ['eve']]);
 });
 
+test('pins that need several pages are all shown', async () => {
+  const { cluster, alice, within } = await twoPeople();
+  const pin = seq => ({ conversation: ROOM, seq, sender: 'bob', text: 'long', time: 1 });
+  cluster.chat.PINS = (_, { before }) => (before ? { messages: [pin(1)] } : { messages: [pin(3), pin(2)], next: 'n' });
+  await within(alice.loadPins());
+  assert.deepEqual(alice.state.open.pins.map(({ seq }) => seq), [3, 2, 1]);
+});
+
 test('expired messages leave the view, the unread count and every list', async () => {
   const { clock, alice, bob } = await twoPeople();
   ['one', 'two', 'three'].forEach(text => bob.send(text));

@@ -51,7 +51,9 @@ test('completion finds the start of a word, or any part of a title in another sc
 test('the order of the list does not depend on the newest message', () => {
   const conversations = [['#z', 'Team 10'], ['#y', 'Team 9'], ['#x', 'Team 9'], ['#alpha', '']].map(([name, title]) => ({ name, title }));
   for (const list of [conversations, conversations.toReversed()])
-    assert.deepEqual(alphabetical(list).map(one => one.name), ['#alpha', '#x', '#y', '#z']);
+    assert.deepEqual(alphabetical(list), ['#alpha', '#x', '#y', '#z']);
+  assert.equal(alphabetical(conversations), alphabetical(conversations.map(one => ({ ...one, lastSeq: 1 }))));
+  assert.deepEqual(alphabetical(conversations.with(0, { name: '#z', title: 'Admin' })), ['#z', '#alpha', '#x', '#y']);
 });
 
 test('the best match for a part of a name or title comes first', () => {

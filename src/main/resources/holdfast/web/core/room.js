@@ -108,9 +108,14 @@ export class Room {
   async loadPins() {
     const name = this.#store.state.open?.name;
     if (!name?.startsWith('#')) return;
-    await this.#read('PINS', { room: name }, (state, { messages }) =>
-      state.open?.name === name ? { ...state, open: { ...state.open, pins: messages.map(fromServer) } } : state,
-    );
+    const pins = [];
+    const withPage = (state, { messages, next }) => {
+      pins.push(...messages.map(fromServer));
+      return !next && state.open?.name === name ? { ...state, open: { ...state.open, pins } } : state;
+    };
+    let before;
+    do before = (await this.#read('PINS', { room: name, before }, withPage)).next;
+    while (before);
   }
 
   #request(type, payload) {

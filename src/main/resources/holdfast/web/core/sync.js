@@ -19,7 +19,7 @@ const PAGE = 200;
 const LATER_PAGES_DELAY_MS = 150;
 const REFRESH_DELAY_MS = 100;
 const PRESENCE_DELAY_MS = 1_000;
-const PRESENCE_REQUESTS_MAX = 20;
+const PRESENCE_BATCH = 20; // Requests that are sent together.
 const TYPING_SHOWN_MS = 6_000;
 
 const MEMBER_CHANGES = new Set(['created', 'joined', 'invited', 'left', 'kicked', 'closed']);
@@ -37,6 +37,9 @@ export class Sync {
 
   // Callbacks that wait for the next page of the conversation list.
   #pageWaiters = [];
+
+  // The users whose presence has yet to be loaded, most recent conversation first.
+  #presenceDue = [];
 
   // For the response of each read in flight, the events received since that read was sent. The events are applied again
   // after the response, because the response may have been computed before they happened.
@@ -74,15 +77,16 @@ export class Sync {
     return Promise.allSettled(this.#journals.keys());
   }
 
-  // Abandons the running load of the conversation list.
+  // Abandons the running loads of the conversation list and of presence.
   clear() {
     this.#listing = null;
+    this.#presenceDue = [];
   }
 
   async load() {
     this.clear();
     await this.#loadConversations(this.#readPreferences());
-    await this.#loadPresence();
+    await this.#loadPresence(0);
   }
 
   async loadPreferences() {
@@ -203,14 +207,24 @@ export class Sync {
     this.#timers.once('invitations', REFRESH_DELAY_MS, () => this.read('CONVERSATIONS', { limit: 1 }, apply));
   }
 
-  // Reloads presence after a reconnect. PRESENCE events report only changes and are not replayed.
+  // Reloads presence after a reconnect. PRESENCE events report only changes and are not replayed. The batches are
+  // spread out, because all clients of a failed server reconnect at once.
   refreshPresence() {
-    this.#timers.once('presence', PRESENCE_DELAY_MS, () => this.#loadPresence());
+    this.#timers.debounce('presence', PRESENCE_DELAY_MS, () => this.#loadPresence(PRESENCE_DELAY_MS));
   }
 
-  async #loadPresence() {
+  // Loads the presence for every direct conversation, and waits `pauseMs` between batches.
+  #loadPresence(pauseMs) {
     const people = this.#store.state.conversations.filter(each => each.name.startsWith('@'));
-    await Promise.all(people.slice(0, PRESENCE_REQUESTS_MAX).map(({ name }) => this.#loadPresenceOf(name.slice(1))));
+    this.#presenceDue = people.map(({ name }) => name.slice(1));
+    return this.#loadPresenceBatch(pauseMs);
+  }
+
+  async #loadPresenceBatch(pauseMs) {
+    await Promise.allSettled(
+      this.#presenceDue.splice(0, PRESENCE_BATCH).map(username => this.#loadPresenceOf(username)),
+    );
+    if (this.#presenceDue.length > 0) this.#timers.once('presence', pauseMs, () => this.#loadPresenceBatch(pauseMs));
   }
 
   #loadPresenceOf(username) {

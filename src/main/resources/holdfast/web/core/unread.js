@@ -75,7 +75,8 @@ export const unreadOf = (state, name) => byConversation(state).get(name) ?? NOTH
 export const alertCount = state => [...byConversation(state).values()].reduce((sum, one) => sum + one.forYou, 0);
 
 /** @param {State} state */
-export const unreadMentions = state => [...byConversation(state).values()].flatMap(one => one.mentions);
+export const unreadMentions = state =>
+  [...groupsOf(state.mentions.items).keys()].flatMap(name => unreadOf(state, name).mentions);
 
 // Returns the seq from which a conversation's main view is unread, or null if it is read.
 /** @param {State} state */
@@ -107,15 +108,20 @@ export const unreadReplies = (state, name, root) =>
     .mentions.filter(({ message }) => message.root === root)
     .map(({ message }) => message.seq);
 
-// The last result of `compute` and its inputs. It is cached because every unread badge asks for it on every state
+// The last result of `compute`, and its state. It is cached because every unread badge asks for it on every state
 // change.
-/** @type {{ inputs: any[], result: Map<string, Unread> }} */
-let cached = { inputs: [], result: new Map() };
+/** @type {{ state: State, result: Map<string, Unread> }} */
+const cached = { state: null, result: null };
 
 /** @param {State} state */
 function byConversation(state) {
-  const inputs = [state.conversations, state.mentions.items, state.preferences, state.invitedTo];
-  if (inputs.some((input, i) => input !== cached.inputs[i])) cached = { inputs, result: compute(state) };
+  const known = cached.state;
+  const isCurrent =
+    state.conversations === known?.conversations &&
+    state.mentions.items === known.mentions.items &&
+    state.preferences === known.preferences &&
+    state.invitedTo === known.invitedTo;
+  if (!isCurrent) Object.assign(cached, { state, result: compute(state) });
   return cached.result;
 }
 
@@ -123,24 +129,44 @@ function byConversation(state) {
 /** @type {WeakMap<Conversation, { items: Mention[], preferences: object, unread: Unread }>} */
 const computed = new WeakMap();
 
+/** @type {Mention[]} */
+const NO_MENTIONS = [];
+
+/** @type {WeakMap<Mention[], Map<string, Mention[]>>} */
+const grouped = new WeakMap();
+
+/** Returns the mentions by conversation. @param {Mention[]} items */
+function groupsOf(items) {
+  if (!grouped.has(items)) {
+    const groups = new Map(items.map(item => [item.conversation, []]));
+    items.forEach(item => groups.get(item.conversation).push(item));
+    grouped.set(items, groups);
+  }
+  return grouped.get(items);
+}
+
 /** @param {State} state */
-function compute({ conversations, mentions: { items }, preferences, invitedTo }) {
+function compute({ conversations, mentions, preferences, invitedTo }) {
   const result = new Map(invitedTo.map(name => [name, INVITATION]));
+  const groups = groupsOf(mentions.items);
+  const unlisted = new Map(groups);
+  for (const one of conversations) {
+    const items = groups.get(one.name) ?? NO_MENTIONS;
+    let known = computed.get(one);
+    if (known?.items !== items || known.preferences !== preferences)
+      computed.set(one, (known = { items, preferences, unread: computeOne(one, items, preferences) }));
+    result.set(one.name, known.unread);
+    if (items !== NO_MENTIONS) unlisted.delete(one.name);
+  }
   // A mention can be loaded before its conversation.
-  for (const name of new Set(items.map(item => item.conversation))) {
+  for (const [name, items] of unlisted) {
     const unread = computeOne({ name, readSeq: 0, recentSeqs: [] }, items, preferences);
     if (unread.count > 0) result.set(name, unread);
-  }
-  for (const one of conversations) {
-    const known = computed.get(one);
-    if (known?.items !== items || known.preferences !== preferences)
-      computed.set(one, { items, preferences, unread: computeOne(one, items, preferences) });
-    result.set(one.name, computed.get(one).unread);
   }
   return result;
 }
 
-/** @param {Mention[]} items @returns {Unread} */
+/** @param {Mention[]} items The conversation's mentions. @returns {Unread} */
 function computeOne(one, items, preferences) {
   const { name } = one;
   const position = positionOf(one, preferences);
@@ -149,10 +175,8 @@ function computeOne(one, items, preferences) {
   // Servers do not track who has seen those, so they count as unread if they come after the read position.
   const mentions = items
     .filter(
-      ({ conversation, message, isUnseen, isUntracked }) =>
-        conversation === name &&
-        (isUnseen || (isUntracked && mainView.includes(message.seq))) &&
-        !isIgnored(preferences, message.sender),
+      ({ message, isUnseen, isUntracked }) =>
+        (isUnseen || (isUntracked && mainView.includes(message.seq))) && !isIgnored(preferences, message.sender),
     )
     .sort((a, b) => a.message.seq - b.message.seq);
   const mentioned = mentions.map(item => item.message.seq);

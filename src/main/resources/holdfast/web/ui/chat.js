@@ -49,7 +49,7 @@ async function openConversation({ name, seq, place }) {
 export function Chat({ address }) {
   const { page, name, seq, code } = address;
   const unread = useChat(alertCount);
-  const first = useChat(state => state.conversations[0]?.name);
+  const first = useChat(state => page === 'list' && state.conversations[0]?.name);
   const heading = useChat(() => name && title(name));
   const showsOnlyList = page === 'list' && !WIDE.matches;
   usePush();

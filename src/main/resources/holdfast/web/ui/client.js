@@ -27,8 +27,9 @@ export const onSessionEnd = listener => void accountListeners.push(listener);
  *
  * @template T
  * @param {(state: State) => T} select
+ * @param {(a: T, b: T) => boolean} isSame
  */
-export function useChat(select) {
+export function useChat(select, isSame = Object.is) {
   const [, rerender] = useReducer(count => count + 1, 0);
   const latest = useRef();
   const value = select(client.state);
@@ -36,7 +37,7 @@ export function useChat(select) {
   useLayoutEffect(() => {
     const check = () => {
       const { select: current, value: shown } = latest.current;
-      if (current(client.state) !== shown) rerender();
+      if (!isSame(current(client.state), shown)) rerender();
     };
     check();
     return client.subscribe(check);

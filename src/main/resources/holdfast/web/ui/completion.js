@@ -5,12 +5,13 @@ import { client, isRoom, realName } from './client.js';
 import { skinTone } from './emoji.js';
 import { emojiNamed, inTone, isEmojiListComplete, loadEmoji } from './emoji-data.js';
 import { exists } from './exact.js';
-import { Name } from './parts.js';
+import { moreHint, Name } from './parts.js';
 import { loadRealNames } from './real-names.js';
 import { folded } from './folding.js';
 import { hasInTitle } from './titles.js';
 
 const CHOICES_MAX = 6;
+const MATCHES_MAX = CHOICES_MAX + 1; // One more tells that the choices are incomplete.
 const ALL = ['all', 'channel', 'here', 'everyone']; // These mention a whole room.
 const BEGUN = /(?:^|[\s(])([@#:])([\p{L}\p{M}\p{N}_.+-]*)$/u;
 const SMILEY = /^(-(?!1).*|(.)\2*)?$/iu; // What follows the colon in :-P, :D or :DD. But :-1 begins a shortcode.
@@ -37,10 +38,12 @@ function loadMembers() {
   loadedVisit = visit;
 }
 
+const hasWord = (name, word) => name !== '' && ` ${folded(name)}`.includes(` ${word}`);
+
 /** Returns the users whose username starts with the word, followed by those with a matching word in their real name. */
 function matching(word) {
   const all = people();
-  const byRealName = all.filter(name => realName(name) && ` ${folded(realName(name))}`.includes(` ${word}`));
+  const byRealName = all.filter(name => hasWord(realName(name), word));
   return [...new Set([...all.filter(name => name.startsWith(word)), ...byRealName])];
 }
 
@@ -89,7 +92,7 @@ function emoji(word) {
   const entries = emojiNamed(word);
   const isFinal = isEmojiListComplete() || entries[0]?.names.includes(word);
   return {
-    items: entries.slice(0, CHOICES_MAX).map(entry => emojiItem(entry, word)),
+    items: entries.slice(0, MATCHES_MAX).map(entry => emojiItem(entry, word)),
     pending: isFinal ? null : loadEmoji(),
   };
 }
@@ -100,13 +103,14 @@ export function complete(before) {
   if (!sign || (sign === ':' && SMILEY.test(word))) return null;
   if (sign === '@' && client.state.open) loadMembers();
   const small = folded(word);
-  if (sign === '@') loadRealNames(small);
+  if (sign === '@') loadRealNames(small, MATCHES_MAX, name => hasWord(name, small));
   const { items, pending = null } = sign === ':' ? emoji(small) : named(sign, small);
-  return items.length > 0 ? choicesAt(items.slice(0, CHOICES_MAX), 0, word.length + 1, pending) : null;
+  return items.length > 0 ? choicesAt(items, 0, word.length + 1, pending) : null;
 }
 
-const choicesAt = (items, at, replaced, pending = null) => ({
-  items,
+const choicesAt = (matches, at, replaced, pending = null) => ({
+  items: matches.slice(0, CHOICES_MAX),
+  more: moreHint(matches.length, CHOICES_MAX),
   at,
   replaced,
   /** A lookup that resolves to true if the suggestions have changed, or null. */
@@ -114,7 +118,8 @@ const choicesAt = (items, at, replaced, pending = null) => ({
   /** Handles a key press. Returns true if the suggestion list consumed it. */
   onKey(event, set, accept) {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (step) set(choicesAt(items, (at + step + items.length) % items.length, replaced));
+    const shown = Math.min(matches.length, CHOICES_MAX);
+    if (step) set(choicesAt(matches, (at + step + shown) % shown, replaced));
     else if (event.key === 'Enter' || event.key === 'Tab') accept();
     else if (event.key === 'Escape') set(null);
     else return false;
@@ -124,10 +129,10 @@ const choicesAt = (items, at, replaced, pending = null) => ({
 });
 
 export const Completion = ({
-  choices: { items, at, replaced },
+  choices: { items, more, at, replaced },
   insert,
 }) => html`
-  <ul id="choices" class="choices" role="listbox" aria-label="Suggestions">
+  <ul id="choices" class="choices" role="listbox" aria-label="Suggestions" data-more=${more}>
     ${items.map((item, i) => html`
       <li key=${item.text} id="choice-${i}" role="option" aria-selected=${i === at}
         onPointerDown=${event => { event.preventDefault(); insert(item.text, replaced); }}>${item.label}</li>`)}

@@ -3,6 +3,7 @@
 import { deviceStorage } from '../core/storage.js';
 import { html, useEffect, useState } from '/lib/preact.js';
 import { emojiGroups, inTone, loadEmoji, searchEmoji } from './emoji-data.js';
+import { moreHint } from './parts.js';
 
 export const QUICK = ['👍', '❤️', '😂'];
 
@@ -37,7 +38,8 @@ export function EmojiPicker({ choose }) {
   }, []);
   const groups = emojiGroups();
   const isSearch = query.trim() !== '';
-  const shown = isSearch ? searchEmoji(query).slice(0, RESULTS_MAX) : groups[group].emoji;
+  const found = isSearch ? searchEmoji(query) : [];
+  const shown = isSearch ? found.slice(0, RESULTS_MAX) : groups[group].emoji;
   const onKeyDown = event => {
     if (event.key === 'Enter' && shown.length > 0) choose(inTone(shown[0], tone));
     else if (event.key === 'ArrowDown')
@@ -67,7 +69,7 @@ export function EmojiPicker({ choose }) {
           aria-pressed=${!isSearch && at === group} tabindex=${at === group ? 0 : -1} onClick=${() => showGroup(at)}>${at === 0 ? '⭐' : first.emoji}</button>`)}
       </div>
       <div key=${isSearch || group} class="emoji-grid" role="group" aria-label=${isSearch ? 'Results' : groups[group].name}
-        onKeyDown=${arrowKeys(COLUMNS)}>
+        data-more=${moreHint(found.length, RESULTS_MAX)} onKeyDown=${arrowKeys(COLUMNS)}>
         ${shown.map((entry, at) => html`<button key=${entry.emoji} type="button" aria-label=${entry.label} tabindex=${at === 0 ? 0 : -1}
           title=${entry.names.length > 0 ? `:${entry.names[0]}:` : entry.label} onClick=${() => choose(inTone(entry, tone))}>${inTone(entry, tone)}</button>`)}
         ${shown.length === 0 && html`<p class="hint" role="status">${isComplete === null ? 'Loading…' : 'No emoji has that name.'}</p>`}

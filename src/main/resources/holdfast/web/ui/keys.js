@@ -11,11 +11,11 @@ import { focusMessageBox } from './viewport.js';
 function step(direction) {
   const { state } = client;
   const rows = Object.values(sections(state, listed(state.conversations))).flat();
-  const at = rows.findIndex(one => one.name === parseAddress(location.hash).name);
+  const at = rows.indexOf(parseAddress(location.hash).name);
   const ahead = [...rows.slice(at + 1), ...rows.slice(0, Math.max(at, 0))];
   if (direction < 0) ahead.reverse();
-  const next = ahead.find(one => unreadOf(state, one.name).hasNews) ?? ahead[0];
-  if (next) go(conversationAddress(next.name));
+  const next = ahead.find(name => unreadOf(state, name).hasNews) ?? ahead[0];
+  if (next) go(conversationAddress(next));
 }
 
 export function handleKey(event) {

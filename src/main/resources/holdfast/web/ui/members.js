@@ -46,7 +46,7 @@ function MemberList({ name, members, myRole }) {
   const [shownMax, setShownMax] = useState(SHOWN_STEP);
   const word = folded(text).trim();
   useChat(state => word && state.profiles);
-  useEffect(() => loadRealNames(word), [word]);
+  useEffect(() => loadRealNames(word, shownMax + 1), [word, shownMax]);
   const found = members
     .filter(one => !word || `${one.username} ${folded(realName(one.username))}`.includes(word))
     .sort((a, b) => b.online - a.online || RANK[a.role] - RANK[b.role] || (a.username < b.username ? -1 : 1));

@@ -51,6 +51,9 @@ export const Icon = ({
 /** Formats a count: '1 member', '2 members'. */
 export const count = (number, thing, things = `${thing}s`) => `${number} ${number === 1 ? thing : things}`;
 
+/** Returns the `data-more` of a list that shows at most `max` of its `matches`. The styles put it below the list. */
+export const moreHint = (matches, max) => (matches > max ? 'Keep typing to see other matches.' : null);
+
 /** A button that shows only an icon. Its label is both its accessible name and its tooltip. */
 export const IconButton = ({
   icon,

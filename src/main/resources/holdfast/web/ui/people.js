@@ -5,7 +5,7 @@ import { client, realName, errorMessage, useChat } from './client.js';
 import { beginNavigation, conversationAddress, go } from './address.js';
 import { ignoreRepeatedClicks } from './confirm.js';
 import { closeDialog, toast } from './layers.js';
-import { Avatar, Icon, Name } from './parts.js';
+import { Avatar, Icon, moreHint, Name } from './parts.js';
 import { TITLE_MAX } from './rooms.js';
 import { folded } from './folding.js';
 import { relativeTime } from './time.js';
@@ -98,7 +98,7 @@ export function PersonForm({ label, action, run }) {
       <button class="button">${action}</button>
     </form>
     ${suggested.length > 0 && html`
-      <ul class="choose" aria-label="Suggestions" onClickCapture=${ignoreRepeatedClicks}>
+      <ul class="choose" aria-label="Suggestions" data-more=${moreHint(users.length, SUGGESTIONS_MAX)} onClickCapture=${ignoreRepeatedClicks}>
         ${suggested.map(({ username }) => html`
           <li key=${username}><button type="button" class="choice" onClick=${() => choose(username)}><${Avatar} name=${username} small />
             <span class="choice-text"><b><${Name} of=${username} /></b></span><small>${action}</small></button></li>`)}

@@ -153,6 +153,7 @@ export function Rooms() {
         </li>`)}
     </ul>
     ${matches.length > shown.length && html`<button type="button" class="button" onClick=${() => setShownMax(shownMax + SHOWN_STEP)}>Show more</button>`}
+    ${rooms?.length >= ROOMS_MAX && html`<p class="hint">Only the first ${rooms.length} rooms are searched. Enter another room's #name to join it.</p>`}
     ${rooms && (typed ? exact : shown).length === 0 && html`<p class="hint">
       ${typed ? `There is no room ${literalName(text) ?? `“${text.trim()}”`} yet. “Join” ${outcome}.` :
         'There are no rooms yet. Enter a name to create the first one.'}</p>`}

@@ -17,7 +17,7 @@ import {
 import { go, messageAddress, searchAddress } from './address.js';
 import { Back } from './back.js';
 import { Attachments } from './files.js';
-import { Avatar, Icon, Name } from './parts.js';
+import { Avatar, Icon, moreHint, Name } from './parts.js';
 import { usePeople } from './people.js';
 import { folded } from './folding.js';
 import { excerpt } from './text.js';
@@ -167,7 +167,7 @@ function Suggestions({ isPerson, word, choose }) {
     : client.state.conversations.map(one => one.name).filter(matches);
   const label = name => (isRoom(name) ? title(name) : html`<${Name} of=${name.replace('@', '')} otherwise=${name} />`);
   return html`
-    <div class="buttons filters" role="group" aria-label="Suggestions">
+    <div class="buttons filters" role="group" aria-label="Suggestions" data-more=${moreHint(names.length, SUGGESTIONS_MAX)}>
       ${names.slice(0, SUGGESTIONS_MAX).map(name => html`<button key=${name} type="button" class="button"
         onClick=${() => choose(name)}>${label(name)}</button>`)}
     </div>`;

@@ -8,12 +8,13 @@ import { WIDE } from './address.js';
 import { alphabetical } from './titles.js';
 
 /**
- * Returns the conversations in display order: alphabetical in a wide window, and newest first on a phone, where the
- * rows show message previews.
+ * Returns the conversations' names in display order: alphabetical in a wide window, and newest first on a phone, where
+ * the rows show message previews.
  *
  * @param {Conversation[]} conversations
  */
-export const listed = conversations => (WIDE.matches ? alphabetical(conversations) : conversations);
+export const listed = conversations =>
+  WIDE.matches ? alphabetical(conversations) : conversations.map(one => one.name);
 
 /**
  * Returns the rooms to which the user is invited, with the fields of a conversation that lists need.
@@ -36,30 +37,32 @@ export const withUnsentOnly = state =>
   );
 
 /**
- * Returns the entries of "For you": what the tab title counts. In a wide window, conversations keep their places, so
+ * Returns the names in "For you": what the tab title counts. In a wide window, conversations keep their places, so
  * only invitations are listed.
  *
  * @param {State} state
  */
-export const forYou = state => [
-  ...(WIDE.matches ? [] : state.conversations.filter(one => unreadOf(state, one.name).forYou > 0)),
-  ...invitations(state),
-];
+export const forYou = state =>
+  [
+    ...(WIDE.matches ? [] : state.conversations.filter(one => unreadOf(state, one.name).forYou > 0)),
+    ...invitations(state),
+  ].map(one => one.name);
 
 /**
- * Distributes conversations and invitations to the sections, from top to bottom. Below "For you", the order is kept.
+ * Distributes the names of conversations and invitations to the sections, from top to bottom. Below "For you", the
+ * order is kept.
  *
  * @param {State} state
- * @param {Conversation[]} conversations
+ * @param {string[]} names
  */
-export function sections(state, conversations) {
+export function sections(state, names) {
   const lifted = forYou(state);
-  const rest = conversations.filter(one => !lifted.includes(one));
-  const others = rest.filter(one => !isFavourite(state.preferences, one.name));
+  const rest = names.filter(name => !lifted.includes(name));
+  const others = rest.filter(name => !isFavourite(state.preferences, name));
   return {
     lifted,
-    favourites: rest.filter(one => isFavourite(state.preferences, one.name)),
-    rooms: others.filter(one => isRoom(one.name)),
-    people: others.filter(one => !isRoom(one.name)),
+    favourites: rest.filter(name => isFavourite(state.preferences, name)),
+    rooms: others.filter(isRoom),
+    people: others.filter(name => !isRoom(name)),
   };
 }

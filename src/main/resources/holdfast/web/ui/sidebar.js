@@ -1,10 +1,11 @@
 // The list of conversations, with the account and the connection below.
 
 import { own } from '../core/messages.js';
+import { conversationOf } from '../core/state.js';
 import { deviceStorage } from '../core/storage.js';
 import { unreadMentions, unreadOf } from '../core/unread.js';
-import { Component, h, html, useEffect, useRef, useState } from '/lib/preact.js';
-import { client, isMuted, isRoom, senderName, title, useChat, useProfile, useTitle } from './client.js';
+import { Component, h, html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
+import { client, isMuted, isRoom, senderName, title, useChat, useTitle } from './client.js';
 import { adminAddress, conversationAddress, MENTIONS_ADDRESS, WIDE } from './address.js';
 import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
@@ -15,26 +16,27 @@ import { forYou, listed, sections, withUnsentOnly } from './sections.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
 import { shortTime } from './time.js';
-import { needsName, titleOf } from './titles.js';
+import { alphabetical, needsName, titleOf } from './titles.js';
 import { hasMouse } from './viewport.js';
 
 const INVITATIONS_MAX = 50; // Servers list no more than this with the conversations.
 const FAILURES = { rejected: 'Not sent', unknown: 'Possibly not sent' }; // By a message's status.
 
 /**
- * Keeps the order of the conversations fixed while `isHeld` is true, so that a row does not move just before it is
- * clicked. New conversations are added at the end.
+ * Returns the conversations' names in display order. That order is fixed while `isHeld` is true, so that a row does not
+ * move just before it is clicked. New conversations are then added at the end.
  */
-function useOrder(conversations, isHeld) {
-  const places = useRef(new Map());
-  const placeOf = ({ name }) => places.current.get(name) ?? places.current.size;
-  const shown = isHeld ? conversations.toSorted((a, b) => placeOf(a) - placeOf(b)) : conversations;
-  places.current = new Map(shown.map(({ name }, place) => [name, place]));
+function useOrder(isHeld, isAlone) {
+  // A message renders the list again only if the user can see its row move.
+  useChat(state => (isAlone && !isHeld && !WIDE.matches ? state.conversations : alphabetical(state.conversations)));
+  const names = listed(client.state.conversations);
+  const places = useRef(null);
+  const held = isHeld && places.current;
+  const placeOf = name => held.get(name) ?? held.size;
+  const shown = held ? names.toSorted((a, b) => placeOf(a) - placeOf(b)) : names;
+  places.current = isHeld && new Map(shown.map((name, place) => [name, place]));
   return shown;
 }
-
-/** Returns the names as one string. A component that subscribes to it renders only when they change. */
-const namesOf = conversations => conversations.map(one => one.name).join(' ');
 
 export function Sidebar({ current, page, children }) {
   const isAlone = page === 'list';
@@ -42,15 +44,13 @@ export function Sidebar({ current, page, children }) {
   const [isPointedAt, setPointedAt] = useState(false);
   // Freeze the order while the pointer is over the list. A touch screen cannot detect that, so there the order is
   // frozen for as long as the list is the only view shown.
-  const conversations = useOrder(
-    listed(useChat(state => state.conversations)),
-    isPointedAt || (isAlone && !hasMouse()),
-  );
+  const conversations = useOrder(isPointedAt || (isAlone && !hasMouse()), isAlone);
+  const isWide = useChat(() => WIDE.matches);
   const invitedTo = useChat(state => state.invitedTo);
   const me = useChat(state => state.me);
   const lacksName = useChat(state => state.isNew && !own(state.profiles, state.me)?.name);
   const list = useRef();
-  useChat(state => namesOf(forYou(state)));
+  useChat(state => forYou(state).join());
   useChat(state => state.preferences);
   const { lifted, favourites, rooms, people } = sections(client.state, conversations);
   return html`
@@ -72,14 +72,14 @@ export function Sidebar({ current, page, children }) {
           <a class="row shortcut ${page === 'admin' ? 'current' : ''}" href=${adminAddress('people')} aria-current=${page === 'admin' ? 'page' : null}>
             <span class="sign"><${Icon} name="shield" size=${16} /></span><span>Administration</span></a>`}
         <${UnsentRows} current=${current} />
-        ${lifted.length > 0 && html`<${Section} name=${WIDE.matches ? 'Invitations' : 'For you'} canCollapse=${false}
-          conversations=${lifted} current=${current} me=${me} />`}
+        ${lifted.length > 0 && html`<${Section} name=${isWide ? 'Invitations' : 'For you'} canCollapse=${false}
+          conversations=${lifted} current=${current} />`}
         ${invitedTo.length >= INVITATIONS_MAX && html`<button type="button" class="row add" onClick=${openRooms}><span class="sign"></span>All invitations</button>`}
-        ${favourites.length > 0 && html`<${Section} name="Favourites" conversations=${favourites} current=${current} me=${me} />`}
-        <${Section} name="Rooms" conversations=${rooms} current=${current} me=${me} />
+        ${favourites.length > 0 && html`<${Section} name="Favourites" conversations=${favourites} current=${current} />`}
+        <${Section} name="Rooms" conversations=${rooms} current=${current} />
         <button type="button" class="row add" onClick=${openRooms}><span class="sign"><${Icon} name="plus"
           size=${16} /></span>Join a room</button>
-        <${Section} name="People" conversations=${people} current=${current} me=${me} />
+        <${Section} name="People" conversations=${people} current=${current} />
         <button type="button" class="row add" onClick=${openPeople}><span class="sign"><${Icon} name="plus"
           size=${16} /></span>Write to somebody</button>
         ${lacksName && html`<button type="button" class="row add" onClick=${openSettings}><span class="sign"><${Icon} name="edit"
@@ -97,6 +97,17 @@ export function Sidebar({ current, page, children }) {
 
 const OUT_OF_VIEW_BUTTON_PX = 40; // How far the button of `OutOfView` reaches into the list.
 
+/** Returns the index from which on `holds` is true, by binary search. Reading a row's position is slow. */
+function firstIndex(rows, holds) {
+  let [low, high] = [0, rows.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (holds(rows[middle])) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
 /**
  * Returns the unread rows that are more than half hidden on one side of the scrolled list, nearest first. If there are
  * any, a button appears, and the rows under it count too.
@@ -104,10 +115,9 @@ const OUT_OF_VIEW_BUTTON_PX = 40; // How far the button of `OutOfView` reaches i
 function hiddenRows(list, side) {
   const rows = [...list.querySelectorAll('li.unread')];
   const middle = row => row.offsetTop + row.offsetHeight / 2 - list.scrollTop;
+  const firstBelow = y => firstIndex(rows, row => middle(row) > y);
   const beyond = inset =>
-    side === 'above'
-      ? rows.filter(row => middle(row) < inset).reverse()
-      : rows.filter(row => middle(row) > list.clientHeight - inset);
+    side === 'above' ? rows.slice(0, firstBelow(inset)).reverse() : rows.slice(firstBelow(list.clientHeight - inset));
   return beyond(0).length > 0 ? beyond(OUT_OF_VIEW_BUTTON_PX) : [];
 }
 
@@ -148,21 +158,20 @@ function OutOfView({ list, side }) {
 }
 
 /** Shows a room's title. If another room has the same title, the room's name follows, and is never truncated. */
-function RoomName({ name }) {
-  const shown = useChat(state => titleOf(state, name)) || name.slice(1);
-  return useChat(state => needsName(state, name))
-    ? html`<span class="names"><bdi class="real-name">${shown}</bdi> <bdi class="username" dir="ltr">${name}</bdi></span>`
-    : html`<bdi>${shown}</bdi>`;
-}
+const RoomName = ({ row: { name, roomTitle, isAmbiguous } }) =>
+  isAmbiguous
+    ? html`<span class="names"><bdi class="real-name">${roomTitle}</bdi> <bdi class="username" dir="ltr">${name}</bdi></span>`
+    : html`<bdi>${roomTitle || name.slice(1)}</bdi>`;
 
-function InvitationRow({ conversation: { name }, isCurrent }) {
+function InvitationRow({ row, isCurrent }) {
+  const { name, alerts } = row;
   useTitle(name);
   return html`
-    <li class="unread" data-alerts=${unreadOf(client.state, name).forYou}>
+    <li class="unread" data-alerts=${alerts}>
       <a class="row invited unread ${isCurrent ? 'current' : ''}" href=${conversationAddress(name)}
         aria-current=${isCurrent ? 'page' : null}>
         <span class="sign"><${Icon} name="hash" size=${16} /></span>
-        <span class="row-name"><${RoomName} name=${name} /></span><span class="count urgent">Invitation</span>
+        <span class="row-name"><${RoomName} row=${row} /></span><span class="count urgent">Invitation</span>
       </a>
     </li>`;
 }
@@ -189,7 +198,7 @@ function MentionsRow({ isCurrent }) {
 }
 
 /** A section of the list. Its heading collapses it to the unread conversations and the open one, on this device. */
-function Section({ name, conversations, current, me, canCollapse = true }) {
+function Section({ name, conversations, current, canCollapse = true }) {
   const id = `list-${name.toLowerCase().replace(' ', '-')}`;
   const key = `collapsed.${id}`;
   const [isCollapsed, setCollapsed] = useState(() => deviceStorage.get(key) === true);
@@ -197,49 +206,78 @@ function Section({ name, conversations, current, me, canCollapse = true }) {
     deviceStorage.set(key, !isCollapsed || null);
     setCollapsed(!isCollapsed);
   };
-  const shownIn = state =>
-    conversations.filter(one => !isCollapsed || one.name === current || unreadOf(state, one.name).hasNews);
-  useChat(state => isCollapsed && namesOf(shownIn(state)));
+  const shownIn = state => conversations.filter(one => !isCollapsed || one === current || unreadOf(state, one).hasNews);
+  useChat(state => isCollapsed && shownIn(state).join());
   const shown = shownIn(client.state);
-  const today = new Date().toDateString(); // Rows show times relative to today.
+  const today = useChat(() => new Date().toDateString()); // Rows show times relative to today.
+  const rows = useMemo(
+    () => html`
+      <ul aria-labelledby=${id}>
+        ${shown.map(one => h(Row, { key: one, name: one, isCurrent: one === current, today }))}
+      </ul>`,
+    [id, shown.join(), current, today],
+  );
   return html`
     <h2 id=${id} class="section-name">
       ${!canCollapse ? name : html`
         <button type="button" aria-expanded=${!isCollapsed} onClick=${toggle}>${name}<${Icon} name="next" size=${12} /></button>`}
     </h2>
-    ${shown.length > 0 && html`
-      <ul aria-labelledby=${id}>
-        ${shown.map(one => html`<${Row} key=${one.name} conversation=${one} isCurrent=${one.name === current} me=${me} today=${today} />`)}
-      </ul>`}`;
+    ${shown.length > 0 && rows}`;
+}
+
+function hasSameFields(a, b) {
+  for (const field in a) if (a[field] !== b[field]) return false;
+  return true;
 }
 
 /** Re-renders a row only when one of its props has changed, because there may be a thousand. */
 class Row extends Component {
   shouldComponentUpdate(next) {
-    return Object.keys(next).some(name => next[name] !== this.props[name]);
+    return !hasSameFields(next, this.props);
   }
 
   render(props) {
-    return h(unreadOf(client.state, props.conversation.name).isInvited ? InvitationRow : RowContent, props);
+    return h(SubscribedRow, props);
   }
 }
 
-function RowContent({ conversation, isCurrent, me }) {
-  const { name, last, draft } = conversation;
-  const unread = useChat(state => unreadOf(state, name).count);
-  const mentions = useChat(state => unreadOf(state, name).mentions.length);
-  const online = useChat(state => (isRoom(name) ? undefined : (own(state.presence, name.slice(1)) ?? false)));
-  const unsent = useChat(state => own(state.unsent, name));
-  const muted = useChat(state => isMuted(state.preferences, name));
-  const alerts = useChat(state => unreadOf(state, name).forYou);
-  const hasNews = useChat(state => unreadOf(state, name).hasNews);
+/** Returns what a row shows of the state. One subscription per row keeps a change elsewhere cheap. */
+function rowOf(state, name) {
+  const { count, mentions, forYou: alerts, hasNews, isInvited } = unreadOf(state, name);
+  const person = isRoom(name) ? null : name.slice(1);
+  return {
+    name,
+    conversation: conversationOf(state, name),
+    roomTitle: titleOf(state, name),
+    isAmbiguous: needsName(state, name),
+    real: person && own(state.profiles, person)?.name,
+    online: person ? (own(state.presence, person) ?? false) : undefined,
+    unread: count,
+    mentions: mentions.length,
+    alerts,
+    hasNews,
+    isInvited,
+    unsent: own(state.unsent, name),
+    muted: isMuted(state.preferences, name),
+  };
+}
+
+function SubscribedRow({ name, isCurrent }) {
+  const row = useChat(state => rowOf(state, name), hasSameFields);
+  // A row may learn before its section that the conversation is gone.
+  return row.isInvited ? h(InvitationRow, { row, isCurrent }) : row.conversation && h(RowContent, { row, isCurrent });
+}
+
+function RowContent({ row, isCurrent }) {
+  const { name, conversation, real, online, unread, mentions, alerts, hasNews, unsent, muted } = row;
+  const { last, draft } = conversation;
+  const { me } = client.state;
   const isArchived = conversation.posting === 'nobody';
   const failure = FAILURES[unsent?.status];
   const hasDraft = draft && !isCurrent;
   const shown = name === '@' + me ? `${me} (you)` : title(name);
   // Load the last sender's profile in advance, so that a notification can show the real name.
-  useProfile(last?.sender ?? name);
-  const { name: real } = useProfile(isRoom(name) ? name : name.slice(1));
+  useLayoutEffect(() => void (last && client.wantProfile(last.sender)), [last?.sender]);
   const label = [
     isRoom(name) ? name : shown,
     real ?? conversation.title,
@@ -264,7 +302,7 @@ function RowContent({ conversation, isCurrent, me }) {
       <${ConversationIcon} name=${name} online=${online} isPrivate=${conversation.isPrivate} />
       <a class="row-name" href=${conversationAddress(name)} aria-current=${isCurrent ? 'page' : null} aria-label=${label}
         onClick=${() => isCurrent && client.state.open?.keepsMark && client.clearUnreadMark(name)}>
-        ${isRoom(name) ? html`<${RoomName} name=${name} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
+        ${isRoom(name) ? html`<${RoomName} row=${row} />` : html`<${Name} of=${name.slice(1)} otherwise=${shown} />`}</a>
       <span class="row-time" aria-hidden="true">${last && shortTime(last.time)}</span>
       <span class="row-last" aria-hidden="true" dir="auto">${failure ? html`<b class="row-failure">${failure}:</b> ${plain(unsent.text)}`
         : unsent ? preview(unsent, name, me) : last ? preview(last, name, me) : conversation.lastSeq === 0 && 'Nothing written yet'}</span>

@@ -6,7 +6,7 @@ import { client, isRoom, realName, title, useChat } from './client.js';
 import { beginNavigation, conversationAddress, go, searchAddress } from './address.js';
 import { exists } from './exact.js';
 import { closeDialog } from './layers.js';
-import { badge, Icon, Name, ConversationIcon } from './parts.js';
+import { badge, Icon, moreHint, Name, ConversationIcon } from './parts.js';
 import { usePeople } from './people.js';
 import { folded } from './folding.js';
 import { invitations } from './sections.js';
@@ -37,13 +37,9 @@ function matching(conversations, word) {
         ? one.name.startsWith(word) || (word.startsWith('#') && hasInTitle(one.title, bare))
         : one.name.includes(bare) || folded(isRoom(one.name) ? one.title : realName(one.name.slice(1))).includes(bare),
     )
-    .sort(
-      (a, b) =>
-        exactness(b) - exactness(a) ||
-        Number(b.name.slice(1).startsWith(bare)) - Number(a.name.slice(1).startsWith(bare)) ||
-        Number(hasNews(b)) - Number(hasNews(a)),
-    )
-    .slice(0, SHOWN_MAX);
+    .map(one => ({ one, ranks: [exactness(one), Number(one.name.startsWith(bare, 1)), Number(hasNews(one))] }))
+    .sort(({ ranks: a }, { ranks: b }) => b[0] - a[0] || b[1] - a[1] || b[2] - a[2])
+    .map(({ one }) => one);
 }
 
 /**
@@ -61,7 +57,8 @@ export function Switcher() {
   const [text, setText] = useState('');
   const [at, setAt] = useState(0);
   const word = folded(text).trim();
-  const found = matching([...conversations, ...invitations(client.state)], word);
+  const matches = matching([...conversations, ...invitations(client.state)], word);
+  const found = matches.slice(0, SHOWN_MAX);
   const [looked, setLooked] = useState({ word, name: null });
   useEffect(() => {
     let isCurrent = true;
@@ -87,16 +84,16 @@ export function Switcher() {
     more: '',
   };
   const { users } = usePeople(word.length > 1 && !word.startsWith('#') ? word : null);
-  const others = (users ?? [])
-    .filter(({ username }) => username !== word.replace(/^@/, '') && !found.some(one => one.name === '@' + username))
-    .slice(0, SHOWN_MAX)
-    .map(({ username }) => ({
-      key: '@' + username,
-      address: conversationAddress('@' + username),
-      sign: html`<${ConversationIcon} name=${'@' + username} />`,
-      label: html`<${Name} of=${username} />`,
-      more: '',
-    }));
+  const otherUsers = (users ?? []).filter(
+    ({ username }) => username !== word.replace(/^@/, '') && !found.some(one => one.name === '@' + username),
+  );
+  const others = otherUsers.slice(0, SHOWN_MAX).map(({ username }) => ({
+    key: '@' + username,
+    address: conversationAddress('@' + username),
+    sign: html`<${ConversationIcon} name=${'@' + username} />`,
+    label: html`<${Name} of=${username} />`,
+    more: '',
+  }));
   const items = [
     ...(exact ? [exact] : []).map(name => ({
       key: name,
@@ -146,7 +143,8 @@ export function Switcher() {
       aria-activedescendant=${items.length > 0 ? `place-${at}` : null}
       placeholder="A room, a person, or words to search for" autocapitalize="none" autocomplete="off" spellcheck=${false} autofocus
       value=${text} onInput=${event => { setText(event.target.value); setAt(0); }} onKeyDown=${onKeyDown} />
-    <ul id="places" class="choose" role="listbox" aria-label="Places">
+    <ul id="places" class="choose" role="listbox" aria-label="Places"
+      data-more=${word ? moreHint(Math.max(matches.length, otherUsers.length), SHOWN_MAX) : null}>
       ${items.map((item, i) => html`
         <li key=${item.key} id="place-${i}" class="choice" role="option" aria-selected=${i === at} onClick=${() => open(item)}
           onPointerMove=${() => i !== at && setAt(i)}>

@@ -94,28 +94,33 @@ export const hasInTitle = (title, word) =>
 /** @param {State} state */
 export const titleOf = (state, name) => conversationOf(state, name)?.title ?? state.titles[name] ?? '';
 
-/** @type {WeakMap<Conversation[], Map<string, number>>} */
-const keyCounts = new WeakMap();
-
 const shownKey = (name, title) => titleKey(title || name);
 
-/** @type {WeakMap<Conversation, string>} */
-const keys = new WeakMap();
+const collator = new Intl.Collator(undefined, { numeric: true });
+const byLabel = (a, b) =>
+  collator.compare(a.title || a.name.slice(1), b.title || b.name.slice(1)) || (a.name < b.name ? -1 : 1);
 
-/** Returns a conversation's `shownKey`. It is cached, because a message changes only one conversation. */
-const keyOf = one => keys.get(one) ?? keys.set(one, shownKey(one.name, one.title)).get(one);
+/**
+ * Computes what depends only on the names and titles of the conversations: their order, and the rooms per `shownKey`.
+ *
+ * @param {Conversation[]} conversations
+ */
+function createIndex(conversations) {
+  const byName = new Map(conversations.map(({ name, title }) => [name, { title, key: shownKey(name, title) }]));
+  const counts = new Map();
+  byName.forEach(({ key }, name) => name.startsWith('#') && counts.set(key, (counts.get(key) ?? 0) + 1));
+  return { conversations, byName, counts, sorted: conversations.toSorted(byLabel).map(one => one.name) };
+}
 
-/** Counts the rooms per normalized title. The result is cached, because every row needs it after every change. */
-function countsOf(conversations) {
-  if (!keyCounts.has(conversations)) {
-    const counts = new Map();
-    for (const one of conversations) {
-      const key = keyOf(one);
-      if (one.name.startsWith('#')) counts.set(key, (counts.get(key) ?? 0) + 1);
-    }
-    keyCounts.set(conversations, counts);
-  }
-  return keyCounts.get(conversations);
+let index = createIndex([]);
+
+/** Returns the index of the conversations. A message changes no name or title, so the last one usually still fits. */
+function indexOf(conversations) {
+  if (conversations === index.conversations) return index;
+  const { byName } = index;
+  const fits =
+    conversations.length === byName.size && conversations.every(({ name, title }) => byName.get(name)?.title === title);
+  return (index = fits ? { ...index, conversations } : createIndex(conversations));
 }
 
 /**
@@ -126,10 +131,11 @@ function countsOf(conversations) {
 export function needsName(state, name) {
   const title = titleOf(state, name);
   if (!title) return false;
-  const listed = conversationOf(state, name);
-  const key = listed ? keyOf(listed) : titleKey(title);
+  const { byName, counts } = indexOf(state.conversations);
+  const listed = byName.get(name);
+  const key = listed?.key ?? titleKey(title);
   return (
-    (countsOf(state.conversations).get(key) ?? 0) > (listed ? 1 : 0) ||
+    (counts.get(key) ?? 0) > (listed ? 1 : 0) ||
     state.invitedTo.some(other => other !== name && shownKey(other, state.titles[other]) === key)
   );
 }
@@ -138,24 +144,10 @@ export function needsName(state, name) {
 export const roomLabel = (state, name) =>
   needsName(state, name) ? `${titleOf(state, name)} (${name})` : titleOf(state, name) || name;
 
-const collator = new Intl.Collator(undefined, { numeric: true });
-const byLabel = (a, b) =>
-  collator.compare(a.title || a.name.slice(1), b.title || b.name.slice(1)) || (a.name < b.name ? -1 : 1);
-
-/** @type {Map<string, { title: string, at: number }>} The last order, by name. A message does not change it. */
-let sorted = new Map();
-
 /**
- * Sorts rooms by title or name, and users by username. Real names are not used, because they load later and the rows
- * would then move.
+ * Returns the conversations' names: rooms sorted by title or name, and users by username. Real names are not used,
+ * because they load later and the rows would then move. The result is the same array until a name or title changes.
  *
  * @param {Conversation[]} conversations
  */
-export function alphabetical(conversations) {
-  const isSorted =
-    conversations.length === sorted.size && conversations.every(({ name, title }) => sorted.get(name)?.title === title);
-  if (!isSorted) sorted = new Map(conversations.toSorted(byLabel).map(({ name, title }, at) => [name, { title, at }]));
-  const result = new Array(conversations.length);
-  conversations.forEach(one => (result[sorted.get(one.name).at] = one));
-  return result;
-}
+export const alphabetical = conversations => indexOf(conversations).sorted;

@@ -36,6 +36,7 @@ export function Storage({ item }) {
 function Usage() {
   const [usage, error] = useRequest('FILE_USAGE', {});
   if (!usage) return error && html`<p class="notice bad" role="alert">${errorMessage(error)}</p>`;
+  const unlisted = usage.accounts.reduce((rest, account) => rest - account.count, usage.count);
   return html`
     <section class="storage">
       <h3>${total(usage)} of ${sizeText(usage.limit)}</h3>
@@ -45,6 +46,7 @@ function Usage() {
           <li key=${account.username}><a class="choice" href=${adminAddress('storage', account.username)}>
             <span class="choice-text"><b><${Name} of=${account.username} /></b></span><small>${total(account)}</small></a></li>`)}
       </ul>
+      ${unlisted > 0 && html`<p class="hint">Accounts that use less space have ${count(unlisted, 'more file')}.</p>`}
     </section>`;
 }
 
