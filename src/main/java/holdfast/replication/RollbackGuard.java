@@ -52,9 +52,7 @@ final class RollbackGuard {
   void onReport(Event.LogSeen report, long term) {
     LogPosition seen = report.position();
     // A move to a higher timeline may shorten the log. But no server returns to a lower timeline.
-    boolean isForgotten =
-        Timeline.of(seen.term()).compareTo(Timeline.of(term)) >= 0
-            && seen.compareTo(log.lastPossible()) > 0;
+    boolean isForgotten = Timeline.of(seen.term()).compareTo(Timeline.of(term)) >= 0 && lacks(seen);
     if (isForgotten && seen.term() > state.term()) {
       state =
           new RollbackState(Timeline.termAfter(Math.max(term, seen.term()), TERMS_SKIPPED), true);
@@ -64,6 +62,15 @@ final class RollbackGuard {
     } else {
       indexesAtPeers.remove(report.peer());
     }
+  }
+
+  /// A log that ends in a later term normally has the entry, or has lost it to a newer primary. But
+  /// an only voter elects itself, and may have done so before it met the peer.
+  private boolean lacks(LogPosition seen) {
+    return seen.compareTo(log.lastPossible()) > 0
+        || (log.memberships().latest().voters().size() == 1
+            && !log.mayHaveLostEntries()
+            && !log.matches(seen));
   }
 
   /// Returns whether this server may have used `term` before it was rolled back. Terms of another

@@ -190,6 +190,26 @@ final class RollbackGuardTest {
     assertEquals(Role.PRIMARY, server.replica().role());
   }
 
+  /// The copy is from before the other servers were added, so the server does not wait for them.
+  @Test
+  void theOnlyVoterNoticesARollbackAfterItHasElectedItself() {
+    TestServer server = survivor(1, "1");
+    server.tick(1);
+    report(server, 2, at(1, 1));
+    report(server, 3, LogPosition.NONE);
+    assertEquals(Role.PRIMARY, server.replica().role());
+    assertEquals(2, server.replica().last().term());
+    report(server, 2, at(9, 1));
+    assertEquals(Role.BACKUP, server.replica().role());
+    server.restart();
+    server.tick(3 * TIMEOUT);
+    assertEquals(Role.BACKUP, server.replica().role());
+    server.step(new Event.LossAccepted());
+    server.tick(1);
+    report(server, 2, at(9, 1));
+    assertEquals(Role.PRIMARY, server.replica().role());
+  }
+
   /// The server is moving to a later timeline, and has only the log from before the fork.
   @Test
   void anEntryOfAnAbandonedTimelineIsNotMissed() {
