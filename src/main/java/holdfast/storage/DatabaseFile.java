@@ -117,7 +117,7 @@ public final class DatabaseFile {
       case NONE -> {}
     }
     UNREADABLE.delete(data.main());
-    checkAndRepair(data, memberships);
+    checkAndRepair(data, memberships, replay);
   }
 
   private static Recovery chooseRecovery(DataDirectory data) {
@@ -141,7 +141,7 @@ public final class DatabaseFile {
   /// rebuild would simply copy, so the database is replaced.
   private static void rebuildOrReplace(DataDirectory data, MembershipReader memberships)
       throws IOException, StoreException {
-    Optional<String> fault = findCorruption(data, true);
+    Optional<String> fault = findCorruption(data, PageCheck.ALWAYS);
     boolean isOnlyCopy = isOnlyMember(data, memberships);
     boolean isRebuilt = fault.isPresent() && rebuild(data, fault.get(), isOnlyCopy);
     if (!isRebuilt) {
@@ -153,27 +153,45 @@ public final class DatabaseFile {
   private static void rebuildOrKeep(
       DataDirectory data, MembershipReader memberships, LogReplay replay)
       throws IOException, StoreException {
-    Optional<String> fault = findCorruption(data, true);
+    Optional<String> fault = findCorruption(data, PageCheck.ALWAYS);
     if (fault.isPresent()
         && !rebuild(data, fault.get(), false)
         && inspectLog(data, memberships)
-            .filter(entries -> LogReplay.isOnlyMember(entries) && replay.isPossible(entries))
+            .filter(entries -> LogReplay.isOnlyMember(entries) && replay.isPossible(entries, data))
             .isPresent()) {
       replace(data, fault.get());
     }
   }
 
-  /// Checks the database, as every startup does. If the check fails, rebuilds or replaces it.
-  private static void checkAndRepair(DataDirectory data, MembershipReader memberships)
+  /// Checks the database, as every startup does. If the check fails, rebuilds or replaces it, or
+  /// keeps it as suspected.
+  private static void checkAndRepair(
+      DataDirectory data, MembershipReader memberships, LogReplay replay)
       throws IOException, StoreException {
-    Optional<String> fault = findCorruption(data, false);
+    Optional<String> fault = findCorruption(data, PageCheck.IF_SMALL);
     if (fault.isEmpty()) {
       return;
     }
     if (!rebuild(data, fault.get(), isOnlyMember(data, memberships))) {
+      if (mustKeep(data, memberships, replay)) {
+        SUSPECTED.create(data.main());
+        return;
+      }
       replace(data, fault.get());
     }
-    createOrCheck(data, false);
+    createOrCheck(data, PageCheck.IF_SMALL);
+  }
+
+  /// Returns whether nothing could refill a new database, and the corrupt one is still usable. Its
+  /// checksums keep the corrupt pages from being read.
+  private static boolean mustKeep(
+      DataDirectory data, MembershipReader memberships, LogReplay replay)
+      throws IOException, StoreException {
+    return PageStamp.isInUse(data.main())
+        && inspectLog(data, memberships)
+            .filter(entries -> LogReplay.isOnlyMember(entries) && !replay.isPossible(entries, data))
+            .isPresent()
+        && findCorruption(data, PageCheck.NEVER).isEmpty();
   }
 
   /// Returns whether this server is the cluster's only member according to its log. If it is, no
@@ -193,12 +211,19 @@ public final class DatabaseFile {
     }
   }
 
+  /// When to read every page of the database.
+  private enum PageCheck {
+    ALWAYS,
+    IF_SMALL,
+    NEVER
+  }
+
   /// Checks the structure of the database. Returns a description of the corruption, or empty if
   /// there is none.
-  private static Optional<String> findCorruption(DataDirectory data, boolean checkAllPages)
+  private static Optional<String> findCorruption(DataDirectory data, PageCheck pages)
       throws IOException, StoreException {
     try {
-      createOrCheck(data, checkAllPages);
+      createOrCheck(data, pages);
       return Optional.empty();
     } catch (DiskFailedException e) {
       if (e.corruptFile().isEmpty()) {
@@ -276,11 +301,14 @@ public final class DatabaseFile {
     return index;
   }
 
-  /// Checks the indexes against the rows, and returns the first fault found. An unreadable page is
-  /// returned as a fault rather than thrown, so that the server still starts: a large database with
-  /// one bad page is better than no database.
+  /// Checks the indexes against the rows, and all pages of a suspected database. Returns the first
+  /// fault found. An unreadable page is returned as a fault rather than thrown, so that the server
+  /// still starts: a database with one bad page is better than no database.
   private static Optional<String> indexFault(Sqlite main) {
     try {
+      if (SUSPECTED.exists(main.file())) {
+        main.checkPages();
+      }
       return IndexCheck.faults(main).stream().findFirst();
     } catch (DiskFailedException e) {
       if (e.corruptFile().isEmpty()) {
@@ -292,9 +320,7 @@ public final class DatabaseFile {
 
   /// Creates the tables if the file is empty. Then checks the database, and upgrades it to the base
   /// schema version.
-  ///
-  /// @param checkAllPages whether to check every page even if the database is large
-  private static void createOrCheck(DataDirectory data, boolean checkAllPages)
+  private static void createOrCheck(DataDirectory data, PageCheck pages)
       throws IOException, StoreException {
     try (Sqlite main = Sqlite.open(data.main(), CACHE_KIB, "synchronous=FULL")) {
       if (Schema.isEmpty(main)) {
@@ -311,7 +337,8 @@ public final class DatabaseFile {
       // could cause an upgrade step to run twice.
       Schema.MAIN.checkDefinitions(main);
       Schema.MAIN.upgrade(main, data.main());
-      if (checkAllPages || Files.size(data.main()) <= Sqlite.CHECKED_BYTES_MAX) {
+      if (pages == PageCheck.ALWAYS
+          || (pages == PageCheck.IF_SMALL && Files.size(data.main()) <= Sqlite.CHECKED_BYTES_MAX)) {
         main.checkPages();
       }
       SnapshotState state = SnapshotState.of(main);
@@ -387,7 +414,7 @@ public final class DatabaseFile {
       DataDirectory.delete(data.file(DRAFT));
     }
     data.sync();
-    createOrCheck(data, false);
+    createOrCheck(data, PageCheck.IF_SMALL);
   }
 
   private static LogMatch compare(LogFiles entries, LogRepair.Applied state) {
@@ -407,7 +434,7 @@ public final class DatabaseFile {
   private static void recreate(DataDirectory data, String reason)
       throws IOException, StoreException {
     replace(data, reason);
-    createOrCheck(data, false);
+    createOrCheck(data, PageCheck.IF_SMALL);
   }
 
   private static void quarantine(DataDirectory data, String reason) throws IOException {

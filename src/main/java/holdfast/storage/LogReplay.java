@@ -5,7 +5,9 @@ import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.snapshot.StateFile;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
@@ -17,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Decides whether a cluster's only member can rebuild its database without losing a write. It can
-/// if its log is complete, or reaches back to a backup.
+/// if its log is complete or reaches back to a backup, and its disk has space for a second
+/// database.
 public final class LogReplay {
   /// For a server without daily backups.
   public static final LogReplay WITHOUT_BACKUPS = new LogReplay(List::of);
@@ -43,12 +46,18 @@ public final class LogReplay {
   }
 
   /// Returns whether `isPossible` is likely to be true, without verifying a backup.
-  boolean seemsPossible(LogFiles entries) {
-    return entries.start().index() == 0 || continued(entries).findAny().isPresent();
+  boolean seemsPossible(LogFiles entries, DataDirectory data) {
+    return hasSpace(data)
+        && (entries.start().index() == 0 || continued(entries).findAny().isPresent());
   }
 
-  boolean isPossible(LogFiles entries) {
-    return entries.start().index() == 0 || backupFor(entries).isPresent();
+  boolean isPossible(LogFiles entries, DataDirectory data) {
+    return hasSpace(data) && (entries.start().index() == 0 || backupFor(entries).isPresent());
+  }
+
+  /// The corrupt file is kept, so the new database needs as much space again.
+  private static boolean hasSpace(DataDirectory data) {
+    return new SpareSpace(data.directory()).bytes() >= data.main().toFile().length();
   }
 
   /// Returns the newest intact backup that the log continues.

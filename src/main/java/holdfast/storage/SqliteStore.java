@@ -566,7 +566,9 @@ public final class SqliteStore implements Store, AutoCloseable {
   /// Returns whether this is the cluster's only member, and a restart is likely to rebuild its
   /// corrupt database without a loss. Reads the backups. Thread-safe.
   public boolean mayRebuildAlone() {
-    return !isKeptSuspected && LogReplay.isOnlyMember(logFiles) && replay.seemsPossible(logFiles);
+    return !isKeptSuspected
+        && LogReplay.isOnlyMember(logFiles)
+        && replay.seemsPossible(logFiles, data);
   }
 
   /// Returns whether `search.db` was found corrupt and deleted since startup. Thread-safe.

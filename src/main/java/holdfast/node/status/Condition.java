@@ -351,7 +351,7 @@ public sealed interface Condition {
               fault,
               restoreFrom
                   .map(
-                      "restart the server; if this warning returns, stop the server and run `restore %s`"
+                      "restart the server, with free space of twice the database's size. If this warning returns, stop the server and run `restore %s`; if the server exits, follow its log"
                           ::formatted)
                   .orElse(
                       "the database will be repaired once a majority of the servers have compared their rows"));

@@ -12,6 +12,7 @@ import holdfast.replication.log.HardState;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.DatabaseFile;
+import holdfast.storage.RawSql;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
@@ -194,6 +195,7 @@ final class DataDirectoryTest {
     String key;
     StoredLog before;
     try (SqliteStore store = open()) {
+      StoreFixture.append(store, List.of(StoreFixture.entry(4, StoreFixture.TERM, "members 3")));
       key = store.memberKey();
       before = store.storedLog(NO_MEMBERS);
     }
@@ -254,6 +256,52 @@ final class DataDirectoryTest {
     try (SqliteStore store = open()) {
       assertEquals(3, store.appliedIndex());
     }
+  }
+
+  /// Leaves a single server's database with a flipped bit in a table that startup does not need.
+  private void flipABitInATable(boolean compacts) throws IOException {
+    writeThreeFiles(compacts);
+    try (SqliteStore store = open()) {
+      StoreFixture.append(store, List.of(StoreFixture.entry(4, StoreFixture.TERM, "members 1")));
+    }
+    long page =
+        RawSql.longs(main(), "SELECT rootpage FROM sqlite_master WHERE name = 'reaction'")
+            .getFirst();
+    PageFaults.flip(main(), page * Schema.PAGE_BYTES - Schema.PAGE_BYTES / 2, 0);
+  }
+
+  private void assertKeepsItsCorruptDatabase() throws IOException {
+    try (SqliteStore store = open()) {
+      assertEquals(3, store.appliedIndex());
+      assertTrue(store.indexCorruption().fault().isPresent());
+      assertFalse(store.mayRebuildAlone());
+    }
+    assertEquals(List.of(), putAside());
+  }
+
+  @Test
+  void aSingleServerKeepsACorruptDatabaseThatItsLogCannotRebuild() throws IOException {
+    flipABitInATable(true);
+    assertKeepsItsCorruptDatabase();
+    assertKeepsItsCorruptDatabase();
+  }
+
+  @Test
+  void aSingleServerReplaysItsLogOnlyWhenThereIsSpace() throws IOException {
+    flipABitInATable(false);
+    long bytes = Files.size(main());
+    outgrowTheDisk();
+    try (SqliteStore store = open()) {
+      assertFalse(store.mayRebuildAlone());
+    }
+    CorruptionMarker.SUSPECTED.create(main());
+    assertKeepsItsCorruptDatabase();
+    resize(bytes);
+    try (SqliteStore store = open()) {
+      assertTrue(store.hasState());
+      assertEquals(0, store.appliedIndex());
+    }
+    assertEquals(1, putAside().size());
   }
 
   @Test
