@@ -32,12 +32,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Flips one bit in the database of an open store, which then reads, applies commands and hashes
@@ -69,6 +71,7 @@ final class LiveFlipTest {
 
   @Test
   @Tag("nightly")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void aThousandFlipsChangeNoResult() throws Exception {
     run(IntStream.range(0, Cases.of(1_000)));
   }

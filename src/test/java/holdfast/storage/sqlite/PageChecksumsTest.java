@@ -109,7 +109,7 @@ final class PageChecksumsTest {
     byte[] head = Arrays.copyOf(Files.readAllBytes(file), PageStamp.HEAD_BYTES);
     for (int bit = 0; bit < head.length * Byte.SIZE; bit++) {
       byte[] flipped = head.clone();
-      flipped[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
+      flipped[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
       assertTrue(PageStamp.isInUse(ByteBuffer.wrap(flipped)), "bit " + bit);
     }
   }

@@ -22,7 +22,7 @@ public final class PageFaults {
       bytes.seek(offset);
       int old = bytes.read();
       bytes.seek(offset);
-      bytes.write(old ^ 1 << bit);
+      bytes.write(old ^ (1 << bit));
     }
   }
 
