@@ -56,9 +56,9 @@ final class WebPageLongListsIT {
     Locator choices = page.page().locator("#choices");
     page.textbox("Message").fill("@ann");
     assertThat(choices).containsText("Annika");
-    assertThat(choices).not().hasAttribute("data-more", Pattern.compile("."));
+    assertThat(choices).not().hasAttribute("data-more", Pattern.compile(".+"));
     page.textbox("Message").fill("@m1");
-    assertThat(choices).hasAttribute("data-more", Pattern.compile("."));
+    assertThat(choices).hasAttribute("data-more", Pattern.compile(".+"));
     assertEquals("", WebPageIT.findings(page.page()), "an incomplete list of suggestions");
 
     page.page().locator(".about-button").click();

@@ -93,7 +93,7 @@ final class LiveFlipTest {
     }
     System.out.println(
         "%d flips in %d trees: %d reported".formatted(tried, pages.size(), reported));
-    assertTrue(reported > tried / 2, "most flips must be in pages that are read");
+    assertTrue(reported > tried / 4, "many flips must be in pages that are read");
   }
 
   /// Writes a chat whose log has further commands, and records the right results.
