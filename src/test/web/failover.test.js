@@ -189,6 +189,16 @@ test('messages written offline are sent when the network returns', async () => {
   assert.deepEqual(textsInChat(cluster), texts(bob));
 });
 
+test('no message is lost, however many wait for the network', async () => {
+  const { clock, cluster, browsers, alice } = await twoPeople();
+  browsers.alice.goOffline();
+  const written = Array.from({ length: 510 }, (_, i) => `m${i}`);
+  for (const text of written) alice.send(text);
+  browsers.alice.goOnline();
+  await clock.until(() => textsInChat(cluster).length === written.length, 'all messages');
+  assert.deepEqual(textsInChat(cluster), written);
+});
+
 test('after a day the state is reloaded instead of replaying events', async () => {
   const { clock, cluster, browsers, alice, bob } = await twoPeople();
   browsers.alice.goOffline();

@@ -4,7 +4,6 @@ import { RequestError } from './requests.js';
 import { conversationOf, editOf, inMessages, withReply } from './state.js';
 import { seenUpTo } from './unread.js';
 
-const UNSENT_MAX = 500;
 const UNREACHED_MAX = 20; // Messages.
 const SEARCH_PAGE = 200;
 const SEARCH_PAGES_MAX = 25;
@@ -55,12 +54,6 @@ export class Writes {
   }
 
   send(name, text, { replyTo, isBroadcast, attachments }) {
-    if (this.#outbox.records.length >= UNSENT_MAX) {
-      throw new RequestError({
-        code: 'LIMIT',
-        message: `${UNSENT_MAX} messages are already waiting for a connection.`,
-      });
-    }
     const afterSeq = conversationOf(this.#store.state, name)?.lastSeq ?? 0;
     const files = attachments.length > 0 ? this.#files.keep(attachments) : undefined;
     const payload = {
