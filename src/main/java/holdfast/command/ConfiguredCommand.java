@@ -103,10 +103,10 @@ abstract class ConfiguredCommand implements Callable<Integer> {
     out.flush();
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    boolean isYes =
-        Optional.ofNullable(in.readLine()).map(line -> line.strip().equals(word)).orElse(false);
+    Optional<String> answer = Optional.ofNullable(in.readLine()).map(String::strip);
+    boolean isYes = answer.equals(Optional.of(word));
     if (!isYes) {
-      printLine("cancelled");
+      printLine(answer.isPresent() ? "cancelled" : "cancelled: a script confirms with --yes");
     }
     return isYes;
   }

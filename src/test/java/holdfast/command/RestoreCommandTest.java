@@ -50,6 +50,7 @@ final class RestoreCommandTest {
   @TempDir private Path directory;
 
   private final StringWriter printed = new StringWriter();
+  private String typed = "no\n";
 
   /// Runs a command in a machine's directory and returns its exit status. `printed` holds its
   /// output.
@@ -62,7 +63,7 @@ final class RestoreCommandTest {
     all.add("--config=" + machine.resolve("servers.properties"));
     InputStream before = System.in;
     try {
-      System.setIn(new ByteArrayInputStream("no\n".getBytes(StandardCharsets.UTF_8)));
+      System.setIn(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)));
       return line.execute(all.toArray(String[]::new));
     } finally {
       System.setIn(before);
@@ -181,6 +182,9 @@ final class RestoreCommandTest {
 
     assertEquals(1, run(machine, "restore", database.toString()), printed::toString);
     named.forEach(line -> assertTrue(printed.toString().contains(line), printed::toString));
+    typed = "";
+    assertEquals(1, run(machine, "restore", database.toString()), printed::toString);
+    Facts.assertMentions(printed.toString().lines().toList().getLast(), "--yes");
     assertArrayEquals(bytes, Files.readAllBytes(database));
     assertEquals(0, run(machine, "restore", database.toString(), "--yes"), printed::toString);
     assertEquals(messages, RawSql.countMessages(database));
