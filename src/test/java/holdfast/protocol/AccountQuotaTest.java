@@ -167,6 +167,9 @@ final class AccountQuotaTest {
     TestUser user = servers.newUser("behind-the-proxy");
     try (RawClient flooder = servers.client(2)) {
       awaitThrottled(2, label, () -> pipeline(flooder, BATCH, "STATUS", "{}"));
+      // Its reader may be throttled again after the last response, unless the account pays.
+      flooder.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
+      flooder.ok("STATUS", "{}");
     }
     long before = throttled(servers, 2, label);
     for (int i = 0; i < BATCH; i++) {
