@@ -286,8 +286,12 @@ final class AccountQuotaTest {
           }
           var before = throttled(alone, 1, ACCOUNTS);
           // Work is charged afterwards, so concurrent large QR codes cause waits of many seconds.
-          for (int i = 0; i < 8; i++) {
-            client.send("QR_CODE", large);
+          // The quota refills while this thread is delayed, so one batch may not exceed it.
+          while (throttled(alone, 1, ACCOUNTS) == before) {
+            for (int i = 0; i < 8; i++) {
+              client.send("QR_CODE", large);
+            }
+            client.ok("PING", "{}");
           }
           // The server keeps reading while a query runs, so a silent client would really be idle.
           await()
