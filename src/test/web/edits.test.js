@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { editOf, onEvent } from '../../main/resources/holdfast/web/core/state.js';
-import { ROOM, textsInChat, twoPeople } from './fakes/scenario.js';
+import { ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
 
 const FORBIDDEN = { code: 'FORBIDDEN', message: '', retry: false };
 
@@ -59,6 +59,47 @@ test('an edit that has waited does not replace a newer one, and keeps its text',
   const { payload, error } = editOf(alice.state, ROOM, 1);
   assert.deepEqual([payload.text, error.code, textsInChat(cluster)], ['from the laptop', 'CONFLICT', ['from the phone']]);
 });
+
+test('a confirmed edit is shown before its event arrives', async () => {
+  const { cluster, alice, within } = await withMessage();
+  cluster.holdsEvents = true;
+  await within(alice.edit(ROOM, 1, 'second', 'first'));
+  const { edits, open, conversations } = alice.state;
+  assert.deepEqual([edits, texts(alice), conversations[0].last.text], [{}, ['second'], 'second']);
+  assert.ok(open.messages[0].edited);
+});
+
+test('the late event of an edit does not undo the next edit, but another device does', async () => {
+  const { clock, cluster, alice, within } = await withMessage();
+  cluster.holdsEvents = true;
+  await within(alice.edit(ROOM, 1, 'second', 'first'));
+  await within(alice.edit(ROOM, 1, 'third', 'second'));
+  cluster.chat.write('alice', 'EDIT', { conversation: ROOM, seq: 1, text: 'second' });
+  const shownAfterEachEvent = [];
+  alice.onRevision(() => shownAfterEachEvent.push(...texts(alice)));
+  cluster.holdsEvents = false;
+  cluster.push();
+  await clock.advance(100);
+  assert.deepEqual(shownAfterEachEvent, ['third', 'third', 'second']);
+});
+
+for (const [type, text] of [['EDIT', 'first'], ['DELETE', null]]) {
+  test(`the OK of a retried edit does not undo a later ${type}`, async () => {
+    const { clock, cluster, alice, within } = await withMessage();
+    // The first attempt takes effect, but its outcome is not reported.
+    cluster.fail = (request, payload, requestId) => {
+      if (request !== 'EDIT') return undefined;
+      cluster.fail = () => undefined;
+      cluster.chat.write('alice', 'EDIT', payload, requestId);
+      cluster.chat.write('alice', type, { conversation: ROOM, seq: 1, text });
+      cluster.push();
+      return { code: 'TIMEOUT', message: '', retry: true };
+    };
+    await within(alice.edit(ROOM, 1, 'second', 'first'));
+    await clock.advance(100);
+    assert.deepEqual([alice.state.edits, texts(alice)], [{}, [text]]);
+  });
+}
 
 // 270,000 bytes in UTF-8, but fewer characters than a frame has bytes.
 const HUGE = '€'.repeat(90_000);

@@ -166,9 +166,8 @@ export class Chat {
     const message = found.messages[seq - 1];
     if (message.deleted) return rejection('NO_SUCH_MESSAGE');
     if (oldText !== undefined && ![oldText, text].includes(message.text)) return rejection('CONFLICT');
-    Object.assign(message, { text, edited: this.index });
-    this.#event('MESSAGE_EDITED', found.members, reader =>
-      ({ conversation: found.nameFor(reader), seq, text: message.text, edited: message.edited }));
+    const { edited } = Object.assign(message, { text, edited: this.index });
+    this.#event('MESSAGE_EDITED', found.members, reader => ({ conversation: found.nameFor(reader), seq, text, edited }));
     return {};
   }
 

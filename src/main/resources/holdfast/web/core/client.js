@@ -157,6 +157,11 @@ class Client {
     return this.#store.subscribe(listener);
   }
 
+  // Notifies the subscribers of a change now, instead of in the next frame.
+  flush() {
+    this.#store.flush();
+  }
+
   // Calls listener(name, message) for each incoming message that should trigger a notification. Returns a function that
   // unsubscribes it.
   onAlert(listener) {
@@ -456,6 +461,7 @@ class Client {
     if (type === 'PREFERENCE' && this.#preferenceWrites.has(event.name)) return;
     if (type === 'MESSAGE') this.#correctUnreadMark(event.conversation, this.#writes.onMessage(event));
     this.#sync.onEvent(type, event);
+    if (type === 'MESSAGE_EDITED') this.#writes.onEdited(event);
     this.#mentions.onEvent(type, event);
     this.#alerts.onEvent(type, event);
     // Load the sender's profile now, so that the notification can show the real name.

@@ -42,6 +42,10 @@ export class Store {
     return () => this.#listeners.delete(listener);
   }
 
+  flush() {
+    if (this.#isDue) this.#notify();
+  }
+
   #notify() {
     this.#isDue = false;
     this.#notifiedAt = this.#env.monotonic();

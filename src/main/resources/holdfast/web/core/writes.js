@@ -1,3 +1,4 @@
+import { ConfirmedEdits } from './edits.js';
 import { namesOf } from './files.js';
 import { fromOutbox, fromServer, isInMainView, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
@@ -21,6 +22,7 @@ export class Writes {
   #read;
   #files;
   #onFailed;
+  #edits;
 
   // The first `seen` of this tab's messages whose MESSAGE event has not arrived yet, by request id.
   #awaited = new Map();
@@ -34,6 +36,7 @@ export class Writes {
     this.#read = read;
     this.#files = files;
     this.#onFailed = onFailed;
+    this.#edits = new ConfirmedEdits(store);
   }
 
   unsentOf(name) {
@@ -51,6 +54,11 @@ export class Writes {
     const seen = this.#awaited.get(requestId);
     this.#awaited.delete(requestId);
     return seen;
+  }
+
+  // Handles a MESSAGE_EDITED event that is already in the state.
+  onEdited(event) {
+    this.#edits.onEdited(event);
   }
 
   send(name, text, { replyTo, isBroadcast, attachments }) {
@@ -151,6 +159,7 @@ export class Writes {
 
   #submit(record) {
     const kept = this.#outbox.add(record);
+    if (kept.type === 'EDIT') this.#edits.onSubmitted(kept.payload);
     this.show();
     return this.#attempt(kept);
   }
@@ -171,7 +180,7 @@ export class Writes {
       const response = await (payload.files ? this.#afterUpload(record, request) : request());
       if (type === 'SEND') this.#onSent(record, response);
       else this.#outbox.remove(key);
-      if (type === 'EDIT') this.show();
+      if (type === 'EDIT') this.#onEditSaved(payload);
       return response;
     } catch (error) {
       this.#awaited.delete(requestId);
@@ -208,6 +217,11 @@ export class Writes {
         if (error.code !== 'FILE_MISSING') throw error;
       }
     }
+  }
+
+  #onEditSaved(edit) {
+    this.#edits.onConfirmed(edit, this.#env.now());
+    this.show();
   }
 
   #onSent(record, { conversation, seq, time }) {
@@ -249,6 +263,7 @@ export class Writes {
   // sign-in. The user's text is kept with the error, unless it was withdrawn, or a later edit has replaced it.
   #onRejected(record, error) {
     const { key, type, payload } = record;
+    if (type === 'EDIT') this.#edits.onRejected(payload);
     if (error.code === 'NOT_LOGGED_IN') return;
     const { code, message } = error;
     const isLatestEdit = editOf(this.#store.state, payload.conversation, payload.seq)?.key === key;

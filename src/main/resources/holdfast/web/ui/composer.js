@@ -49,7 +49,10 @@ export function useWriting(messages, box, name, place = name) {
         setQuoted([{ ...message, conversation: name }]);
         focusMessageBox(box);
       },
-      edit: message => setEditing(message.seq),
+      edit: message => {
+        client.flush(); // The box takes its text from the row, which can be a frame behind.
+        setEditing(message.seq);
+      },
       editBox: `${box}-edit`,
       keepEdit: (seq, text, oldText) => {
         edits.set(key, { seq, text, oldText });
@@ -68,15 +71,17 @@ export function useWriting(messages, box, name, place = name) {
   const editLast = () => {
     // `messages` can be a frame behind, and lack a message that was just written.
     const { me, open } = client.state;
-    const isHere = one => (box === REPLY_BOX ? open.thread && belongsTo(open.thread, one) : isInMainView(place, one));
-    const unsent = open?.messages.filter(one => one.seq === null) ?? [];
-    const last = messages.findLast(one => one.sender === me && !one.deleted && one.seq);
+    const thread = box === REPLY_BOX ? open?.thread : null;
+    const view = thread ?? open;
+    if (view?.status !== 'ready' || placeOf(open.name, thread?.root) !== place) return;
+    const isHere = one => (thread ? belongsTo(thread, one) : isInMainView(place, one));
+    const last = view.messages.findLast(one => one.sender === me && !one.deleted && one.seq);
     // A failed message stays in the list, also after later ones were sent.
     const isNewer = one => isHere(one) && !(one.error && one.afterSeq < last?.seq);
-    const isWaiting = [...messages, ...unsent].some(one => !one.seq && isNewer(one));
+    const isWaiting = open.messages.some(one => !one.seq && isNewer(one));
     if (isWaiting) toast('You can edit your last message once it has been sent.');
     else if (last) {
-      setEditing(last.seq);
+      actions.edit(last);
       // The edit box may be open already, or be a failed edit, which does not take the focus by itself.
       queueMicrotask(() => focusMessageBox(actions.editBox));
     }
