@@ -432,6 +432,10 @@ public final class ReplicaDriver {
         && !entry.applied().duplicate()) {
       clients.onPasswordSet(set.request().account(), set.passwordHash(), generation);
     }
+    if (entry.command() instanceof Command.SetRegistration
+        || entry.command() instanceof Command.SetSsoRequired) {
+      views.onSignUpChanged(store.chat());
+    }
     switch (entry.command()) {
       case Command.Write write ->
           requests

@@ -44,6 +44,18 @@ final class InviteCodesTest {
     return TestServers.freshName("kibomu-tasole-refina");
   }
 
+  /// `open` reads the mode from STATUS right after it has changed it.
+  @Test
+  void statusAndHelloShowANewModeOnceItIsAcknowledged() throws Exception {
+    try (RawClient operator = servers.operator(1)) {
+      for (String mode : List.of("closed", "team", "open")) {
+        operator.ok("SET_REGISTRATION", "{'registration':'%s'}".formatted(mode));
+        assertEquals(mode, operator.ok("STATUS", "{}").path("sign_up").asString());
+        assertEquals(mode, operator.ok("HELLO", "{}").path("registration").asString());
+      }
+    }
+  }
+
   /// A change takes effect on every server immediately, whichever server the operator sent it to.
   @Test
   void operatorOpensAndClosesRegistration() throws Exception {

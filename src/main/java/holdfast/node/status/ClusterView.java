@@ -73,6 +73,30 @@ public record ClusterView(
     return role == Role.PRIMARY;
   }
 
+  ClusterView withSignUp(Registration mode, boolean isChosen) {
+    return new ClusterView(
+        role,
+        term,
+        primary,
+        membership,
+        jointMembership,
+        retired,
+        clusterId,
+        servers,
+        failuresTolerated,
+        failuresAwaitingFiles,
+        solo,
+        why,
+        fault,
+        avoided,
+        warnings,
+        web,
+        commitStall,
+        mode,
+        isChosen,
+        lastTerm);
+  }
+
   /// Returns the view to show when the replica thread has been blocked for `ageNanos`: all servers
   /// are down, and there is no primary.
   ClusterView stalled(ServerId self, long ageNanos) {

@@ -2,6 +2,7 @@ package holdfast.node.status;
 
 import holdfast.api.ServerStats;
 import holdfast.api.ServerStatus;
+import holdfast.chat.ChatState;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.Retention;
 import holdfast.node.log.Applier;
@@ -45,6 +46,7 @@ public final class ClusterViews {
   private volatile int commandVersion;
   private volatile Registration registration = Registration.OPEN;
   private volatile boolean isSsoRequired;
+  private boolean isSignUpChosen;
   private volatile Retention retention = Retention.OFF;
   private volatile long appliedTime;
   private volatile long lastIndex;
@@ -266,10 +268,8 @@ public final class ClusterViews {
     lastIndex = own.lastIndex();
     isLagging = diagnosis.lagging();
     hasRescuedWrites = rescue.waiting() > 0;
-    Optional<String> chosen = store.chat().preference(0, Registration.PREFERENCE);
-    registration = Registration.ofPreference(chosen);
     retention = store.chat().retention();
-    isSsoRequired = store.chat().ssoPolicy().required();
+    readSignUp(store.chat());
     commandVersion = Math.max(commandVersion, store.chat().commandVersion());
     countPrimary(replica);
     int tolerated =
@@ -314,11 +314,29 @@ public final class ClusterViews {
                 .toList(),
             web(current.web(), replica.membership(), rows),
             full.or(() -> stall).map(Condition::text),
-            isSsoRequired ? Registration.CLOSED : registration,
-            chosen.isPresent(),
+            signUp(),
+            isSignUpChosen,
             replica.last().term());
     log(new ArrayList<>(all), diagnosis.waiting().or(() -> noPrimary));
     return all;
+  }
+
+  /// Publishes who may sign up, without waiting for the next `publish`. Call it before the change
+  /// is acknowledged, because the operator's next request may ask for it.
+  public void onSignUpChanged(ChatState chat) {
+    readSignUp(chat);
+    current = current.withSignUp(signUp(), isSignUpChosen);
+  }
+
+  private void readSignUp(ChatState chat) {
+    Optional<String> chosen = chat.preference(0, Registration.PREFERENCE);
+    registration = Registration.ofPreference(chosen);
+    isSignUpChosen = chosen.isPresent();
+    isSsoRequired = chat.ssoPolicy().required();
+  }
+
+  private Registration signUp() {
+    return isSsoRequired ? Registration.CLOSED : registration;
   }
 
   /// Returns the primary's row, unless its values are from an earlier term.
