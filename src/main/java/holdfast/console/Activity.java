@@ -69,6 +69,15 @@ final class Activity {
     return CompletableFuture.allOf(marks.toArray(CompletableFuture<?>[]::new));
   }
 
+  /// Works like `markRead`, but the result also covers the marks that are already in flight.
+  CompletableFuture<?> markReadAtExit() {
+    var _ = markRead();
+    return CompletableFuture.allOf(
+        conversations.allUnread().values().stream()
+            .map(Unread::lastMark)
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
   void sendTyping() {
     String typed = ui.terminal().map(TerminalScreen::typed).orElse("");
     boolean writes =

@@ -239,7 +239,7 @@ final class Chat {
     lock.await(withdrawals::isIdle, QUIT_TIMEOUT_SAVED_MS);
     save();
     // If this fails, the messages stay unread until a client shows them again.
-    var _ = lock.succeeds(lock.call(activity::markRead), MARKS_TIMEOUT_MS);
+    var _ = lock.succeeds(lock.call(activity::markReadAtExit), MARKS_TIMEOUT_MS);
     if (!lock.succeeds(lock.call(preferences::lastListChange), MARKS_TIMEOUT_MS)) {
       ui.error("Your last /ignore or /highlight may not be stored. Check it at the next start.");
     }

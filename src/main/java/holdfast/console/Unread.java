@@ -74,6 +74,9 @@ final class Unread {
   /// The seq of the last message that was acknowledged.
   private long sentSeq;
 
+  /// The last write that marks messages. Writes keep their order, so it stands for earlier ones.
+  private CompletableFuture<?> lastMark = Requests.DONE;
+
   Unread(UserInterface ui, Requests requests, Preferences preferences, String name) {
     this.ui = ui;
     this.requests = requests;
@@ -232,7 +235,18 @@ final class Unread {
 
   private CompletableFuture<?> setMark(long seq) {
     Optional<String> value = Optional.of(Long.toString(seq)).filter(_ -> seq <= lastSeq);
-    return preferences.set(Preferences.UNREAD + name, value);
+    lastMark = preferences.set(Preferences.UNREAD + name, value);
+    return lastMark;
+  }
+
+  private CompletableFuture<?> sendMark(ClientRequest request) {
+    lastMark = requests.send(request, OkPayload.Written.class);
+    return lastMark;
+  }
+
+  /// Returns a future that completes when no mark that was sent so far is in flight.
+  CompletableFuture<?> lastMark() {
+    return lastMark;
   }
 
   /// Marks the messages up to `seq` as read.
@@ -246,8 +260,7 @@ final class Unread {
     }
     CompletableFuture<?> moved = mark().isPresent() ? setMark(seq + 1) : Requests.DONE;
     onRead(seq);
-    ClientRequest request = new ClientRequest.MarkRead(PLAIN, name, seq);
-    return CompletableFuture.allOf(moved, requests.send(request, OkPayload.Written.class));
+    return CompletableFuture.allOf(moved, sendMark(new ClientRequest.MarkRead(PLAIN, name, seq)));
   }
 
   /// Marks all messages as read. A script knows of no mark, so it removes any.
@@ -260,8 +273,6 @@ final class Unread {
   CompletableFuture<?> markSeen() {
     List<Long> seqs = printedMentions.stream().limit(SEEN_MAX).toList();
     seqs.forEach(printedMentions::remove);
-    return seqs.isEmpty()
-        ? Requests.DONE
-        : requests.send(new ClientRequest.MarkSeen(PLAIN, name, seqs), OkPayload.Written.class);
+    return seqs.isEmpty() ? Requests.DONE : sendMark(new ClientRequest.MarkSeen(PLAIN, name, seqs));
   }
 }
