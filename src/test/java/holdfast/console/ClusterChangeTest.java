@@ -42,6 +42,9 @@ final class ClusterChangeTest {
     List.of(own, copy).forEach(cluster -> cluster.account("alice", TestServers.PASSWORD));
     spare.mute();
     assertEquals(Console.SUCCESS, script("", Duration.ofMinutes(1), server, spare));
+  }
+
+  private void startCopy() {
     spare.hasPrimary(true);
   }
 
@@ -72,6 +75,8 @@ final class ClusterChangeTest {
         new RunningConsole(settings(server, spare), "alice", Mode.PLAIN, "Welcome")) {
       console.type("/switch", "/room #plans");
       assertMentions(console.await("No messages"), "no other cluster");
+      // A copy that responded well before the own server would be offered at the start.
+      startCopy();
       server.kill();
       console.type("one");
       console.await("/switch changes");
@@ -83,6 +88,7 @@ final class ClusterChangeTest {
 
   @Test
   void startingConsoleAsksAndScriptsThenFollow() throws IOException {
+    startCopy();
     server.kill();
     assertEquals(Console.NOT_CONNECTED, script("#plans one", Duration.ofSeconds(2), server, spare));
     try (var console =
@@ -97,6 +103,7 @@ final class ClusterChangeTest {
 
   @Test
   void scriptFollowsAClusterThatHasTakenOverItsAddresses() {
+    startCopy();
     assertEquals(Console.SUCCESS, script("#plans one", Duration.ofMinutes(1), spare));
     assertMentions(errors.toString(), "another cluster");
     assertEquals(List.of("one"), copy.texts());

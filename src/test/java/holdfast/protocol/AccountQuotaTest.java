@@ -122,11 +122,11 @@ final class AccountQuotaTest {
     TestUser user = servers.newUser("spread");
     String message = "{'to':'@%s','text':'%s'}".formatted(user.name(), "hello");
     try (RawClient writer = servers.operator(1);
-        RawClient idle = servers.as(user, 3)) {
+        RawClient idle = servers.as(user, 2)) {
       // Server 1 does not slow this connection down, because it belongs to an operator.
       writer.ok("LOGIN", "{'token':'%s'}".formatted(user.token()));
       awaitThrottled(
-          3,
+          2,
           ACCOUNTS,
           () -> {
             pipeline(writer, BATCH, "SEND", message);
@@ -249,6 +249,8 @@ final class AccountQuotaTest {
     }
   }
 
+  /// No other test may use server 3: all accounts share the counter, and a throttled connection
+  /// raises it even after its client has gone.
   @Test
   void operatorsAreExempt() throws Exception {
     TestUser user = servers.newUser("operator-too");

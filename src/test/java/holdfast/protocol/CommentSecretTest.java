@@ -11,6 +11,7 @@ import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import holdfast.server.StartException;
+import holdfast.util.Processes;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -48,6 +49,10 @@ final class CommentSecretTest {
     }
     Files.writeString(directory.resolve("servers.properties"), text);
     return ports.getFirst();
+  }
+
+  private static Server start(ServerConfig config, ServerId id) throws StartException {
+    return Processes.withoutForks(() -> Server.start(config, id));
   }
 
   private String statusErrors() {
@@ -89,7 +94,7 @@ final class CommentSecretTest {
   void newClusterOnSeveralMachinesIsNotBootstrapped() throws Exception {
     int port = configure(2);
     ServerConfig config = config(COMMENTED, "local.server=1");
-    try (Server _ = Server.start(config, ONE);
+    try (Server _ = start(config, ONE);
         RawClient client = RawClient.connect(port)) {
       await().until(() -> client.ok("STATUS", "{}").toString().contains("SECRET_IS_COMMENT"));
     }
@@ -101,8 +106,8 @@ final class CommentSecretTest {
     TestServers.start(directory, 2).close();
     ServerConfig before = config(COMMENTED);
     ServerConfig after = config(RANDOM + "\nold: # Holdfast cluster secret");
-    try (Server one = Server.start(before, ONE);
-        Server two = Server.start(after, new ServerId(2))) {
+    try (Server one = start(before, ONE);
+        Server two = start(after, new ServerId(2))) {
       await().until(() -> one.isServing() && two.isServing());
       assertMentions(statusErrors(), "cluster.secret", "old:");
       config(COMMENTED);

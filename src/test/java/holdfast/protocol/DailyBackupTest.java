@@ -12,6 +12,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import holdfast.storage.snapshot.BackupChecksum;
 import holdfast.storage.snapshot.StateFile;
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -86,7 +87,7 @@ final class DailyBackupTest {
         Optional.empty(), ServerConfig.load(file, Map.of(), List.of("backup.dir=off")).backups());
     ServerConfig config =
         ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off"));
-    try (Server _ = Server.start(config, new ServerId(1))) {
+    try (Server _ = Processes.withoutForks(() -> Server.start(config, new ServerId(1)))) {
       Path backups = tempDir.resolve("data/backups");
       await().until(() -> Files.exists(backups) && dailyBackups(backups).size() == 1);
     }

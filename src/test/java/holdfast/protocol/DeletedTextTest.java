@@ -3,6 +3,8 @@ package holdfast.protocol;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import holdfast.util.Directories;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,20 +32,25 @@ final class DeletedTextTest {
 
   @TempDir Path tempDir;
 
-  private Set<String> filesWith(String text) throws Exception {
+  private Set<String> filesWith(String text) throws IOException {
     Set<String> found = new TreeSet<>();
-    try (Stream<Path> files = Files.walk(tempDir)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        try {
-          if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
-            found.add(file.getFileName().toString());
-          }
-        } catch (NoSuchFileException _) {
-          // The server has just deleted it.
-        }
-      }
-    }
+    collect(tempDir, text, found);
     return found;
+  }
+
+  /// `Files.walk` would fail if the server deletes a file that it has just listed.
+  private static void collect(Path path, String text, Set<String> found) throws IOException {
+    try {
+      if (Files.isDirectory(path)) {
+        for (Path child : Directories.list(path)) {
+          collect(child, text, found);
+        }
+      } else if (Files.readString(path, StandardCharsets.ISO_8859_1).contains(text)) {
+        found.add(path.getFileName().toString());
+      }
+    } catch (NoSuchFileException _) {
+      // The server has just deleted it.
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import holdfast.command.HoldfastCommand;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
+import holdfast.util.Processes;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -40,7 +41,8 @@ final class LostDataTest {
 
   private Server startWithoutData(String... sets) throws Exception {
     Files.move(directory.resolve("data"), directory.resolve("unmounted"));
-    return Server.start(config(sets), new ServerId(1));
+    ServerConfig config = config(sets);
+    return Processes.withoutForks(() -> Server.start(config, new ServerId(1)));
   }
 
   private int run(String... words) {

@@ -15,6 +15,7 @@ final class NotesToSelf {
   NotesToSelf(TestServers servers) throws IOException {
     this.servers = servers;
     this.user = servers.newUser("alice");
+    servers.awaitApplied(user);
   }
 
   void send(String text, int through) throws IOException {

@@ -39,9 +39,7 @@ public final class OlderStateTest {
 
   /// Restarts servers 1 and 2 with the command version of 1.4, which stays while server 3 is down.
   public static void upgradeTwoOfThree(TestServers servers, TestUser user) throws Exception {
-    for (int number = 1; number <= 3; number++) {
-      servers.as(user, number).close();
-    }
+    servers.awaitApplied(user);
     servers.closeAll();
     for (int number = 1; number <= 3; number++) {
       update(servers, number, "UPDATE state SET command_version = 4");
@@ -125,16 +123,7 @@ public final class OlderStateTest {
     int irc = FreePorts.take(3).getFirst();
     try (TestServers servers = TestServers.start(tempDir, 3, "irc.port=" + irc)) {
       TestUser anna = servers.newUser("anna");
-      for (int number = 1; number <= 3; number++) {
-        servers.as(anna, number).close();
-      }
-      servers.closeAll();
-      for (int number = 1; number <= 3; number++) {
-        update(servers, number, "UPDATE state SET command_version = 4");
-      }
-      servers.restart(1);
-      servers.restart(2);
-      servers.primary();
+      upgradeTwoOfThree(servers, anna);
       try (IrcSocket client = IrcSocket.signIn(irc, anna.name(), "echo-message")) {
         client.send("JOIN #room", "PRIVMSG #room :minutes", "PART #room");
         Facts.assertMentions(client.until("/part #room").getLast(), "NOTICE", "deleted");

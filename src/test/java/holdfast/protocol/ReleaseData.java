@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import holdfast.util.Processes;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor.Version;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
-import org.jose4j.lang.JoseException;
 
 /// The files of a three-server cluster that a released version wrote, with its backup and its
 /// [ReleaseResponses]. `ReleaseDataWriter` creates them, and describes the state of each server.
@@ -79,8 +79,8 @@ public record ReleaseData(Path directory) {
   }
 
   /// Starts the provider to which the single sign-on account is linked.
-  public static FakeProvider startProvider(InstantSource clock) throws IOException, JoseException {
-    return new FakeProvider(clock, PROVIDER_PORT);
+  public static FakeProvider startProvider(InstantSource clock) throws Exception {
+    return Processes.withoutForks(() -> new FakeProvider(clock, PROVIDER_PORT));
   }
 
   /// Returns the settings with which servers use `provider`.

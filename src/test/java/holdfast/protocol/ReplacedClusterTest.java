@@ -52,6 +52,7 @@ final class ReplacedClusterTest {
   void startAndBackUp() throws Exception {
     old = TestServers.start(Files.createDirectory(tempDir.resolve("old")), 3);
     alice = old.newUser("alice");
+    old.awaitApplied(alice);
     backup = tempDir.resolve("monday.backup").toString();
     run(0, old.config().file(), "backup", backup);
     Path data = Files.createDirectories(tempDir.resolve("new/data"));

@@ -85,18 +85,20 @@ final class ReplayEndTest {
     try (TestServers servers = TestServers.start(tempDir, 3)) {
       TestUser ann = servers.newUser("ann");
       String cursor = cursorOf(servers, ann);
-      servers.as(ann, 3).close();
-      servers.server(3).close();
-      try (RawClient writer = servers.as(ann, 1)) {
+      int primary = servers.primary();
+      int cutOff = primary % 3 + 1;
+      servers.as(ann, cutOff).close();
+      servers.server(cutOff).close();
+      try (RawClient writer = servers.as(ann, primary)) {
         sendNotes(writer, ann, 3);
       }
       servers.closeAll();
-      servers.restart(3);
-      try (RawClient reader = servers.client(3)) {
+      servers.restart(cutOff);
+      try (RawClient reader = servers.client(cutOff)) {
         resume(reader, ann, cursor, true);
         // This read outlasts the first attempt to get a read index.
         reader.error("NO_PRIMARY", "ROOMS", "{}", "'read':'linearizable'");
-        servers.restart(1);
+        servers.restart(primary);
         assertEndsAfter(3, reader);
       }
     }

@@ -192,26 +192,30 @@ final class RetentionTest {
       "--allow-open-registration",
       "--yes"
     };
-    try (RawClient client = start(3);
-        RawClient operator = servers.operator(servers.backup())) {
+    try (RawClient client = start(3)) {
       run(0, home, "retention", "30", "--yes");
       assertMentions(run(0, home, importing), "would delete 3000");
-      assertEquals(3_000, waiting(operator));
+      assertEquals(3_000, waitingAt(1));
       passGradually(client);
-      await().pollInterval(Duration.ofMillis(10)).until(() -> waiting(operator) < 3_000);
+      await().until(() -> waitingAt(1) < 3_000);
       int primary = servers.primary();
+      int survivor = primary % 3 + 1;
       servers.server(primary).stop();
-      await().ignoreExceptionsInstanceOf(AssertionError.class).until(() -> waiting(operator) == 0);
+      await()
+          .ignoreExceptionsInstanceOf(AssertionError.class)
+          .until(() -> waitingAt(survivor) == 0);
       servers.restart(primary);
       servers.awaitPrimary();
       // Running the import again brings nothing back, and takes no gap for corruption.
       run(0, home, importing);
-      assertEquals(0, waiting(operator));
+      assertEquals(0, waitingAt(survivor));
       run(0, home, "check");
     }
   }
 
-  private static long waiting(RawClient operator) throws IOException {
-    return operator.ok("RETENTION", "{}").path("messages").asLong();
+  private long waitingAt(int number) throws Exception {
+    try (RawClient operator = servers.operator(number)) {
+      return operator.ok("RETENTION", "{}").path("messages").asLong();
+    }
   }
 }

@@ -454,6 +454,14 @@ public final class TestServers implements AutoCloseable {
     return as(user, number(role));
   }
 
+  /// Waits until every server has applied all acknowledged writes. After a restart, each of them
+  /// then accepts the token of `user` without a primary.
+  void awaitApplied(TestUser user) throws IOException {
+    for (int number = 1; number <= size(); number++) {
+      as(user, number).close();
+    }
+  }
+
   /// Closes all servers. They can be restarted.
   void closeAll() {
     servers.forEach(Server::close);
