@@ -6,59 +6,23 @@ after the deletion. Takes about 25 minutes and 2 GB, and needs a quiet machine.
 """
 
 import argparse
-import json
-import os
 import random
 import re
-import socket
 import sqlite3
 import statistics
-import subprocess
 import sys
 import tempfile
 import time
 from contextlib import closing
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
-PROGRAM = os.environ.get("HOLDFAST", str(ROOT / "setup_distributed.sh"))
+from local_cluster import ROOT, Cluster, Connection
+
 FIRST_ID = 2000
 PAIRS = 200
 MONTH_MS = 30 * 86_400_000
 SENDS_PER_SECOND = 100
 WAIT_SECONDS = "900"
-
-
-class Cluster:
-    """Servers on this machine, with their data in a directory."""
-
-    def __init__(self, directory, servers):
-        self.directory = directory
-        self.ids = range(1, servers + 1)
-        self.config = directory / "servers.properties"
-        lines = [f"server.{n}=127.0.0.1:{28390 + n}:{28380 + n}" for n in self.ids]
-        self.config.write_text("\n".join([*lines, "http.address=off", "web.address=off", ""]))
-
-    def run(self, *words):
-        done = subprocess.run(
-            [PROGRAM, *words, "--config", str(self.config)],
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        if done.returncode != 0:
-            sys.exit(f"{words[0]} failed: {done.stdout}{done.stderr}")
-        return done.stdout
-
-    def numbers(self, file, query):
-        """Returns the result of a query on each server."""
-        found = []
-        for n in self.ids:
-            uri = (self.directory / "data" / f"server-{n}" / file).as_uri()
-            with closing(sqlite3.connect(f"{uri}?mode=ro", uri=True)) as database:
-                found.append(database.execute(query).fetchone()[0])
-        return found
 
 
 def add_old_messages(backup, count):
@@ -94,26 +58,13 @@ def add_old_messages(backup, count):
     Path(f"{backup}.sha256").unlink()
 
 
-class Writer:
+class Writer(Connection):
     """A user who sends notes at a fixed rate, one at a time."""
 
     def __init__(self, port):
-        connection = socket.create_connection(("127.0.0.1", port), timeout=60)
-        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.lines = connection.makefile("rw", encoding="utf-8")
-        self.requests = 0
+        super().__init__(port)
         for kind in ("REGISTER", "LOGIN"):
             self.ask(kind, {"username": "writer", "password": "measure twice, cut once"})
-
-    def ask(self, kind, payload):
-        self.requests += 1
-        name = str(self.requests)
-        request = {"type": kind, "id": name, "request_id": name, "payload": payload}
-        print(json.dumps(request), file=self.lines, flush=True)
-        while (frame := json.loads(self.lines.readline())).get("id") != name:
-            pass
-        if frame["type"] != "OK":
-            sys.exit(f"{kind} failed: {frame}")
 
     def measure(self, seconds):
         """Returns the response times in ms. A send that starts late counts from when it was due."""
@@ -143,12 +94,6 @@ def used_mib(cluster):
     return cluster.numbers("holdfast.db", pages)[0] / 256
 
 
-def await_search_index(cluster):
-    applied = min(cluster.numbers("holdfast.db", "SELECT applied_id FROM state"))
-    while min(cluster.numbers("search.db", "SELECT id FROM searched")) < applied:
-        time.sleep(1)
-
-
 def benchmark(cluster, messages, seconds):
     backup = cluster.directory / "seed.backup"
     cluster.run("up", "--wait", WAIT_SECONDS)
@@ -158,8 +103,8 @@ def benchmark(cluster, messages, seconds):
     cluster.run("restore", "--yes", str(backup))
     backup.unlink()
     cluster.run("up", "--wait", WAIT_SECONDS)
-    await_search_index(cluster)
-    writer = Writer(28391)
+    cluster.await_search_index()
+    writer = Writer(cluster.port)
     writer.measure(seconds)  # Warms up the JIT compilers.
     before = writer.measure(seconds)
     report("before", before)
@@ -175,7 +120,7 @@ def benchmark(cluster, messages, seconds):
     p99 = report("while deleting", during)
     print(f"deleted in {elapsed:.0f} s; pages in use: {used:.0f} MiB, now {used_mib(cluster):.0f}")
 
-    await_search_index(cluster)
+    cluster.await_search_index()
     after = writer.measure(seconds)
     report("after", after)
     ratio = p99 / report("before and after", before + after)
@@ -191,7 +136,7 @@ def main():
     parser.add_argument("--seconds", type=int, default=60, help="of each usual measurement")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="holdfast-retention-") as directory:
-        cluster = Cluster(Path(directory), options.servers)
+        cluster = Cluster(Path(directory), options.servers, 28391, ["web.address=off"])
         try:
             return 0 if benchmark(cluster, options.messages, options.seconds) else 1
         finally:

@@ -1,0 +1,379 @@
+#!/usr/bin/env python3
+"""Times the clients and commands with a team of the usual size and one of ten times that.
+
+The usual team has 200 members, who share one room with 10,000 messages. The measured user is also in
+50 small rooms and 20 direct conversations. Each team has one server, and the two take turns.
+
+Exits with 1 if a click, a key or an incoming message costs the large team more than 1.5 times as much,
+or more than 100 ms. Needs chromium and a quiet machine, and takes about four minutes.
+"""
+
+import argparse
+import json
+import os
+import select
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, closing
+from pathlib import Path
+
+from devtools import Chromium, Tab
+from local_cluster import TIMEOUT_SECONDS, Cluster, Connection, open_lines
+
+RATIO_MAX = 1.5
+COST_MS_MAX = 100
+SAMPLES = 7
+SLOW_SAMPLES = 3
+PASSWORD = "measure twice, cut once"
+
+# The author of a tenth of the large room's messages, who is exported and deleted.
+AUTHOR = "m0000"
+
+# Covers the web client's delays, such as that for saving a draft.
+SETTLE_SECONDS = 0.35
+
+# The first rooms are in view, and start without unread messages.
+ROOMS_IN_VIEW = 20
+
+
+def elapsed_ms(action):
+    start = time.monotonic()
+    action()
+    return 1000 * (time.monotonic() - start)
+
+
+class Team:
+    """A server with its data. Ann is the measured user, and Bob writes to her."""
+
+    def __init__(self, directory, factor, port):
+        directory.mkdir(exist_ok=True)
+        self.members = [f"m{n:04}" for n in range(200 * factor)]
+        self.rooms = [f"#room-{n}" for n in range(50 * factor)]
+        self.partners = self.members[: 20 * factor]
+        self.messages = 10_000 * factor
+        self.irc_port = port + 200
+        self.url = f"http://127.0.0.1:{port + 100}/"
+        self.cluster = Cluster(directory, 1, port, [f"irc.port={self.irc_port}", "backup.dir=off"])
+        self.tokens = {}
+
+    def connect(self, name, **fields):
+        """Returns a signed-in connection, and the response to its LOGIN."""
+        connection = Connection(self.cluster.port)
+        return connection, connection.ask("LOGIN", {"token": self.tokens[name], **fields})
+
+    def fill(self):
+        for name in ("ann", "bob"):
+            with closing(Connection(self.cluster.port)) as connection:
+                credentials = {"username": name, "password": PASSWORD}
+                connection.ask("REGISTER", credentials)
+                self.tokens[name] = connection.ask("LOGIN", credentials)["token"]
+        export = self.cluster.directory / "export.jsonl"
+        with export.open("w", encoding="utf-8") as out:
+            for kind, value in self.exported():
+                print(json.dumps({"type": kind, kind: value}), file=out)
+        options = ["--owner", "ann", "--yes", "--allow-open-registration"]
+        self.cluster.run("import", str(export), "--folder", f"{export}.work", *options)
+        with closing(self.connect("ann")[0]) as ann, closing(self.connect("bob")[0]) as bob:
+            for n, room in enumerate(self.rooms):
+                ann.ask("CREATE_ROOM", {"room": room})
+                ann.ask("SET_ROOM", {"room": room, "title": f"Project {n}"})
+                bob.ask("JOIN_ROOM", {"room": room})
+                is_unread = n >= ROOMS_IN_VIEW and n % 5 == 0
+                (bob if is_unread else ann).ask("SEND", {"to": room, "text": f"plan of {room}"})
+            for name in self.partners:
+                ann.ask("SEND", {"to": f"@{name}", "text": "hello"})
+            for user in (ann, bob):
+                user.ask("JOIN_ROOM", {"room": "#big"})
+
+    def exported(self):
+        """Yields the lines of a Mattermost export with the large room."""
+        yield "version", 1
+        yield "team", {"name": "t", "display_name": "T", "type": "O", "allow_open_invite": True}
+        yield "channel", {"team": "t", "name": "big", "display_name": "big", "type": "O"}
+        teams = [{"name": "t", "channels": [{"name": "big", "roles": "channel_user"}]}]
+        for n, name in enumerate(self.members):
+            real_name = {"first_name": "Member", "last_name": f"No{n}"}
+            yield "user", {"username": name, "teams": teams, **real_name}
+        for n in range(self.messages):
+            post = {"team": "t", "channel": "big", "create_at": 1_700_000_000_000 + 1000 * n}
+            author = self.members[n % len(self.members)] if n % 10 else AUTHOR
+            yield "post", {**post, "user": author, "message": f"the build {n} has passed"}
+
+
+class Table:
+    """Measures both teams in turn, and prints a row for each measurement."""
+
+    def __init__(self):
+        self.has_missed = False
+
+    def heading(self, text):
+        print(f"\n{text:<52}{'usual':>10}{'ten times':>11}{'ratio':>7}", flush=True)
+
+    def measure(self, name, subjects, sample, samples=SAMPLES, has_target=False):
+        """Prints the median of `sample(subject, number)`. Sample 0 only warms up."""
+        rounds = [[sample(subject, n) for subject in subjects] for n in range(samples + 1)]
+        self.row(name, *map(statistics.median, zip(*rounds[1:], strict=True)), has_target)
+
+    def row(self, name, usual, large, has_target=False):
+        is_missed = has_target and large > min(RATIO_MAX * usual, COST_MS_MAX)
+        self.has_missed |= is_missed
+        verdict = "  over the target" if is_missed else ""
+        print(f"  {name:<50}{usual:>10.1f}{large:>11.1f}{large / usual:>7.2f}{verdict}", flush=True)
+
+
+def has(selector, text=""):
+    """Returns a script that checks for an element with this text."""
+    return f"document.querySelector({json.dumps(selector)})?.textContent.includes({json.dumps(text)})"
+
+
+class WebClient:
+    """Ann's tab. Each public method does one thing in it, and returns what that has cost."""
+
+    def __init__(self, team, chromium):
+        self.team = team
+        self.bob, _ = team.connect("bob")
+        self.tab = Tab(chromium)
+        self.last_seq = 0
+        session = json.dumps(json.dumps({"username": "ann", "token": team.tokens["ann"]}))
+        sign_in = f"localStorage.setItem('holdfast.session', {session})"
+        self.tab.ask("Page.addScriptToEvaluateOnNewDocument", source=sign_in)
+        self.tab.ask("Page.navigate", url=f"{team.url}#/big")
+        self._await_list()
+
+    def _await(self, script):
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        while not self.tab.value(script):
+            if time.monotonic() > deadline:
+                sys.exit(f"timed out waiting for {script}")
+            time.sleep(0.02)
+
+    def _await_list(self):
+        self._await(has(f'nav [href="#/@{self.team.partners[0]}"]'))
+        self._await(has(f'nav [href="#/{self.team.rooms[0][1:]}"]'))
+        time.sleep(1)
+
+    def _cost(self, action, outcome):
+        before = self.tab.cpu_ms()
+        action()
+        time.sleep(SETTLE_SECONDS / 2)
+        self._await(outcome)
+        time.sleep(SETTLE_SECONDS / 2)
+        return self.tab.cpu_ms() - before
+
+    def _send(self, room, text):
+        self.last_seq = self.bob.ask("SEND", {"to": room, "text": text})["seq"]
+
+    def _type(self, selector, start, key, outcome):
+        """Replaces the text of a field with `start`, and measures the next key."""
+        self.tab.value(f"document.querySelector({json.dumps(selector)}).select()")
+        self.tab.ask("Input.insertText", text=start)
+        time.sleep(SETTLE_SECONDS)
+        return self._cost(lambda: self.tab.press(key), outcome)
+
+    def reload(self, _):
+        self.tab.value("window.isOld = true")
+        start = time.monotonic()
+        self.tab.ask("Page.reload")
+        self._await(f"!window.isOld && {has('.message')}")
+        milliseconds = 1000 * (time.monotonic() - start)
+        self._await_list()
+        return milliseconds
+
+    def message_elsewhere(self, n):
+        unread = has(f'nav .unread [href="#/room-{n}"]')
+        return self._cost(lambda: self._send(f"#room-{n}", "news"), unread)
+
+    def mention_elsewhere(self, n):
+        urgent = has(f'nav [data-alerts] [href="#/room-{n}"]')
+        return self._cost(lambda: self._send(f"#room-{n}", "look, @ann"), urgent)
+
+    def message_here(self, n):
+        return self._cost(lambda: self._send("#big", f"news {n}"), has(".log", f"news {n}"))
+
+    def key(self, n):
+        typed = f"document.activeElement.value === 'note {n}'"
+        return self._type("#message-box", "note ", str(n), typed)
+
+    def completion_key(self, n):
+        return self._type("#message-box", "@m00", str(n), has("#choices", f"m00{n}0"))
+
+    def toggle_panel(self, _):
+        opening = self._cost(lambda: self.tab.click(".about-button"), has(".panel .people", "m00"))
+        self._cost(lambda: self.tab.click(".about-button"), f"!{has('.panel')}")
+        return opening
+
+    def reaction_beside_panel(self, n):
+        if n == 0:
+            self._cost(lambda: self.tab.click(".about-button"), has(".panel .people", "m00"))
+        reaction = {"conversation": "#big", "seq": self.last_seq, "emoji": "🎉"}
+        is_removal = n % 2 == 1
+        outcome = ("!" if is_removal else "") + has(".reaction")
+        return self._cost(lambda: self.bob.ask("REACT", {**reaction, "remove": is_removal}), outcome)
+
+    def open_room(self, n):
+        name = f"room-{ROOMS_IN_VIEW // 2 + n}"
+        shown = has(".log", f"plan of #{name}")
+        return self._cost(lambda: self.tab.click(f'nav [href="#/{name}"]'), shown)
+
+    def switcher_key(self, n):
+        if n == 0:
+            self._cost(lambda: self.tab.click(".sidebar-head > :last-child"), has("#places"))
+        return self._type("dialog input", "project ", str(n), has("#place-0", f"Project {n}"))
+
+
+def measure_web_client(table, teams):
+    with closing(Chromium(teams[0].cluster.directory / "chromium")) as chromium:
+        clients = [WebClient(team, chromium) for team in teams]
+        table.heading("web client, ms")
+        table.measure("a reload, until messages are shown", clients, WebClient.reload, SLOW_SAMPLES)
+        table.heading("web client, ms of CPU time")
+        for name, sample in [
+            ("a message in another room", WebClient.message_elsewhere),
+            ("a mention in another room", WebClient.mention_elsewhere),
+            ("a message in the open room", WebClient.message_here),
+            ("a key", WebClient.key),
+            ("a key that completes a name", WebClient.completion_key),
+            ("a click that opens the members", WebClient.toggle_panel),
+            ("a reaction beside the members", WebClient.reaction_beside_panel),
+            ("a click that opens a room", WebClient.open_room),
+            ("a key in the quick switcher", WebClient.switcher_key),
+        ]:
+            table.measure(name, clients, sample, has_target=True)
+
+
+def console_start(team, n):
+    """Times `chat` at a terminal until its welcome. The first run saves the session."""
+    options = ["--user", "ann"]
+    if n == 0:
+        secret = team.cluster.directory / "password"
+        secret.touch(0o600)
+        secret.write_text(PASSWORD)
+        options += ["--password-file", str(secret)]
+    state = str(team.cluster.directory / "state")
+    screen, terminal = os.openpty()
+    start = time.monotonic()
+    with subprocess.Popen(
+        team.cluster.command("chat", *options),
+        stdin=terminal,
+        stdout=terminal,
+        stderr=terminal,
+        env={**os.environ, "TERM": "xterm-256color", "XDG_STATE_HOME": state},
+        start_new_session=True,
+    ) as console:
+        output = b""
+        while b"Welcome, ann" not in output:
+            if not select.select([screen], [], [], TIMEOUT_SECONDS)[0]:
+                console.kill()
+                sys.exit(f"the console did not start: {output}")
+            output += os.read(screen, 65_536)
+        milliseconds = 1000 * (time.monotonic() - start)
+        os.write(screen, b"/quit\r")
+        while console.poll() is None:
+            if select.select([screen], [], [], 0.05)[0]:
+                os.read(screen, 65_536)
+    os.close(screen)
+    os.close(terminal)
+    return milliseconds
+
+
+def irc_sign_in(team, _):
+    """Times the sign-in until the client has the members of all rooms."""
+    with open_lines(team.irc_port) as lines:
+        start = time.monotonic()
+        lines.write(f"PASS :{PASSWORD}\r\nNICK ann\r\nUSER ann 0 * :Ann\r\n".encode())
+        lines.flush()
+        ends = (line for line in lines if b" 366 ann #room-" in line)
+        for _ in team.rooms:
+            next(ends)
+        return 1000 * (time.monotonic() - start)
+
+
+def withdrawal(team, n):
+    with closing(team.connect("bob")[0]) as bob:
+        bob.ask("SEND", {"to": "#big", "text": "a mistake"}, f"mistake-{n}")
+        return elapsed_ms(lambda: bob.ask("WITHDRAW", {}, f"mistake-{n}"))
+
+
+def resumption(team, rooms):
+    """Times a login that has missed a message in each of the rooms, until CAUGHT_UP."""
+    ann, login = team.connect("ann")
+    ann.close()
+    with closing(team.connect("bob")[0]) as bob:
+        for room in rooms:
+            bob.ask("SEND", {"to": room, "text": "while you were away"})
+    start = time.monotonic()
+    with closing(team.connect("ann", cursor=login["cursor"], mark_end=True)[0]) as ann:
+        ann.next_frame(lambda frame: frame["type"] == "CAUGHT_UP")
+        return 1000 * (time.monotonic() - start)
+
+
+def measure_other_clients(table, teams):
+    table.heading("other clients, ms")
+    table.measure("the console's start", teams, console_start, SLOW_SAMPLES)
+    table.measure("IRC: sign-in, until all rooms are joined", teams, irc_sign_in, SLOW_SAMPLES)
+    table.measure("WITHDRAW", teams, withdrawal)
+    table.measure("resuming, with nothing missed", teams, lambda team, _: resumption(team, []))
+    table.measure(
+        "resuming, with a message missed in each room",
+        teams,
+        lambda team, _: resumption(team, team.rooms),
+        SLOW_SAMPLES,
+    )
+
+
+def command_times(team, words):
+    """Returns the time of a command, and the longest response time of a user who writes meanwhile."""
+    with closing(team.connect("bob")[0]) as bob, ThreadPoolExecutor() as executor:
+        command = executor.submit(elapsed_ms, lambda: team.cluster.run(*words))
+        longest = 0
+        while not command.done():
+            longest = max(longest, elapsed_ms(lambda: bob.ask("SEND", {"to": "@bob", "text": "hi"})))
+            time.sleep(0.02)
+        return command.result(), longest
+
+
+def measure_commands(table, teams):
+    table.heading("commands, ms of one run")
+    for words in [
+        ["room", "list"],
+        ["user", "list"],
+        ["user", "export", AUTHOR],
+        ["user", "delete", AUTHOR, "--messages", "--yes"],
+        ["room", "delete", "#big", "--yes"],
+    ]:
+        times, longest = zip(*(command_times(team, words) for team in teams), strict=True)
+        table.row(" ".join(words), *times)
+        table.row("  the longest SEND meanwhile", *longest)
+
+
+# In this order, because the commands delete the data.
+PARTS = {"web": measure_web_client, "clients": measure_other_clients, "commands": measure_commands}
+
+
+def main():
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("--only", choices=PARTS, help="run one part")
+    only = parser.parse_args().only
+    with tempfile.TemporaryDirectory(prefix="holdfast-team-") as directory, ExitStack() as stack:
+        teams = [Team(Path(directory, "usual"), 1, 28491), Team(Path(directory, "large"), 10, 28495)]
+        for team in teams:
+            stack.callback(team.cluster.run, "down")
+            team.cluster.run("up", "--wait", str(TIMEOUT_SECONDS))
+            team.fill()
+        for team in teams:
+            team.cluster.await_search_index()
+        table = Table()
+        for name, measure in PARTS.items():
+            if only in (None, name):
+                measure(table, teams)
+        return 1 if table.has_missed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

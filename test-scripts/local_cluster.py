@@ -1,0 +1,86 @@
+"""Servers on this machine and connections to them, for the benchmarks in this directory."""
+
+import json
+import os
+import socket
+import sqlite3
+import subprocess
+import sys
+import time
+import uuid
+from contextlib import closing
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+PROGRAM = os.environ.get("HOLDFAST", str(ROOT / "setup_distributed.sh"))
+TIMEOUT_SECONDS = 120
+
+
+class Cluster:
+    """Servers with their data in a directory. `port` is the client port of the first."""
+
+    def __init__(self, directory, servers, port, settings):
+        self.directory = directory
+        self.port = port
+        self.ids = range(1, servers + 1)
+        self.config = directory / "servers.properties"
+        lines = [f"server.{n}=127.0.0.1:{port + n - 1}:{port + n - 11}" for n in self.ids]
+        self.config.write_text("\n".join([*lines, "http.address=off", *settings, ""]))
+
+    def command(self, *words):
+        return [PROGRAM, *words, "--config", str(self.config)]
+
+    def run(self, *words):
+        done = subprocess.run(
+            self.command(*words),
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        if done.returncode != 0:
+            sys.exit(f"{words[0]} failed: {done.stdout}{done.stderr}")
+        return done.stdout
+
+    def numbers(self, file, query):
+        """Returns the result of a query on each server."""
+        found = []
+        for n in self.ids:
+            uri = (self.directory / "data" / f"server-{n}" / file).as_uri()
+            with closing(sqlite3.connect(f"{uri}?mode=ro", uri=True)) as database:
+                found.append(database.execute(query).fetchone()[0])
+        return found
+
+    def await_search_index(self):
+        applied = min(self.numbers("holdfast.db", "SELECT applied_id FROM state"))
+        while min(self.numbers("search.db", "SELECT id FROM searched")) < applied:
+            time.sleep(1)
+
+
+def open_lines(port):
+    """Connects to a port of this machine, and returns the connection as a binary file."""
+    with socket.create_connection(("127.0.0.1", port), timeout=TIMEOUT_SECONDS) as connection:
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        return connection.makefile("rwb")
+
+
+class Connection:
+    """A client that sends one request at a time, and drops the events that precede the response."""
+
+    def __init__(self, port):
+        self.lines = open_lines(port)
+
+    def ask(self, kind, payload, request_id=None):
+        request = {"type": kind, "id": "1", "request_id": request_id or uuid.uuid4().hex}
+        self.lines.write(json.dumps({**request, "payload": payload}).encode() + b"\n")
+        self.lines.flush()
+        frame = self.next_frame(lambda frame: "id" in frame)
+        if frame["type"] != "OK":
+            sys.exit(f"{kind} failed: {frame}")
+        return frame["payload"]
+
+    def next_frame(self, fits):
+        return next(filter(fits, map(json.loads, self.lines)))
+
+    def close(self):
+        self.lines.close()
