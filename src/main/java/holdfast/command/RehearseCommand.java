@@ -8,6 +8,7 @@ import holdfast.api.ServerStatus;
 import holdfast.client.ChatClient;
 import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
+import holdfast.console.ConsoleRehearsal;
 import holdfast.demo.LocalCluster;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.Poll;
@@ -161,7 +162,8 @@ final class RehearseCommand implements Callable<Integer> {
     }
   }
 
-  /// Exercises common room requests, then keeps writing while servers stop and crash.
+  /// Exercises common room requests and the console, then keeps writing while servers stop and
+  /// crash.
   private void chat(LocalCluster cluster) throws Exception {
     try (ChatClient writer = ChatClient.open(settings(cluster))) {
       ChatClient.await(writer.register(NAME, PASSWORD));
@@ -183,6 +185,7 @@ final class RehearseCommand implements Callable<Integer> {
                     RequestHeader.PLAIN, "line", Optional.empty(), Optional.empty(), PAGE),
                 OkPayload.SearchResults.class));
       }
+      ConsoleRehearsal.run(settings(cluster), NAME, PASSWORD, ROOM);
       restart(cluster, awaitAllUp(cluster), Server::stop, writer);
       // To its peers and clients, a server that closes without stopping has crashed.
       restart(cluster, awaitAllUp(cluster), Server::close, writer);

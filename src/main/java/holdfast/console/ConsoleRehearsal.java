@@ -1,0 +1,57 @@
+package holdfast.console;
+
+import holdfast.client.ClientSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.util.Optional;
+import org.jline.terminal.Size;
+import org.jline.terminal.Terminal;
+import org.jline.terminal.TerminalBuilder;
+import org.jline.terminal.impl.ExternalTerminal;
+
+/// Runs a short console session during the training run for the JVM's start-up cache. Loading and
+/// linking classes takes nearly all of the console's start, unless the cache has them.
+public final class ConsoleRehearsal {
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
+
+  private ConsoleRehearsal() {}
+
+  /// Signs in, writes to `room`, and quits.
+  public static void run(ClientSettings settings, String user, String password, String room)
+      throws IOException {
+    // The training run has no terminal, but looking for one loads JLine's native bindings.
+    TerminalBuilder.builder().system(true).dumb(true).graphemeCluster(false).build().close();
+    String lines = "/room " + room + "\rhello\r/quit\r";
+    try (PipedOutputStream keys = new PipedOutputStream();
+        PipedInputStream in = new PipedInputStream(keys)) {
+      Terminal terminal =
+          new ExternalTerminal(
+              "rehearsal",
+              "xterm-256color",
+              in,
+              OutputStream.nullOutputStream(),
+              StandardCharsets.UTF_8);
+      terminal.setSize(Size.of(80, 24));
+      try (Screen screen = new TerminalScreen(terminal, InputStream.nullInputStream(), true)) {
+        keys.write(lines.getBytes(StandardCharsets.UTF_8));
+        keys.flush();
+        var _ =
+            new Console(
+                    screen,
+                    ZoneId.systemDefault(),
+                    settings,
+                    CONNECT_TIMEOUT,
+                    InstantSource.system(),
+                    Optional.empty())
+                .run(user, Optional.of(password));
+      }
+    }
+  }
+}
