@@ -1,5 +1,6 @@
 package holdfast.protocol;
 
+import static java.util.Collections.nCopies;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -88,6 +89,37 @@ class IrcTest {
       assertEquals(alice, client.until(" 303 ").getLast().replaceAll(".*[ :]", ""));
       client.send("PRIVMSG " + String.join(",", crowd.subList(0, 5)) + " :hello");
       Facts.assertMentions(client.until(" 407 ").getLast(), crowd.get(4));
+    }
+  }
+
+  @Test
+  void everyTargetOfALineIsServedOrNamed() throws Exception {
+    String alice = servers.newUser("alice").name();
+    List<String> rooms = IntStream.range(0, 6).mapToObj(n -> "#" + alice + "-" + n).toList();
+    String all = String.join(",", rooms);
+    TestServers.TestUser bob = servers.newUser("bob");
+    try (IrcSocket client = IrcSocket.signIn(irc, alice, "");
+        RawClient other = servers.as(bob, 1)) {
+      client.send("JOIN " + all);
+      client.until(" 366 " + alice + " " + rooms.getLast());
+      for (String room : rooms) {
+        other.ok("JOIN_ROOM", "{'room':'%s'}".formatted(room));
+      }
+
+      client.send("NOTICE " + all + " :closing", "NAMES " + all);
+      Facts.assertMentions(client.until("NAMES").getLast(), "NOTICE", rooms.getFirst());
+      for (String room : rooms) {
+        var page = other.ok("HISTORY", "{'conversation':'%s'}".formatted(room));
+        assertEquals("closing", page.at("/messages/0/text").asString());
+      }
+
+      client.send("MODE " + rooms.getFirst() + " +ntnt-i");
+      Facts.assertMentions(client.until("Not applied").getLast(), "-i");
+
+      client.send("KICK " + all + " " + String.join(",", nCopies(rooms.size(), bob.name())));
+      for (String room : rooms) {
+        client.until(" KICK " + room + " " + bob.name());
+      }
     }
   }
 

@@ -184,11 +184,10 @@ record ClientLine(Map<String, String> tags, String command, List<String> params)
         : Optional.empty();
   }
 
-  /// Splits a comma-separated parameter into at most `max` parts. A missing parameter has no parts.
-  List<String> list(int index, int max) {
+  /// Splits a comma-separated parameter. A missing parameter has no parts.
+  List<String> list(int index) {
     return param(index)
-        .map(text ->
-            List.of(text.split(",")).stream().filter(part -> !part.isEmpty()).limit(max).toList())
+        .map(text -> List.of(text.split(",")).stream().filter(part -> !part.isEmpty()).toList())
         .orElse(List.of());
   }
 }

@@ -13,8 +13,8 @@ import java.util.Optional;
 
 /// Handles PRIVMSG, NOTICE, TAGMSG and REDACT: messages, reactions, typing and deletion.
 final class MessageCommands {
-  /// Maximum number of targets per line, as advertised in ISUPPORT (005).
-  static final int TARGETS_MAX = 4;
+  /// Maximum number of targets per PRIVMSG, as advertised in ISUPPORT (005).
+  private static final int TARGETS_MAX = 4;
 
   private final Reply reply;
   private final IrcClient client;
@@ -37,17 +37,19 @@ final class MessageCommands {
     } else if (line.param(1).isEmpty()) {
       reply.numeric(Numeric.NO_TEXT);
     } else {
-      send(line, line.list(0, TARGETS_MAX), line.params().get(1));
-      line.list(0, Integer.MAX_VALUE).stream()
+      List<String> targets = line.list(0);
+      send(line, targets.stream().limit(TARGETS_MAX).toList(), line.params().get(1));
+      targets.stream()
           .skip(TARGETS_MAX)
           .forEach(target -> reply.numeric(Numeric.TOO_MANY_TARGETS, target));
     }
   }
 
   /// Handles NOTICE, which never gets a reply, so that bots cannot trigger each other endlessly.
+  /// Only the length of the line limits its targets, because no reply could name the omitted ones.
   void notice(ClientLine line) {
     Optional<String> text = line.param(1).flatMap(ClientLine::text);
-    for (String target : line.list(0, TARGETS_MAX)) {
+    for (String target : line.list(0)) {
       Optional<String> to = conversation(target);
       try {
         if (to.isPresent() && text.isPresent()) {

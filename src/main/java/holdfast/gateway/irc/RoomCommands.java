@@ -17,9 +17,6 @@ import java.util.regex.Pattern;
 /// Handles JOIN, PART, TOPIC, NAMES, LIST, KICK, INVITE and MODE. A successful change is confirmed
 /// by its event, which all members receive.
 final class RoomCommands {
-  /// Maximum number of rooms per JOIN or PART.
-  private static final int ROOMS_MAX = 100;
-
   /// How long after a warning a second PART confirms it. A later one may be another closed window.
   private static final Duration CONFIRM_TIMEOUT = Duration.ofMinutes(5);
 
@@ -99,7 +96,7 @@ final class RoomCommands {
   /// after every reconnect, although the server has already announced those rooms at sign-in. A
   /// room with an unconfirmed PART is announced again, because its window may be closed.
   void join(ClientLine line) {
-    for (String name : line.list(0, ROOMS_MAX)) {
+    for (String name : line.list(0)) {
       room(name)
           .filter(
               room -> client.partWarnings().remove(room) != null || !client.rooms().contains(room))
@@ -184,7 +181,7 @@ final class RoomCommands {
   void part(ClientLine line) {
     Optional<String> reason = line.param(1).flatMap(ClientLine::reason);
     client.partWarnings().keySet().retainAll(client.rooms());
-    var rooms = line.list(0, ROOMS_MAX).stream().flatMap(name -> room(name).stream());
+    var rooms = line.list(0).stream().flatMap(name -> room(name).stream());
     for (String room : rooms.distinct().toList()) {
       try {
         part(room, reason);
@@ -280,7 +277,11 @@ final class RoomCommands {
 
   /// Handles NAMES. Non-members may list the members of a public room.
   void names(ClientLine line) {
-    Optional<String> room = line.list(0, 1).stream().findFirst().flatMap(NameSyntax::room);
+    List<String> asked = line.list(0);
+    if (asked.size() > 1) {
+      reply.notice("NAMES lists only one room per line: " + asked.getFirst());
+    }
+    Optional<String> room = asked.stream().findFirst().flatMap(NameSyntax::room);
     if (room.isEmpty()) {
       reply.numeric(Numeric.END_OF_NAMES, line.param(0).orElse("*"));
     } else {
@@ -339,7 +340,7 @@ final class RoomCommands {
 
   void list(ClientLine line) {
     reply.numeric(Numeric.LIST_START, "Channel");
-    ListFilter filter = ListFilter.of(line.list(0, ROOMS_MAX));
+    ListFilter filter = ListFilter.of(line.list(0));
     String pattern = filter.names().size() == 1 ? filter.names().getFirst() : filter.pattern();
     Optional<String> after = Optional.empty();
     do {
@@ -363,8 +364,8 @@ final class RoomCommands {
 
   /// Handles KICK, which names either one room for all users or one room per user.
   void kick(ClientLine line) {
-    List<String> rooms = line.list(0, MessageCommands.TARGETS_MAX);
-    List<String> names = line.list(1, MessageCommands.TARGETS_MAX);
+    List<String> rooms = line.list(0);
+    List<String> names = line.list(1);
     if (rooms.isEmpty() || names.isEmpty()) {
       reply.numeric(Numeric.MORE_PARAMS, "KICK");
       return;
@@ -431,10 +432,15 @@ final class RoomCommands {
     boolean isAdded = true;
     int param = 2;
     int changes = 0;
-    for (int i = 0; i < modes.length() && changes < CHANGES_MAX; i++) {
+    for (int i = 0; i < modes.length(); i++) {
       char mode = modes.charAt(i);
       if (mode == '+' || mode == '-') {
         isAdded = mode == '+';
+      } else if (changes == CHANGES_MAX) {
+        reply.notice(
+            "MODE takes %d changes per line. Not applied: %s%s"
+                .formatted(CHANGES_MAX, isAdded ? "+" : "-", modes.substring(i)));
+        return;
       } else {
         change(
             room,

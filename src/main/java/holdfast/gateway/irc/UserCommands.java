@@ -240,9 +240,9 @@ final class UserCommands {
   void monitor(ClientLine line) {
     Set<String> monitored = client.monitored();
     switch (line.param(0).orElse("").toUpperCase(Locale.ROOT)) {
-      case "+" -> watch(line.list(1, 2 * MONITORED_MAX));
+      case "+" -> watch(line.list(1));
       case "-" ->
-          line.list(1, MONITORED_MAX).forEach(name -> monitored.remove(NameSyntax.fold(name)));
+          line.list(1).forEach(name -> monitored.remove(NameSyntax.fold(name)));
       case "C" -> monitored.clear();
       case "L" -> {
         lines(Numeric.MONITOR_LIST, monitored.stream().sorted().toList());

@@ -25,7 +25,7 @@ public final class IrcLineFuzzing {
     ClientLine line = ClientLine.parse(text);
     line.tags().values().forEach(MessageId::parse);
     for (int i = 0; i < line.params().size(); i++) {
-      line.list(i, Integer.MAX_VALUE).forEach(ClientLine::reason);
+      line.list(i).forEach(ClientLine::reason);
       line.param(i).ifPresent(History.Reference::parse);
     }
   }

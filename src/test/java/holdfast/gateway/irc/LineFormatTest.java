@@ -24,7 +24,7 @@ class LineFormatTest {
     assertEquals(List.of("#dev", "a  b :c"), line.params());
     assertEquals("", ClientLine.parse("").command());
     assertEquals(Optional.empty(), ClientLine.parse("JOIN :").param(0));
-    assertEquals(List.of("#a", "#b"), ClientLine.parse("JOIN #a,,#b,#c").list(0, 2));
+    assertEquals(List.of("#a", "#b", "#c"), ClientLine.parse("JOIN #a,,#b,#c").list(0));
   }
 
   @Test
