@@ -2,7 +2,6 @@ package holdfast.console;
 
 import holdfast.api.OkPayload;
 import holdfast.console.Arguments.BadLineException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,10 +14,6 @@ import java.util.stream.Collectors;
 /// The names of the accounts and rooms that the console has seen. The collections are concurrent,
 /// because tab completion reads them without the lock.
 final class KnownNames {
-  /// Maximum number of names kept for tab completion. The limit applies separately to accounts and
-  /// to rooms.
-  private static final int NAMES_MAX = Listing.ROWS_MAX;
-
   /// Maximum number of rooms that an error lists.
   private static final int LISTED_MAX = 10;
 
@@ -39,22 +34,17 @@ final class KnownNames {
   /// Records an `@account` or a `#room`.
   void learn(String name) {
     if (name.startsWith("@")) {
-      learn(people, List.of(name.substring(1)));
+      people.add(name.substring(1));
     } else if (name.startsWith("#")) {
-      learn(rooms, List.of(name));
+      rooms.add(name);
     }
-  }
-
-  private static void learn(Set<String> known, Collection<String> names) {
-    names.stream().filter(_ -> known.size() < NAMES_MAX).forEach(known::add);
   }
 
   /// Records the names for completion, and returns `listed`.
   OkPayload.Users learn(OkPayload.Users listed) {
-    learn(people, listed.users().stream().map(OkPayload.User::username).toList());
     for (OkPayload.User user : listed.users()) {
+      people.add(user.username());
       user.name()
-          .filter(_ -> realNames.size() < NAMES_MAX)
           .ifPresent(name -> realNames.put(user.username(), name.toLowerCase(Locale.ROOT)));
     }
     return listed;
@@ -62,8 +52,10 @@ final class KnownNames {
 
   /// Records the names for completion, and returns `listed`.
   OkPayload.Rooms learn(OkPayload.Rooms listed) {
-    learn(rooms, listed.rooms().stream().map(OkPayload.RoomInfo::room).toList());
-    listed.rooms().forEach(room -> learnTitle(room.room(), room.options().title().orElse("")));
+    for (OkPayload.RoomInfo room : listed.rooms()) {
+      rooms.add(room.room());
+      learnTitle(room.room(), room.options().title().orElse(""));
+    }
     return listed;
   }
 
@@ -71,7 +63,7 @@ final class KnownNames {
   void learnTitle(String room, String title) {
     if (title.isEmpty()) {
       titles.remove(room);
-    } else if (titles.size() < NAMES_MAX || titles.containsKey(room)) {
+    } else {
       titles.put(room, title);
     }
   }

@@ -20,8 +20,8 @@ record Listing<T extends OkPayload>(
     Function<Optional<String>, ClientRequest> request,
     Class<T> type,
     Function<T, Optional<String>> next) {
-  /// Maximum number of rows that are loaded.
-  static final int ROWS_MAX = 20_000;
+  /// Maximum number of rows that are printed.
+  private static final int ROWS_MAX = 20_000;
 
   static Listing<OkPayload.Users> users(String pattern) {
     return new Listing<>(
@@ -69,11 +69,12 @@ record Listing<T extends OkPayload>(
     return more && !rows.isEmpty() ? Optional.of(rows.getLast()) : Optional.empty();
   }
 
-  /// Passes each page to `action`. The result is false if the list has more than `ROWS_MAX` rows.
-  CompletableFuture<Boolean> forEach(Requests.Sender sender, Consumer<T> action) {
-    return forEach(sender, action, Optional.empty(), ROWS_MAX / ROWS);
+  /// Passes each page to `action`.
+  CompletableFuture<?> forEach(Requests.Sender sender, Consumer<T> action) {
+    return forEach(sender, action, Optional.empty(), Integer.MAX_VALUE);
   }
 
+  /// The result is false if the list has more than `pagesMax` pages.
   private CompletableFuture<Boolean> forEach(
       Requests.Sender sender, Consumer<T> action, Optional<String> after, int pagesMax) {
     return sender
@@ -96,7 +97,9 @@ record Listing<T extends OkPayload>(
             page -> {
               ui.response(name, page);
               ui.rows(rows.apply(page));
-            }),
+            },
+            Optional.empty(),
+            ROWS_MAX / ROWS),
         isComplete -> {
           if (!isComplete) {
             ui.info("… and more: only the first " + ROWS_MAX + " are listed.");

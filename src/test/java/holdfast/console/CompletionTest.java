@@ -1,5 +1,9 @@
 package holdfast.console;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
+import holdfast.api.OkPayload;
+import holdfast.api.ClientRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -49,6 +53,34 @@ class CompletionTest {
         new Completion(people, Map.of(), List.of(), Map.of()).candidates("hi", false, "@us");
     assertEquals("@user299", offered.getLast().value());
     Facts.assertMentions(offered.getLast().descr(), "" + (200 - offered.size()));
+  }
+
+  @Test
+  void lastUserOfAVeryLargeTeamIsCompleted() {
+    Requests.Sender server =
+        new Requests.Sender() {
+          @Override
+          public <T extends OkPayload> CompletableFuture<T> send(
+              ClientRequest request, Class<T> type) {
+            var asked = (ClientRequest.Users) request;
+            int from =
+                asked.after().map(name -> Integer.parseInt(name.substring(1)) + 1).orElse(10_000);
+            List<OkPayload.User> users =
+                IntStream.range(from, from + asked.limit())
+                    .mapToObj(n ->
+                        new OkPayload.User("u" + n, false, 0, false, false, Optional.of("No" + n)))
+                    .toList();
+            var page = new OkPayload.Users(users, from + asked.limit() < 35_000);
+            return CompletableFuture.completedFuture(type.cast(page));
+          }
+        };
+    KnownNames names = new KnownNames();
+    Listing.users("*").forEach(server, names::learn).join();
+    assertEquals(
+        List.of("@u34999"),
+        names.completion().candidates("hi", false, "@no34999").stream()
+            .map(Candidate::value)
+            .toList());
   }
 
   @Test
