@@ -266,6 +266,9 @@ public interface ChatState {
   /// Removes a preference, if it exists.
   void removePreference(long account, String name);
 
+  /// Removes a preference from each member of a room that has it.
+  void removePreferenceOfMembers(long room, String name);
+
   Optional<Profile> profile(long account);
 
   /// Adds or replaces a profile.
@@ -389,6 +392,9 @@ public interface ChatState {
   void addMember(RoomMember member);
 
   void removeMember(long room, long account);
+
+  /// Removes all members of a room, and returns them in the order of their account ids.
+  List<RoomMember> removeMembers(long room);
 
   void setRole(long room, long account, RoomRole role);
 

@@ -31,7 +31,7 @@ final class KeeperRules {
 
   /// Call it for every member who goes, whether willingly or not.
   void onRemoved(RoomMember member) {
-    if (isInEffect() && !isGuest(member.account()) && state.isGuestsOnly(member.room())) {
+    if (isInEffect() && state.isGuestsOnly(member.room()) && !isGuest(member.account())) {
       state.setGuestsOnly(member.room(), false);
     }
   }

@@ -369,12 +369,16 @@ final class RoomRules {
 
   private void removeMember(ChatChange change, RoomMember member) {
     state.removeMember(member.room(), member.account());
-    keepers.onRemoved(member);
     if (state.commandVersion() >= Command.VERSION_1_3) {
       String room = state.room(member.room()).orElseThrow().name();
       Preferences.SETTINGS.forEach(
           setting -> state.removePreference(member.account(), setting + room));
     }
+    onRemoved(change, member);
+  }
+
+  private void onRemoved(ChatChange change, RoomMember member) {
+    keepers.onRemoved(member);
     if (member.role() != RoomRole.MEMBER) {
       credentials.onRoleLost(change, member.room(), member.account());
     }
@@ -414,9 +418,12 @@ final class RoomRules {
     if (openRoom(room).isEmpty()) {
       return noSuchRoom(change);
     }
+    String name = state.room(room).orElseThrow().name();
+    Preferences.SETTINGS.forEach(setting -> state.removePreferenceOfMembers(room, setting + name));
     // An event for each member also reaches those who are offline, and no longer members on return.
-    for (long account : state.accountsIn(room)) {
-      removeMember(change, state.member(room, account).orElseThrow());
+    for (RoomMember member : state.removeMembers(room)) {
+      onRemoved(change, member);
+      long account = member.account();
       long by = actor == 0 ? account : actor;
       RoomChange what = by == account ? RoomChange.LEFT : RoomChange.KICKED;
       emitChange(change, room, what, account, by, new RoomChangeDetail.RoomDeleted());

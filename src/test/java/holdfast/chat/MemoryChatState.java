@@ -644,6 +644,13 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public List<RoomMember> removeMembers(long room) {
+    List<RoomMember> removed = List.copyOf(rowsOf(members, room).values());
+    removed.forEach(member -> removeMember(room, member.account()));
+    return removed;
+  }
+
+  @Override
   public void setRole(long room, long account, RoomRole role) {
     RoomMember old = existing(existing(members, room), account);
     put(rowsOf(members, room), account, new RoomMember(room, account, role, old.joined()));
@@ -1275,6 +1282,11 @@ public final class MemoryChatState implements ChatState {
     if (preference(account, name).isPresent()) {
       remove(preferences, new PreferenceName(account, name));
     }
+  }
+
+  @Override
+  public void removePreferenceOfMembers(long room, String name) {
+    accountsIn(room).forEach(account -> removePreference(account, name));
   }
 
   @Override

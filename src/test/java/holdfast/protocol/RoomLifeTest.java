@@ -182,6 +182,25 @@ final class RoomLifeTest {
   }
 
   @Test
+  void aDeletionRemovesEveryMembersSettingsOfThatRoomOnly() throws IOException {
+    annCreates(false);
+    bobJoins();
+    bob.ok("CREATE_ROOM", "{'room':'%s-other'}".formatted(name));
+    ann.ok("SET_PREFERENCE", "{'name':'favourite.%s','value':'1'}".formatted(name));
+    bob.ok("SET_PREFERENCE", "{'name':'mute.%s','value':'1'}".formatted(name));
+    bob.ok("SET_PREFERENCE", "{'name':'mute.%s-other','value':'1'}".formatted(name));
+
+    ann.ok("DELETE_ROOM", room);
+
+    assertEquals(List.of(), preferenceNames(ann));
+    assertEquals(List.of("mute." + name + "-other"), preferenceNames(bob));
+  }
+
+  private static List<String> preferenceNames(RawClient client) throws IOException {
+    return List.copyOf(client.ok("PREFERENCES", "{}", LINEARIZABLE).path("preferences").propertyNames());
+  }
+
+  @Test
   void theNameOfAPrivateRoomDoesNotBecomeAPublicOneUnasked() throws IOException {
     annCreates(true);
     ann.ok("DELETE_ROOM", room);

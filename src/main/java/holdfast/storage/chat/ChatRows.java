@@ -208,6 +208,13 @@ public final class ChatRows {
         .first(ChatRows::readMember);
   }
 
+  List<RoomMember> members(long roomId) {
+    return main.query(
+            "SELECT " + MEMBER_COLUMNS + " FROM room_member WHERE room = ? ORDER BY account")
+        .with(roomId)
+        .list(ChatRows::readMember);
+  }
+
   /// Returns a room member like [#member], but only if both SQL indexes of the table `room_member`
   /// contain the row. Use this method for access checks, so that one corrupt index cannot grant
   /// access.

@@ -680,6 +680,16 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public void removePreferenceOfMembers(long room, String name) {
+    main.query(
+            "DELETE FROM preference WHERE name = ?2"
+                + " AND account IN (SELECT account FROM room_member WHERE room = ?1)")
+        .set(1, room)
+        .set(2, name)
+        .update();
+  }
+
+  @Override
   public Optional<Profile> profile(long account) {
     return main.query(
             "SELECT name, folded, face, face_id, since, names, faces FROM profile WHERE account = ?")
@@ -1019,6 +1029,15 @@ public final class SqliteChatState implements ChatState {
     updateOneRow(
         main.query("DELETE FROM room_member WHERE room = ? AND account = ?").with(room, account));
     adjustMemberCount(room, -1);
+  }
+
+  @Override
+  public List<RoomMember> removeMembers(long room) {
+    List<RoomMember> removed = rows.members(room);
+    removed.forEach(member -> members.invalidate(new MemberKey(room, member.account())));
+    main.query("DELETE FROM room_member WHERE room = ?").with(room).update();
+    adjustMemberCount(room, -removed.size());
+    return removed;
   }
 
   private void adjustMemberCount(long room, int delta) {
