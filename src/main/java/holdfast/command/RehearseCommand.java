@@ -1,5 +1,7 @@
 package holdfast.command;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
@@ -47,6 +49,8 @@ import picocli.CommandLine.Option;
     footer = {"", "Used by setup_distributed.sh build.", "Example: rehearse --dir /tmp"},
     mixinStandardHelpOptions = true)
 final class RehearseCommand implements Callable<Integer> {
+  private static final Logger log = LoggerFactory.getLogger(RehearseCommand.class);
+
   private static final int SERVERS = 3;
   private static final int ROUNDS = 500;
   private static final int PAGE = 50;
@@ -55,7 +59,8 @@ final class RehearseCommand implements Callable<Integer> {
   private static final String PASSWORD = "rehearsal only";
   private static final List<String> ANY_HTTP_PORTS =
       List.of("http.address=127.0.0.1:0", "web.address=127.0.0.1:0");
-  private static final Duration REHEARSAL_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration CONSOLE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration REHEARSAL_TIMEOUT = Duration.ofMinutes(3).plus(CONSOLE_TIMEOUT);
   private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STATUS_TIMEOUT = Duration.ofMillis(500);
   private static final Duration LIGHT_LOAD_DURATION = Duration.ofSeconds(3);
@@ -185,7 +190,8 @@ final class RehearseCommand implements Callable<Integer> {
                     RequestHeader.PLAIN, "line", Optional.empty(), Optional.empty(), PAGE),
                 OkPayload.SearchResults.class));
       }
-      ConsoleRehearsal.run(settings(cluster), NAME, PASSWORD, ROOM);
+      ConsoleRehearsal.run(settings(cluster), NAME, PASSWORD, ROOM, CONSOLE_TIMEOUT)
+          .ifPresent(failure -> log.warn("the console will start more slowly", failure));
       restart(cluster, awaitAllUp(cluster), Server::stop, writer);
       // To its peers and clients, a server that closes without stopping has crashed.
       restart(cluster, awaitAllUp(cluster), Server::close, writer);

@@ -1,5 +1,9 @@
 package holdfast.console;
 
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ExecutionException;
 import holdfast.client.ClientSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,12 +23,30 @@ import org.jline.terminal.impl.ExternalTerminal;
 /// Runs a short console session during the training run for the JVM's start-up cache. Loading and
 /// linking classes takes nearly all of the console's start, unless the cache has them.
 public final class ConsoleRehearsal {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
-
   private ConsoleRehearsal() {}
 
-  /// Signs in, writes to `room`, and quits.
-  public static void run(ClientSettings settings, String user, String password, String room)
+  /// Signs in, writes to `room`, and quits. Returns why that has failed or timed out, if it has.
+  /// The servers need their cache in that case, too.
+  public static Optional<Exception> run(
+      ClientSettings settings, String user, String password, String room, Duration timeout)
+      throws InterruptedException {
+    FutureTask<Integer> session =
+        new FutureTask<>(() -> chat(settings, user, password, room, timeout));
+    Thread.ofPlatform().name("console-rehearsal").daemon().start(session);
+    try {
+      int status = session.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return status == Console.SUCCESS
+          ? Optional.empty()
+          : Optional.of(new IOException("the console exited with status " + status));
+    } catch (ExecutionException | TimeoutException e) {
+      return Optional.of(e);
+    } finally {
+      session.cancel(true);
+    }
+  }
+
+  private static int chat(
+      ClientSettings settings, String user, String password, String room, Duration timeout)
       throws IOException {
     // The training run has no terminal, but looking for one loads JLine's native bindings.
     TerminalBuilder.builder().system(true).dumb(true).graphemeCluster(false).build().close();
@@ -42,12 +64,12 @@ public final class ConsoleRehearsal {
       try (Screen screen = new TerminalScreen(terminal, InputStream.nullInputStream(), true)) {
         keys.write(lines.getBytes(StandardCharsets.UTF_8));
         keys.flush();
-        var _ =
+        return
             new Console(
                     screen,
                     ZoneId.systemDefault(),
                     settings,
-                    CONNECT_TIMEOUT,
+                    timeout,
                     InstantSource.system(),
                     Optional.empty())
                 .run(user, Optional.of(password));
