@@ -90,3 +90,7 @@ class Tab:
     def press(self, key):
         self.ask("Input.dispatchKeyEvent", type="keyDown", key=key, text=key)
         self.ask("Input.dispatchKeyEvent", type="keyUp", key=key)
+
+    def press_escape(self):
+        for kind in ("rawKeyDown", "keyUp"):
+            self.ask("Input.dispatchKeyEvent", type=kind, key="Escape", windowsVirtualKeyCode=27)

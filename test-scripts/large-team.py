@@ -16,6 +16,7 @@ import statistics
 import subprocess
 import sys
 import tempfile
+import termios
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
@@ -28,7 +29,9 @@ RATIO_MAX = 1.5
 COST_MS_MAX = 100
 SAMPLES = 7
 SLOW_SAMPLES = 3
+QUICK_SAMPLES = 100
 PASSWORD = "measure twice, cut once"
+EMOJI = "👍👀🎉🚀🔥😀🙏💯👏🤔"
 
 # The author of a tenth of the large room's messages, who is exported and deleted.
 AUTHOR = "m0000"
@@ -83,7 +86,7 @@ class Team:
                 ann.ask("SET_ROOM", {"room": room, "title": f"Project {n}"})
                 bob.ask("JOIN_ROOM", {"room": room})
                 is_unread = n >= ROOMS_IN_VIEW and n % 5 == 0
-                (bob if is_unread else ann).ask("SEND", {"to": room, "text": f"plan of {room}"})
+                (bob if is_unread else ann).ask("SEND", {"to": room, "text": "plan of the work"})
             for name in self.partners:
                 ann.ask("SEND", {"to": f"@{name}", "text": "hello"})
             for user in (ann, bob):
@@ -214,14 +217,43 @@ class WebClient:
         outcome = ("!" if is_removal else "") + has(".reaction")
         return self._cost(lambda: self.bob.ask("REACT", {**reaction, "remove": is_removal}), outcome)
 
+    def reactions_beside_panel(self, n):
+        self.message_here(f"to react to {n}")
+        reaction = {"conversation": "#big", "seq": self.last_seq}
+
+        def react():
+            for emoji in EMOJI:
+                self.bob.ask("REACT", {**reaction, "emoji": emoji})
+
+        shown = f"document.querySelectorAll('.reaction').length >= {len(EMOJI) * (n + 1)}"
+        return self._cost(react, shown) / len(EMOJI)
+
+    def join_beside_panel(self, _):
+        members = len(self.team.members) + 2
+
+        def change(kind, count):
+            shown = f"document.querySelector('.about-button').textContent.trim() === '{count}'"
+            return self._cost(lambda: self.bob.ask(kind, {"room": "#big"}), shown)
+
+        change("LEAVE_ROOM", members - 1)
+        return change("JOIN_ROOM", members)
+
     def open_room(self, n):
-        name = f"room-{ROOMS_IN_VIEW // 2 + n}"
-        shown = has(".log", f"plan of #{name}")
-        return self._cost(lambda: self.tab.click(f'nav [href="#/{name}"]'), shown)
+        number = ROOMS_IN_VIEW // 2 + n
+        shown = f"{has('title', f'Project {number}')} && {has('.log', 'plan of')}"
+        return self._cost(lambda: self.tab.click(f'nav [href="#/room-{number}"]'), shown)
+
+    def _open_switcher(self):
+        return self._cost(lambda: self.tab.click(".sidebar-head > :last-child"), has("#places"))
+
+    def toggle_switcher(self, _):
+        opening = self._open_switcher()
+        self._cost(self.tab.press_escape, f"!{has('#places')}")
+        return opening
 
     def switcher_key(self, n):
         if n == 0:
-            self._cost(lambda: self.tab.click(".sidebar-head > :last-child"), has("#places"))
+            self._open_switcher()
         return self._type("dialog input", "project ", str(n), has("#place-0", f"Project {n}"))
 
 
@@ -239,63 +271,157 @@ def measure_web_client(table, teams):
             ("a key that completes a name", WebClient.completion_key),
             ("a click that opens the members", WebClient.toggle_panel),
             ("a reaction beside the members", WebClient.reaction_beside_panel),
+            ("each of ten reactions at once, beside the members", WebClient.reactions_beside_panel),
+            ("a join beside the members", WebClient.join_beside_panel),
             ("a click that opens a room", WebClient.open_room),
+            ("a click that opens the quick switcher", WebClient.toggle_switcher),
             ("a key in the quick switcher", WebClient.switcher_key),
         ]:
             table.measure(name, clients, sample, has_target=True)
 
 
-def console_start(team, n):
-    """Times `chat` at a terminal until its welcome. The first run saves the session."""
-    options = ["--user", "ann"]
-    if n == 0:
-        secret = team.cluster.directory / "password"
-        secret.touch(0o600)
-        secret.write_text(PASSWORD)
-        options += ["--password-file", str(secret)]
-    state = str(team.cluster.directory / "state")
-    screen, terminal = os.openpty()
-    start = time.monotonic()
-    with subprocess.Popen(
-        team.cluster.command("chat", *options),
-        stdin=terminal,
-        stdout=terminal,
-        stderr=terminal,
-        env={**os.environ, "TERM": "xterm-256color", "XDG_STATE_HOME": state},
-        start_new_session=True,
-    ) as console:
+class Console:
+    """Ann's `chat` at a terminal. It is ready once it has welcomed her."""
+
+    def __init__(self, team, *options):
+        self.screen, self.terminal = os.openpty()
+        termios.tcsetwinsize(self.terminal, (40, 120))
+        state = str(team.cluster.directory / "state")
+        self.process = subprocess.Popen(
+            team.cluster.command("chat", "--user", "ann", *options),
+            stdin=self.terminal,
+            stdout=self.terminal,
+            stderr=self.terminal,
+            env={**os.environ, "TERM": "xterm-256color", "XDG_STATE_HOME": state},
+            start_new_session=True,
+        )
+        self.await_text("Welcome, ann")
+
+    def type(self, keys):
+        os.write(self.screen, keys.encode())
+
+    def await_text(self, text):
         output = b""
-        while b"Welcome, ann" not in output:
-            if not select.select([screen], [], [], TIMEOUT_SECONDS)[0]:
-                console.kill()
-                sys.exit(f"the console did not start: {output}")
-            output += os.read(screen, 65_536)
-        milliseconds = 1000 * (time.monotonic() - start)
-        os.write(screen, b"/quit\r")
-        while console.poll() is None:
-            if select.select([screen], [], [], 0.05)[0]:
-                os.read(screen, 65_536)
-    os.close(screen)
-    os.close(terminal)
-    return milliseconds
+        while text.encode() not in output:
+            if not select.select([self.screen], [], [], TIMEOUT_SECONDS)[0]:
+                self.process.kill()
+                sys.exit(f"the console did not show {text}: {output}")
+            output += os.read(self.screen, 65_536)
+
+    def close(self):
+        self.type("/quit\r")
+        while self.process.poll() is None:
+            if select.select([self.screen], [], [], 0.05)[0]:
+                os.read(self.screen, 65_536)
+        os.close(self.screen)
+        os.close(self.terminal)
 
 
-def irc_sign_in(team, _):
-    """Times the sign-in until the client has the members of all rooms."""
-    with open_lines(team.irc_port) as lines:
-        start = time.monotonic()
-        lines.write(f"PASS :{PASSWORD}\r\nNICK ann\r\nUSER ann 0 * :Ann\r\n".encode())
-        lines.flush()
-        ends = (line for line in lines if b" 366 ann #room-" in line)
+class IrcClient:
+    """Ann's IRC connection. It is ready once it has the members of all her rooms."""
+
+    def __init__(self, team):
+        self.lines = open_lines(team.irc_port)
+        self.type(f"PASS :{PASSWORD}\r\nNICK ann\r\nUSER ann 0 * :Ann\r\n")
         for _ in team.rooms:
-            next(ends)
+            self.await_text(" 366 ann #room-")
+
+    def type(self, text):
+        self.lines.write(text.encode())
+        self.lines.flush()
+
+    def await_text(self, text):
+        next(line for line in self.lines if text.encode() in line)
+
+    def close(self):
+        self.lines.close()
+
+
+def start_ms(open_client):
+    start = time.monotonic()
+    with closing(open_client()):
         return 1000 * (time.monotonic() - start)
 
 
-def withdrawal(team, n):
-    with closing(team.connect("bob")[0]) as bob:
-        bob.ask("SEND", {"to": "#big", "text": "a mistake"}, f"mistake-{n}")
-        return elapsed_ms(lambda: bob.ask("WITHDRAW", {}, f"mistake-{n}"))
+def console_start(team, n):
+    """The first run saves the session, which the others resume."""
+    if n > 0:
+        return start_ms(lambda: Console(team))
+    secret = team.cluster.directory / "password"
+    secret.touch(0o600)
+    secret.write_text(PASSWORD)
+    return start_ms(lambda: Console(team, "--password-file", str(secret)))
+
+
+def measure_messages(table, teams, open_client, opening, line):
+    """Times messages between Bob and Ann's client, in which `line` sends one to the large room."""
+
+    def incoming(pair, n):
+        ann, bob = pair
+        start = time.monotonic()
+        bob.ask("SEND", {"to": "#big", "text": f"question{n}?"})
+        ann.await_text(f"question{n}?")
+        return 1000 * (time.monotonic() - start)
+
+    def outgoing(pair, n):
+        ann, bob = pair
+        start = time.monotonic()
+        ann.type(line.format(f"reply{n}"))
+        bob.next_frame(lambda frame: frame["payload"].get("text") == f"reply{n}")
+        milliseconds = 1000 * (time.monotonic() - start)
+        incoming(pair, f"-{n}")  # Reads what the client has printed meanwhile.
+        return milliseconds
+
+    with ExitStack() as stack:
+        pairs = []
+        for team in teams:
+            ann = stack.enter_context(closing(open_client(team)))
+            ann.type(opening)
+            pairs.append((ann, stack.enter_context(closing(team.connect("bob")[0]))))
+        time.sleep(3)  # The client loads its lists in the background.
+        table.measure("an incoming message", pairs, incoming, QUICK_SAMPLES, has_target=True)
+        table.measure("an outgoing message", pairs, outgoing, QUICK_SAMPLES, has_target=True)
+
+
+def measure_terminal_clients(table, teams):
+    table.heading("console, ms")
+    table.measure("the start", teams, console_start, SLOW_SAMPLES)
+    measure_messages(table, teams, Console, "/room #big\r", "{}\r")
+    table.heading("IRC, ms")
+    table.measure(
+        "a sign-in, until all rooms are joined",
+        teams,
+        lambda team, _: start_ms(lambda: IrcClient(team)),
+        SLOW_SAMPLES,
+    )
+    measure_messages(table, teams, IrcClient, "", "PRIVMSG #big :{}\r\n")
+
+
+def withdrawal(bob, n):
+    bob.ask("SEND", {"to": "#big", "text": "a mistake"}, f"mistake-{n}")
+    return elapsed_ms(lambda: bob.ask("WITHDRAW", {}, f"mistake-{n}"))
+
+
+def edit(bob, _):
+    seq = bob.ask("SEND", {"to": "#big", "text": "a tpyo"})["seq"]
+    change = {"conversation": "#big", "seq": seq, "old_text": "a tpyo", "text": "a typo"}
+    return elapsed_ms(lambda: bob.ask("EDIT", change))
+
+
+def list_change(bob, _):
+    def add_and_remove():
+        bob.ask("SET_PREFERENCE", {"name": "highlight", "add": "build", "value": "build"})
+        bob.ask("SET_PREFERENCE", {"name": "highlight", "remove": "build", "value": ""})
+
+    return elapsed_ms(add_and_remove)
+
+
+def leave_and_return(bob, _):
+    def both():
+        bob.ask("LEAVE_ROOM", {"room": "#big"})
+        bob.ask("JOIN_ROOM", {"room": "#big"})
+
+    return elapsed_ms(both)
 
 
 def resumption(team, rooms):
@@ -311,11 +437,17 @@ def resumption(team, rooms):
         return 1000 * (time.monotonic() - start)
 
 
-def measure_other_clients(table, teams):
-    table.heading("other clients, ms")
-    table.measure("the console's start", teams, console_start, SLOW_SAMPLES)
-    table.measure("IRC: sign-in, until all rooms are joined", teams, irc_sign_in, SLOW_SAMPLES)
-    table.measure("WITHDRAW", teams, withdrawal)
+def measure_requests(table, teams):
+    table.heading("requests, ms")
+    with ExitStack() as stack:
+        bobs = [stack.enter_context(closing(team.connect("bob")[0])) for team in teams]
+        for name, sample in [
+            ("WITHDRAW", withdrawal),
+            ("EDIT with old_text", edit),
+            ("adding a word to a list, and removing it", list_change),
+            ("leaving the large room, and returning", leave_and_return),
+        ]:
+            table.measure(name, bobs, sample, QUICK_SAMPLES, has_target=True)
     table.measure("resuming, with nothing missed", teams, lambda team, _: resumption(team, []))
     table.measure(
         "resuming, with a message missed in each room",
@@ -351,7 +483,12 @@ def measure_commands(table, teams):
 
 
 # In this order, because the commands delete the data.
-PARTS = {"web": measure_web_client, "clients": measure_other_clients, "commands": measure_commands}
+PARTS = {
+    "web": measure_web_client,
+    "terminal": measure_terminal_clients,
+    "requests": measure_requests,
+    "commands": measure_commands,
+}
 
 
 def main():
