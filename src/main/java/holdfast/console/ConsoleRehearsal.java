@@ -1,9 +1,5 @@
 package holdfast.console;
 
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.ExecutionException;
 import holdfast.client.ClientSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +11,10 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
@@ -64,15 +64,14 @@ public final class ConsoleRehearsal {
       try (Screen screen = new TerminalScreen(terminal, InputStream.nullInputStream(), true)) {
         keys.write(lines.getBytes(StandardCharsets.UTF_8));
         keys.flush();
-        return
-            new Console(
-                    screen,
-                    ZoneId.systemDefault(),
-                    settings,
-                    timeout,
-                    InstantSource.system(),
-                    Optional.empty())
-                .run(user, Optional.of(password));
+        return new Console(
+                screen,
+                ZoneId.systemDefault(),
+                settings,
+                timeout,
+                InstantSource.system(),
+                Optional.empty())
+            .run(user, Optional.of(password));
       }
     }
   }

@@ -44,8 +44,7 @@ final class KnownNames {
   OkPayload.Users learn(OkPayload.Users listed) {
     for (OkPayload.User user : listed.users()) {
       people.add(user.username());
-      user.name()
-          .ifPresent(name -> realNames.put(user.username(), name.toLowerCase(Locale.ROOT)));
+      user.name().ifPresent(name -> realNames.put(user.username(), name.toLowerCase(Locale.ROOT)));
     }
     return listed;
   }

@@ -1,16 +1,16 @@
 package holdfast.console;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
-import holdfast.api.OkPayload;
-import holdfast.api.ClientRequest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
 import holdfast.util.Emoji;
 import holdfast.util.Facts;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jline.reader.Candidate;
 import org.jline.reader.ParsedLine;

@@ -197,7 +197,8 @@ final class RoomLifeTest {
   }
 
   private static List<String> preferenceNames(RawClient client) throws IOException {
-    return List.copyOf(client.ok("PREFERENCES", "{}", LINEARIZABLE).path("preferences").propertyNames());
+    return List.copyOf(
+        client.ok("PREFERENCES", "{}", LINEARIZABLE).path("preferences").propertyNames());
   }
 
   @Test

@@ -241,8 +241,7 @@ final class UserCommands {
     Set<String> monitored = client.monitored();
     switch (line.param(0).orElse("").toUpperCase(Locale.ROOT)) {
       case "+" -> watch(line.list(1));
-      case "-" ->
-          line.list(1).forEach(name -> monitored.remove(NameSyntax.fold(name)));
+      case "-" -> line.list(1).forEach(name -> monitored.remove(NameSyntax.fold(name)));
       case "C" -> monitored.clear();
       case "L" -> {
         lines(Numeric.MONITOR_LIST, monitored.stream().sorted().toList());
