@@ -13,6 +13,16 @@ final class ChatPage {
   /// Long enough for a failover on a busy machine.
   private static final double TIMEOUT_MS = 60_000;
 
+  private static final String GO =
+      """
+      hash => new Promise(resolve => {
+        const before = location.hash;
+        location.hash = hash;
+        if (location.hash === before) resolve();
+        else addEventListener('hashchange', () => resolve(), { once: true });
+      })\
+      """;
+
   private final Page page;
 
   ChatPage(Page page) {
@@ -35,6 +45,11 @@ final class ChatPage {
 
   Locator log() {
     return page.getByRole(AriaRole.LOG, new Page.GetByRoleOptions().setName("Messages"));
+  }
+
+  /// Enters an address, such as `town/about`, and waits until the web client has left the old one.
+  void go(String address) {
+    page.evaluate(GO, "#/" + address);
   }
 
   void createAccount(String name) {

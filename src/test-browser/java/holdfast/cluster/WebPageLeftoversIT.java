@@ -46,9 +46,9 @@ final class WebPageLeftoversIT {
       phone.ok("LOGIN", "{'username':'ann','password':'%s'}".formatted(ChatPage.PASSWORD));
 
       followsTheMessage(() -> ann.button("Saved messages").click());
-      followsTheMessage(() -> go("search/salary"));
-      followsTheMessage(() -> go("-/mentions"));
-      followsTheMessage(() -> go("hideout/pins"));
+      followsTheMessage(() -> ann.go("search/salary"));
+      followsTheMessage(() -> ann.go("-/mentions"));
+      followsTheMessage(() -> ann.go("hideout/pins"));
       followsTheMessage(() -> choose("salary", "Delete for me"));
 
       bob.ok("SEND", "{'to':'#hideout','text':'private words'}");
@@ -94,7 +94,7 @@ final class WebPageLeftoversIT {
     assertThat(page.locator("body")).not().containsText("salary 222");
     assertThat(page.locator("body")).not().containsText("salary 111");
     page.keyboard().press("Escape");
-    go("hideout");
+    ann.go("hideout");
   }
 
   private void closesWithTheSession(Runnable open) throws IOException {
@@ -110,7 +110,7 @@ final class WebPageLeftoversIT {
 
   private void theNextUserSeesNoAddress() throws IOException {
     ann.sees("private words");
-    go("search/salary");
+    ann.go("search/salary");
     ann.button("Settings of ann").click();
     ann.button("Sign out an unknown program").first().waitFor();
     ann.button("Sign out").click();
@@ -145,12 +145,8 @@ final class WebPageLeftoversIT {
   private void choose(String text, String item) {
     Locator row = ann.log().locator("article", new Locator.LocatorOptions().setHasText(text));
     page.mouse().move(0, 0);
-    row.hover();
+    row.focus(); // Unlike the pointer, the focus keeps the toolbar open if the row moves.
     row.getByLabel("More").click();
     page.getByRole(AriaRole.MENU).getByText(item).click();
-  }
-
-  private void go(String address) {
-    page.evaluate("address => location.hash = '#/' + address", address);
   }
 }

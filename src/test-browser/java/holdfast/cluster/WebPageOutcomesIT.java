@@ -41,6 +41,16 @@ final class WebPageOutcomesIT {
       }\
       """;
 
+  /// Resolves to the number of attachments that the browser has finished storing.
+  private static final String STORED_FILES =
+      """
+      async () => {
+        const result = request => new Promise(resolve => request.onsuccess = () => resolve(request.result));
+        const database = await result(indexedDB.open('holdfast'));
+        return result(database.transaction('unsent').objectStore('unsent').count());
+      }\
+      """;
+
   private ChatPage ann;
   private Page page;
   private RawClient bob;
@@ -90,6 +100,7 @@ final class WebPageOutcomesIT {
     page.locator("input[type=file]").first().setInputFiles(new FilePayload("notes", "", heic));
     ann.textbox("Message").fill("a caption");
     text("cannot convert notes").waitFor();
+    Awaitility.await().pollInSameThread().until(() -> page.evaluate(STORED_FILES).equals(1));
     page.reload();
     text("cannot convert notes").waitFor();
     ann.button("Send").tap();
@@ -111,7 +122,7 @@ final class WebPageOutcomesIT {
 
   private void aFailedSearchCanBeRepeated() {
     page.evaluate("window.failing = 'SEARCH'");
-    go("search/notes");
+    ann.go("search/notes");
     page.locator(".notice.bad").waitFor();
     page.evaluate("window.failing = null");
     page.getByRole(AriaRole.SEARCHBOX).press("Enter");
@@ -123,9 +134,9 @@ final class WebPageOutcomesIT {
     bob.ok("CREATE_ROOM", "{'room':'#club'}");
     bob.ok("SET_INVITE_CODE", "{'room':'#club','invite_code':'%s','uses':1}".formatted(code));
     page.evaluate("window.held = []");
-    go("join/" + code);
+    ann.go("join/" + code);
     page.waitForFunction("held.length > 0");
-    go("town");
+    ann.go("town");
     ann.textbox("Message").pressSequentially("see you");
     page.evaluate("held.pop()()");
     ann.button("Join the room").waitFor();
@@ -138,7 +149,8 @@ final class WebPageOutcomesIT {
   }
 
   private void aJoinCausesNoRequest() throws IOException {
-    go("town");
+    ann.go("town");
+    page.reload(); // Ends the delayed requests that follow Ann's own join of #club.
     ann.button("About #town, 2 members").waitFor();
     bob.ok("SEND", "{'to':'#town','text':'bye'}");
     ann.sees("bye");
@@ -151,12 +163,12 @@ final class WebPageOutcomesIT {
   }
 
   private void onlyARealInvitationIsReportedAndCounted() throws IOException {
-    go("town/about");
+    ann.go("town/about");
     invite("bob", "bob is already a member.");
     invite("eve", "the account is disabled");
     invite("cat", "cat is invited.");
     assertThat(page.getByLabel("Invited").locator("li")).hasCount(1);
-    go("");
+    ann.go("");
     bob.ok("CREATE_ROOM", "{'room':'#party'}");
     bob.ok("INVITE", "{'room':'#party','username':'ann'}");
     assertThat(page.locator(".row.invited")).hasCount(1);
@@ -165,7 +177,7 @@ final class WebPageOutcomesIT {
   }
 
   private void aRestoredRoomIsStillReadOnly() throws IOException {
-    go("town/about");
+    ann.go("town/about");
     page.getByLabel("Only moderators can post").check();
     awaitPosting("moderators");
     page.getByLabel("The history is kept").check();
@@ -179,10 +191,10 @@ final class WebPageOutcomesIT {
   private void aGroupWithAnInvitationIsNotReused() throws IOException {
     bob.ok("CREATE_GROUP", "{'room':'#ann-bob-cat','title':'Us','usernames':['ann','cat']}");
     bob.ok("INVITE", "{'room':'#ann-bob-cat','username':'dan'}");
-    go("ann-bob-cat");
+    ann.go("ann-bob-cat");
     text("dan (invited), ann, bob, cat").waitFor();
     screenshot("group-readers");
-    go("");
+    ann.go("");
     ann.button("Write to somebody").tap();
     ann.button("Several people").tap();
     for (String name : List.of("bob", "cat")) {
@@ -194,12 +206,12 @@ final class WebPageOutcomesIT {
     bob.ok("LOGIN", TestServers.credentials("dan"));
     bob.ok("JOIN_ROOM", "{'room':'#ann-bob-cat'}");
     bob.ok("LOGIN", TestServers.credentials("bob"));
-    go("ann-bob-cat");
+    ann.go("ann-bob-cat");
     assertThat(page.locator("header.head")).containsText("dan, ann, bob, cat");
   }
 
   private void linksAreCreatedOnceAndOnlyIfTheyWork() {
-    go("-/admin/invitations");
+    ann.go("-/admin/invitations");
     ann.button("Create a link").dblclick();
     text("shown only once").waitFor();
     page.getByLabel("Administrators create accounts").click();
@@ -219,7 +231,7 @@ final class WebPageOutcomesIT {
           return [...sent];
         }\
         """;
-    go("");
+    ann.go("");
     ann.button("Settings of ann").tap();
     ann.button("Show a link").tap();
     page.locator("#ticket-password").fill(ChatPage.PASSWORD);
@@ -234,7 +246,7 @@ final class WebPageOutcomesIT {
   }
 
   private void aRoomIsDeletedByItsName() throws IOException {
-    go("town/about");
+    ann.go("town/about");
     ann.button("Leave #town").click();
     screenshot("leave");
     ann.button("Cancel").click();
@@ -245,26 +257,27 @@ final class WebPageOutcomesIT {
     ann.textbox("Type #town to confirm").fill("town");
     screenshot("delete-room");
     ann.button("Delete").click();
-    Awaitility.await().until(() -> !exists("town"));
+    page.waitForURL(url -> url.endsWith("#/"));
+    assertFalse(exists("town"));
 
-    go("-/admin/rooms/party");
+    ann.go("-/admin/rooms/party");
     ann.button("Delete the room").click();
     ann.textbox("Type #party to confirm").fill("#party");
     ann.button("Delete").click();
     text("#party is deleted").waitFor();
     assertFalse(exists("party"));
-    go("-/admin/activity");
+    ann.go("-/admin/activity");
     text("deleted #town with 2 messages").waitFor();
   }
 
   private void aMessageForADeletedRoomIsShown() throws IOException {
-    go("club");
+    ann.go("club");
     page.evaluate("window.failing = 'SEND'");
     ann.textbox("Message").fill("my only copy");
     ann.button("Send").tap();
     ann.button("Discard").waitFor();
     page.evaluate("window.failing = null");
-    go("");
+    ann.go("");
     bob.ok("DELETE_ROOM", "{'room':'#club'}");
     page.locator("a.shortcut", new Page.LocatorOptions().setHasText("Not sent")).tap();
     assertThat(page.getByLabel("Unsent messages")).containsText("my only copy");
@@ -274,7 +287,7 @@ final class WebPageOutcomesIT {
   }
 
   private void aDraftOutlivesItsMessageBox() throws IOException {
-    go("");
+    ann.go("");
     bob.ok("CREATE_ROOM", "{'room':'#plans'}");
     ann.enterRoom("#plans");
     page.getByPlaceholder("Write to #plans").fill("half a thought");
@@ -293,20 +306,20 @@ final class WebPageOutcomesIT {
     assertThat(draft).hasCount(0);
 
     bob.ok("CREATE_ROOM", "{'room':'#plans'}");
-    go("");
+    ann.go("");
     ann.enterRoom("#plans");
     assertThat(page.getByPlaceholder("Write to #plans")).hasValue("");
   }
 
   private void anAccountTakesOnlyTheChosenRoomsWithIt() throws IOException {
     for (String room : List.of("#diary", "#recipes")) {
-      go("");
+      ann.go("");
       ann.enterRoom(room);
       ann.textbox("Message").fill("mine");
       ann.button("Send").tap();
       ann.seesConfirmed("mine");
     }
-    go("");
+    ann.go("");
     ann.button("Settings of ann").tap();
     ann.button("Delete the account").tap();
     page.getByLabel("Delete #diary").check();
@@ -342,10 +355,6 @@ final class WebPageOutcomesIT {
 
   private Locator text(String part) {
     return page.getByText(part).first();
-  }
-
-  private void go(String address) {
-    page.evaluate("address => location.hash = '#/' + address", address);
   }
 
   private void screenshot(String name) {

@@ -100,7 +100,7 @@ final class WebPageQuestionsIT {
   }
 
   private void noSwitchMoves() {
-    go(ann, "two/about");
+    ann.go("two/about");
     label("Only people who are invited").waitFor();
     String tops =
         "() => [...document.querySelectorAll('.panel .switch')].map(one => one.offsetTop)";
@@ -148,16 +148,16 @@ final class WebPageQuestionsIT {
   }
 
   private void aForgottenEditDoesNotHoldTheView() throws IOException {
-    go(ann, "one");
+    ann.go("one");
     ann.sees("second of one");
     ann.textbox("Message").press("ArrowUp");
     ann.textbox("Edited text").fill("forgotten");
-    go(ann, "two");
+    ann.go("two");
     ann.sees("This message was deleted");
     for (int i = 0; i < 30; i++) {
       bob.ok("SEND", "{'to':'#one','text':'news\\n%d'}".formatted(i));
     }
-    go(ann, "one");
+    ann.go("one");
     ann.sees("news 29");
     ann.page().locator(".to-newest").click();
     bob.ok("SEND", "{'to':'#one','text':'one more'}");
@@ -167,7 +167,7 @@ final class WebPageQuestionsIT {
 
   private void changeRegistration(String option, String value, String warning) throws IOException {
     String before = registration();
-    go(ann, "-/admin/invitations");
+    ann.go("-/admin/invitations");
     Locator radio = label(option).and(ann.page().getByRole(AriaRole.RADIO));
     radio.click();
     assertThat(dialog(ann)).containsText(warning);
@@ -184,7 +184,7 @@ final class WebPageQuestionsIT {
     guest.button("Look around as a guest, without a password").tap();
     guest.enterRoom("#two");
     bob.ok("LEAVE_ROOM", "{'room':'#two'}");
-    go(ann, "two/about");
+    ann.go("two/about");
     for (String answer : List.of("Cancel", "Leave #two")) {
       ann.button("Leave #two").click();
       ann.page().getByText("The messages stay").waitFor();
@@ -193,9 +193,10 @@ final class WebPageQuestionsIT {
     ann.page().getByPlaceholder("Write to #one").waitFor();
 
     // Wherever the first tap lands, the button that confirms is out of reach of a second one.
-    go(guest, "two/about");
+    guest.go("two/about");
     guest.button("Add a webhook").waitFor();
     guest.button("Create a link").waitFor();
+    guest.button("Delete the room").waitFor();
     assertThat(guest.page().locator(".panel .name-button")).hasCount(1);
     Locator leave = guest.button("Leave #two");
     for (int offset = 2; offset < leave.boundingBox().height; offset += 4) {
@@ -211,7 +212,7 @@ final class WebPageQuestionsIT {
       assertThat(guest.button("Cancel")).hasCount(0);
     }
 
-    go(guest, "");
+    guest.go("");
     for (String answer : List.of("Cancel", "Leave")) {
       guest.page().getByLabel("Settings").tap();
       guest.button("Leave").tap();
@@ -223,7 +224,7 @@ final class WebPageQuestionsIT {
   }
 
   private void signingOutLeavesNoDraftOrQuestion(ChatPage otherTab) {
-    go(ann, "one");
+    ann.go("one");
     ann.say("/msg unsent words");
     dialog(ann).waitFor();
     otherTab.page().getByLabel("Settings").click();
@@ -268,9 +269,5 @@ final class WebPageQuestionsIT {
 
   private static Locator dialog(ChatPage person) {
     return person.page().locator("dialog");
-  }
-
-  private static void go(ChatPage person, String address) {
-    person.page().evaluate("address => location.hash = '#/' + address", address);
   }
 }

@@ -45,6 +45,20 @@ final class WebPageRoomsIT {
       }\
       """;
 
+  /// Goes to the list and on to the search, and types there, without waiting for a frame.
+  private static final String SEARCH_AT_ONCE =
+      """
+      async () => {
+        for (const hash of ['#/', '#/search/']) {
+          location.hash = hash;
+          await new Promise(resolve => addEventListener('hashchange', resolve, { once: true }));
+        }
+        const box = document.querySelector('.search-form input');
+        box.value = 'needle';
+        box.dispatchEvent(new Event('input'));
+      }\
+      """;
+
   private ChatPage ann;
   private RawClient bob;
   private int clientPort;
@@ -92,6 +106,7 @@ final class WebPageRoomsIT {
         aStaleEditShowsTheNewerTextFirst();
         anEditThatExceedsAFrameIsOfferedAgain();
         aDiscardedMessageIsDeletedByTheNextPage();
+        aNewViewDoesNotUndoWhatCameBeforeItsFirstFrame();
       }
       assertEquals(List.of(), browsers.problems());
       servers.passed();
@@ -100,7 +115,7 @@ final class WebPageRoomsIT {
 
   private void anInvitationReplacesTheRejection() throws IOException {
     bob.ok("CREATE_ROOM", "{'room':'#plans','private':true}");
-    go("plans");
+    ann.go("plans");
     text("There is no room").waitFor();
     bob.ok("INVITE", "{'room':'#plans','username':'ann'}");
     ann.button("Join #plans").click();
@@ -111,7 +126,7 @@ final class WebPageRoomsIT {
     ann.say("what we decided");
     ann.seesConfirmed("what we decided");
     bob.ok("LEAVE_ROOM", "{'room':'#plans'}");
-    go("plans/about");
+    ann.go("plans/about");
     ann.button("Leave #plans").click();
     text("The messages stay").waitFor();
     ann.button("Leave #plans").click();
@@ -120,7 +135,7 @@ final class WebPageRoomsIT {
     ann.enterRoom("#plans");
     ann.sees("what we decided");
 
-    go("plans/about");
+    ann.go("plans/about");
     ann.page().getByLabel("Name to invite").fill("bob");
     ann.page().getByLabel("Name to invite").press("Enter");
     ann.button("Withdraw the invitation of bob").click();
@@ -148,13 +163,13 @@ final class WebPageRoomsIT {
     ann.button("Close").click();
     writeToBobUntil("after the dialog", () -> link("town").waitFor());
 
-    go("town/about");
+    ann.go("town/about");
     ann.button("Leave #town").click();
     ann.button("Cancel").waitFor();
     hold("LEAVE_ROOM", ann.button("Leave #town"));
     writeToBobUntil("after leaving", () -> assertThat(link("town")).hasCount(0));
 
-    go("town");
+    ann.go("town");
     hold("JOIN_ROOM", ann.button("Join #town"));
     writeToBobUntil("after the button", () -> link("town").waitFor());
   }
@@ -164,7 +179,7 @@ final class WebPageRoomsIT {
     ann.textbox("Edited text").fill("second thoughts");
     link("town").click();
     ann.page().getByPlaceholder("Write to #town").waitFor();
-    go("@bob");
+    ann.go("@bob");
     assertThat(ann.textbox("Edited text")).hasValue("second thoughts");
     hold("EDIT", ann.button("Save"));
     link("town").focus();
@@ -260,7 +275,7 @@ final class WebPageRoomsIT {
   private void typingGoesToThePaneThatWasUsedLast() throws IOException {
     bob.ok("SEND", "{'to':'@ann','text':'a reply','reply_to':1}");
     hold("HISTORY");
-    go("@bob/thread/1");
+    ann.go("@bob/thread/1");
     ann.textbox("Reply").waitFor();
     type("a");
     release();
@@ -300,7 +315,7 @@ final class WebPageRoomsIT {
   }
 
   private void invitingToAPrivateRoomAsks() throws IOException {
-    go("general/about");
+    ann.go("general/about");
     ann.page().getByLabel("Only people who are invited").check();
     ann.page().getByTitle("Private").waitFor();
     ann.button("Close").click();
@@ -362,7 +377,7 @@ final class WebPageRoomsIT {
   private void aLinkedMessageTakesTheFocusUnlessTheUserIsTyping() throws IOException {
     long seq = bob.ok("SEND", "{'to':'#town','text':'a needle'}").path("seq").asLong();
     Locator linked = ann.log().locator(".message.target");
-    go("town/" + seq);
+    ann.go("town/" + seq);
     assertThat(linked).isFocused();
     type("found it\n");
     ann.seesConfirmed("found it");
@@ -371,7 +386,7 @@ final class WebPageRoomsIT {
     ann.page().reload(); // Forgets the loaded conversations.
     link("town").waitFor();
     hold("HISTORY");
-    go("town/" + seq);
+    ann.go("town/" + seq);
     ann.page().getByPlaceholder("Write to #town").waitFor();
     type("once");
     release();
@@ -440,7 +455,7 @@ final class WebPageRoomsIT {
 
   private void choosingASuggestionReturnsTheFocus() throws IOException {
     bob.ok("LEAVE_ROOM", "{'room':'#quay'}");
-    go("quay/about");
+    ann.go("quay/about");
     ann.textbox("Name to invite").fill("bo");
     hold("INVITE", ann.page().getByLabel("Suggestions").locator("button"));
     type("cat");
@@ -467,7 +482,7 @@ final class WebPageRoomsIT {
 
   private void typingAfterAnEditReachesTheSameBox() throws IOException {
     long root = bob.ok("SEND", "{'to':'#town','text':'when?'}").path("seq").asLong();
-    go("town/thread/" + root);
+    ann.go("town/thread/" + root);
     for (String box : List.of("Reply", "Message")) {
       Locator pane = ann.page().locator(box.equals("Reply") ? ".thread" : ".conversation");
       Locator last = pane.locator(".message[data-seq]").last();
@@ -601,6 +616,13 @@ final class WebPageRoomsIT {
     assertThat(ann.log().locator(".message").last()).containsText("This message was deleted");
   }
 
+  private void aNewViewDoesNotUndoWhatCameBeforeItsFirstFrame() {
+    ann.go("search/");
+    text("Search messages").waitFor(); // The view's script has loaded.
+    ann.page().evaluate(SEARCH_AT_ONCE);
+    assertThat(ann.page().locator(".result")).containsText("a needle");
+  }
+
   private void clickBesideTheDialog() {
     ann.page().mouse().click(1, 1);
   }
@@ -629,7 +651,7 @@ final class WebPageRoomsIT {
 
   /// Types a message, lets the held request take effect, and then sends the message.
   private void writeToBobUntil(String message, Runnable awaitEffect) {
-    go("@bob");
+    ann.go("@bob");
     Locator box = ann.page().getByPlaceholder("Write to bob");
     box.fill(message);
     release();
@@ -637,10 +659,6 @@ final class WebPageRoomsIT {
     assertThat(box).isFocused();
     box.press("Enter");
     ann.seesConfirmed(message);
-  }
-
-  private void go(String address) {
-    ann.page().evaluate("address => location.hash = '#/' + address", address);
   }
 
   private Locator link(String room) {

@@ -516,6 +516,7 @@ final class WebPageUnreadIT {
     page.button("Favourite").click();
     assertThat(rows).containsText(new String[] {"sam", "s1", "s2", "s3", "s4", "s5"});
     assertThat(rows.first()).hasText("sam");
+    assertThat(page.page()).hasTitle(Pattern.compile("^sam")); // The message has been read.
     page.page().keyboard().press("Alt+ArrowDown");
     assertThat(page.page()).hasTitle(Pattern.compile("^#s1"));
 

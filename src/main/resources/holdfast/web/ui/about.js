@@ -3,7 +3,7 @@
 /** @import { Open } from '../core/model.js' */
 import { conversationOf } from '../core/state.js';
 import { isFavourite } from '../core/unread.js';
-import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
+import { html, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
 import { beginNavigation, conversationAddress, go, WIDE, searchAddress } from './address.js';
 import { askToConfirm, avoidLastTap, singleClick } from './confirm.js';
@@ -89,7 +89,7 @@ function Topic({ name, room }) {
     attempt(client.request('SET_TOPIC', { room: name, topic: text.trim() }, { write: true }).then(() => setText(null)));
   };
   const box = useRef();
-  useEffect(() => box.current?.focus(), [text === null]);
+  useLayoutEffect(() => box.current?.focus(), [text === null]);
   if (text !== null) {
     return html`
       <form class="field" onSubmit=${save}>
@@ -115,7 +115,8 @@ function Topic({ name, room }) {
  */
 export function Switch({ label, hint, checked, change, disabled = false }) {
   const [shown, setShown] = useState(checked);
-  useEffect(() => setShown(checked), [checked]);
+  // A layout effect, because a later one would undo a click that came before it.
+  useLayoutEffect(() => setShown(checked), [checked]);
   const onChange = async event => {
     const on = event.target.checked;
     setShown(on);

@@ -4,7 +4,7 @@
 
 import { randomId } from '../core/environment.js';
 import { deviceStorage, Storage } from '../core/storage.js';
-import { useEffect, useState } from '/lib/preact.js';
+import { useLayoutEffect, useState } from '/lib/preact.js';
 
 const PANELS = ['about', 'pins']; // Panels that can be shown beside a conversation.
 const PLACES_MAX = 100;
@@ -130,7 +130,8 @@ export function rememberPlace({ entry }, place) {
 export function useAddress() {
   const current = (entry, place = null) => ({ ...parseAddress(location.hash), entry, place });
   const [address, setAddress] = useState(() => current(recordOrigin(null)));
-  useEffect(() => {
+  // A layout effect, or a change of address before the next frame would be missed.
+  useLayoutEffect(() => {
     const read = event => {
       if (event.isTrusted) choices++;
       const hasMoved = event.newURL === location.href;

@@ -4,7 +4,7 @@ import { deviceStorage } from '../core/storage.js';
 import { alertCount } from '../core/unread.js';
 import { html, useEffect, useLayoutEffect } from '/lib/preact.js';
 import { client, title, useChat } from './client.js';
-import { beginNavigation, conversationAddress, go, LAST_OPEN, threadAddress, WIDE } from './address.js';
+import { beginNavigation, conversationAddress, go, LAST_OPEN, parseAddress, threadAddress, WIDE } from './address.js';
 import { linkOrigin } from './links.js';
 import { Announcement } from './announcement.js';
 import { Conversation } from './conversation.js';
@@ -72,9 +72,10 @@ export function Chat({ address }) {
     if (!isShown) openConversation(address);
   }, [page, name, seq]);
 
-  // In a wide window, open the most recent conversation instead of leaving the main area empty.
+  // In a wide window, open the most recent conversation instead of leaving the main area empty. The effect runs
+  // after the next frame, when the user may have chosen another address.
   useEffect(() => {
-    if (page === 'list' && WIDE.matches && first)
+    if (parseAddress(location.hash).page === 'list' && WIDE.matches && first)
       go(conversationAddress(deviceStorage.get(LAST_OPEN) ?? first), { replace: true });
   }, [page, first]);
 
@@ -82,7 +83,7 @@ export function Chat({ address }) {
     document.title = `${unread > 0 ? `(${badge(unread)}) ` : ''}${heading ? heading + ' – ' : ''}Holdfast`;
   }, [unread, heading]);
 
-  useEffect(() => {
+  useLayoutEffect(() => {
     document.addEventListener('keydown', handleKey);
     document.addEventListener('click', followLink);
     const stop = followMessages();

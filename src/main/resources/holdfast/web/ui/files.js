@@ -154,7 +154,7 @@ function Viewer({ images, at, setAt, isSent }) {
     setAt(at + step);
     setZoom(null);
   };
-  useEffect(() => {
+  useLayoutEffect(() => {
     const onKeyDown = ({ key }) => !zoom && move({ ArrowLeft: -1, ArrowRight: 1 }[key] ?? NaN);
     addEventListener('keydown', onKeyDown);
     return () => removeEventListener('keydown', onKeyDown);

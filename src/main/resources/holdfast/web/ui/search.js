@@ -69,14 +69,15 @@ export function Search({ query }) {
     if (resumed) list.current.scrollTop = resumed.scrollTop;
   }, []);
 
-  useEffect(() => setText(query), [query]);
-  useEffect(() => {
+  // Layout effects, because later ones would undo the keys that were pressed before them.
+  useLayoutEffect(() => setText(query), [query]);
+  useLayoutEffect(() => {
     if (hasMouse() || !words) {
       box.current.focus();
       box.current.setSelectionRange(text.length, text.length);
     }
   }, []);
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (text === query) return undefined;
     const timer = setTimeout(() => go(searchAddress(text), { replace: true }), TYPED_MS);
     return () => clearTimeout(timer);

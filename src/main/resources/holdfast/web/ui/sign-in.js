@@ -1,6 +1,6 @@
 // One form for both signing in and creating an account, since both need a username and a password.
 
-import { html, useEffect, useRef, useState } from '/lib/preact.js';
+import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { client, errorMessage, useChat } from './client.js';
 import { registerInvited, useInvitation } from './invitation.js';
 import { Logo } from './logo.js';
@@ -65,7 +65,7 @@ function Untrusted() {
 function RealName({ form }) {
   const suggested = useRef('');
   const field = useRef();
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (hasMouse()) field.current.focus();
   }, []);
   const suggest = ({ target }) => {
@@ -106,7 +106,7 @@ export function SignIn({ invitation, address }) {
   // Scroll the error into view, because a phone's keyboard may cover it. `result` is listed as a dependency so that the
   // effect runs again when the same error recurs.
   useEffect(() => notice.current?.scrollIntoView({ block: 'nearest' }), [result, error]);
-  useEffect(() => form.current?.elements.newPassword?.focus(), [needs.newPassword]);
+  useLayoutEffect(() => form.current?.elements.newPassword?.focus(), [needs.newPassword]);
 
   const signIn = async (name, password, newPassword) => {
     if (newPassword)
