@@ -101,6 +101,13 @@ public final class ChatClient implements AutoCloseable {
     return loop.applied();
   }
 
+  /// Returns the `since` for a new message. An index from before an outage protects against a new
+  /// room of the same name, but servers reject it after a day. So a direct message gets none until
+  /// a server is in use.
+  public Optional<String> sinceFor(String conversation) {
+    return applied().filter(_ -> conversation.startsWith("#") || server().isPresent());
+  }
+
   /// Returns true if this client generated `requestId`. Use it to distinguish this client's
   /// messages from those sent by another client of the same account.
   public boolean isOwn(String requestId) {
@@ -130,7 +137,8 @@ public final class ChatClient implements AutoCloseable {
     long number = numbers.incrementAndGet();
     Semaphore permits =
         PendingRequest.Kind.of(request) == PendingRequest.Kind.WRITE ? writes : reads;
-    Optional<String> applied = applied();
+    Optional<String> applied =
+        request instanceof ClientRequest.Send send ? sinceFor(send.to()) : applied();
     permits.acquireUninterruptibly();
     long deadline = System.nanoTime() + timeouts.requestTimeout().toNanos();
     PendingRequest<T> pending =

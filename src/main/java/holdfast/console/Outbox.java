@@ -136,7 +136,7 @@ final class Outbox {
       message =
           given.withRequestId(
               requests.client().requestPrefix() + "c" + ++lastNumber,
-              requests.client().applied().orElse(""));
+              requests.client().sinceFor(given.conversation()).orElse(""));
     }
     sending.put(message.requestId(), message);
     return message;

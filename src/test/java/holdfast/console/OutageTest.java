@@ -1,5 +1,7 @@
 package holdfast.console;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -181,14 +183,16 @@ final class OutageTest {
     }
   }
 
-  @Test
-  void messageWrittenOfflineCarriesAnIndexFromBeforeTheOutage() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"/room #plans, 0", "/query carol, 1"})
+  void messageWrittenOfflineCarriesAnIndexFromBeforeTheOutageOnlyToARoom(String opening, long index)
+      throws Exception {
     try (FakeCluster world = new FakeCluster()) {
       FakeServer server = world.server("1");
       world.account("alice", TestServers.PASSWORD);
       try (RunningConsole console =
           new RunningConsole(server.address().port(), "alice", RunningConsole.Mode.TERMINAL)) {
-        console.type("/room #plans");
+        console.type(opening);
         console.await("No messages");
         server.script((peer, request) -> {
           peer.fail(request, ErrorCode.BUSY);
@@ -201,7 +205,7 @@ final class OutageTest {
         world.add("#other", "bob", "later", Optional.empty());
         server.hasPrimary(true);
         assertEquals(
-            Optional.of(IndexToken.text(FakeCluster.ID, 0)),
+            Optional.of(IndexToken.text(FakeCluster.ID, index)),
             server.next(ClientRequest.Send.class).header().since());
       }
     }
