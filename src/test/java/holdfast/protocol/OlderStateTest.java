@@ -126,6 +126,8 @@ public final class OlderStateTest {
       upgradeTwoOfThree(servers, anna);
       try (IrcSocket client = IrcSocket.signIn(irc, anna.name(), "echo-message")) {
         client.send("JOIN #room", "PRIVMSG #room :minutes", "PART #room");
+        // Clients show a numeric in the room's window.
+        Facts.assertMentions(client.until(" 404 ").getLast(), "#room", "deletes");
         Facts.assertMentions(client.until("/part #room").getLast(), "NOTICE", "deleted");
         client.send("PART #room");
         client.until(" PART #room");

@@ -206,6 +206,11 @@ final class RoomCommands {
       return;
     }
     client.partWarnings().put(room, now);
+    // Clients show the notice only in the server's window, but the room's may still be open.
+    reply.numeric(
+        Numeric.CANNOT_SEND,
+        room,
+        "Part again to leave. If you are the last member, that deletes all messages");
     reply.notice(
         ("You are still in %s. Until the servers' upgrade is complete, a room's messages are deleted"
                 + " when its last member leaves. Repeat /part %<s within %2$d minutes to confirm.")
