@@ -45,7 +45,8 @@ import picocli.CommandLine.Parameters;
 final class RestartCommand extends ConfiguredCommand {
 
   /// How long to wait for the other servers to catch up before a server is stopped. The same
-  /// timeout applies to waiting for the restarted server to become ready.
+  /// timeout applies to waiting for the restarted server to become ready, once it has prepared its
+  /// data.
   private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
   /// How long the command waits before it prints what it is waiting for.
@@ -159,6 +160,6 @@ final class RestartCommand extends ConfiguredCommand {
       watch.add(
           member, Optional.of(LocalServers.start(config, member, options.sets(), this::printLine)));
     }
-    return watch.await(SYNC_TIMEOUT, /* mayLackMachines= */ false);
+    return watch.awaitPrepared(SYNC_TIMEOUT);
   }
 }

@@ -40,6 +40,8 @@ final class StartupMonitor {
   /// How long a new process may be silent before that is reported as a possible fault.
   private static final Duration START_TIME_MAX = Duration.ofSeconds(30);
 
+  private static final Duration PREPARATION_INTERVAL = Duration.ofMillis(50);
+
   private static final int LINES_SHOWN = 5;
 
   private final ServerConfig config;
@@ -123,6 +125,16 @@ final class StartupMonitor {
               : "server %s is not ready yet. To keep waiting: `up %s`".formatted(id, id));
     }
     return Math.max(exitStatus, ExitStatus.FAILED);
+  }
+
+  /// Like [#await], but `timeout` begins once the servers have prepared their data. That takes time
+  /// in proportion to its size, for example if an upgrade converts the database.
+  int awaitPrepared(Duration timeout) throws IOException, InterruptedException {
+    while (waiting.keySet().stream().anyMatch(one -> UnreachableServers.isStarting(config, one))) {
+      var _ = poll(/* mayLackMachines= */ false);
+      Thread.sleep(PREPARATION_INTERVAL);
+    }
+    return await(timeout, /* mayLackMachines= */ false);
   }
 
   /// Returns the primary's ID. Normally the primary reports itself as primary. If it responded just

@@ -6,10 +6,13 @@ import holdfast.api.OkPayload;
 import holdfast.api.ServerStatus;
 import holdfast.api.TestPayloads;
 import holdfast.config.ServerConfig;
+import holdfast.operate.BackgroundProcess;
 import holdfast.replication.log.Member;
+import holdfast.storage.sqlite.DataDirectory;
 import holdfast.wire.ClientCodec;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -19,10 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests what `up` reports about responding servers.
+/// Tests how `up` and `restart` wait for servers.
 final class StartupMonitorTest {
   @TempDir private Path directory;
 
@@ -46,6 +50,38 @@ final class StartupMonitorTest {
       watch.add(member, Optional.empty());
       assertEquals(0, watch.await(Duration.ofMinutes(1), true));
       assertEquals("server 1 is primary: the cluster is ready", printed.getLast());
+    }
+  }
+
+  @Test
+  void timeoutDoesNotRunWhileTheServerPreparesItsData() throws Exception {
+    try (Socket refusing = new Socket()) {
+      refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      assertEquals(ExitStatus.REJECTED, awaitServerThatExitsLate(refusing.getLocalPort()));
+    }
+  }
+
+  @Test
+  void timeoutRunsOnceTheServerHasOpenedItsPort() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      assertEquals(ExitStatus.FAILED, awaitServerThatExitsLate(silent.getLocalPort()));
+    }
+  }
+
+  /// Waits, with a timeout of zero, for a server that is rejected at the third poll.
+  private int awaitServerThatExitsLate(int port) throws Exception {
+    Path file = directory.resolve("servers.properties");
+    Files.writeString(file, "server.2=127.0.0.1:%d:1\n".formatted(port));
+    ServerConfig config = ServerConfig.load(file, Map.of(), List.of());
+    Member member = config.servers().getFirst();
+    Path log = Files.createFile(directory.resolve("server.log"));
+    AtomicInteger polls = new AtomicInteger();
+    BackgroundProcess.Exit exit =
+        () -> Optional.of(ExitStatus.REJECTED).filter(_ -> polls.incrementAndGet() >= 3);
+    try (DataDirectory _ = DataDirectory.lockForServer(config.directory(member.id()))) {
+      StartupMonitor watch = new StartupMonitor(config, _ -> {}, _ -> "", 0);
+      watch.add(member, Optional.of(new BackgroundProcess.Started(member.id(), 0, log, 0, exit)));
+      return watch.awaitPrepared(Duration.ZERO);
     }
   }
 
