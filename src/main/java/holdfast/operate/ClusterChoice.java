@@ -5,11 +5,14 @@ import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus.Response;
 import holdfast.replication.log.Member;
 import holdfast.server.LeftoverDirectories;
+import holdfast.server.RetirementMarker;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,8 +61,12 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
     }
     String conflict =
         mine.isPresent()
-            ? "this machine belongs to %s, which does not answer, but %s. If that one was restored to succeed it, keep this machine's servers stopped until they have run `join`; otherwise start them. See %s"
-                .formatted(PeerIdentity.nameOf(mine.get()), describe(responses), SECTION)
+            ? "this machine belongs to %s, which does not answer, but %s. %s. See %s"
+                .formatted(
+                    PeerIdentity.nameOf(mine.get()),
+                    describe(responses),
+                    nextStep(config, responses),
+                    SECTION)
             : "%s, and this machine has the data of %s. Use a machine that has a server of only one cluster, or see %s"
                 .formatted(
                     describe(responses),
@@ -70,6 +77,25 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
                             .collect(Collectors.joining(" and ")),
                     SECTION);
     return new ClusterChoice(shown, rest, Optional.of(conflict));
+  }
+
+  /// Says what to do with this machine's stopped servers while only other clusters respond.
+  private static String nextStep(ServerConfig config, List<Response> responses) {
+    if (hasMarker(config, responses, RetirementMarker::isRetired)) {
+      return "A restore has retired this machine's servers: run the join line that it printed, or `restore --revive` to keep the old cluster";
+    }
+    return hasMarker(config, responses, RetirementMarker::isRevived)
+        ? "This machine's servers were revived: stop the restored cluster before you start them, or users will write to both"
+        : "If that one was restored to succeed it, keep this machine's servers stopped until they have run `join`; otherwise start them";
+  }
+
+  /// Tests `marker` on each data directory of this machine, and the id of each responding cluster.
+  private static boolean hasMarker(
+      ServerConfig config, List<Response> responses, BiPredicate<Path, String> marker) {
+    List<String> ids = reportedIds(responses.stream());
+    return LocalAddresses.localServers(config).stream()
+        .map(one -> config.directory(one.id()))
+        .anyMatch(directory -> ids.stream().anyMatch(id -> marker.test(directory, id)));
   }
 
   /// Says what to do if a running server is too old. The absence of a condition then proves

@@ -56,7 +56,13 @@ public final class RetirementMarker {
     return successor.isPresent();
   }
 
-  static boolean isRevived(Path directory, String successor) {
+  /// Returns whether `successor` has retired the server that owns `directory`.
+  public static boolean isRetired(Path directory, String successor) {
+    return Files.exists(file(directory, RETIRED, successor));
+  }
+
+  /// Returns whether an operator has chosen the cluster in `directory` over `successor`.
+  public static boolean isRevived(Path directory, String successor) {
     return Files.exists(file(directory, REVIVED, successor));
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.command.HoldfastCommand;
 import holdfast.config.ServerConfig;
+import holdfast.operate.ClusterStatus;
 import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
@@ -25,6 +26,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +105,14 @@ final class ReplacedClusterTest {
     }
   }
 
+  /// Returns the warning with which `status` starts once only the restored cluster responds.
+  private String adviceOnOldMachine() {
+    return await()
+        .until(
+            () -> ClusterStatus.queryCluster(old.config()).choice().conflict(), Optional::isPresent)
+        .orElseThrow();
+  }
+
   @Test
   void oldMajorityRetiresUntilItIsRevived() throws Exception {
     old.closeAll();
@@ -114,6 +124,7 @@ final class ReplacedClusterTest {
       assertEquals(Server.REMOVED, old.server(2).awaitExit());
       assertEquals(Server.REMOVED, old.server(3).awaitExit());
       old.closeAll();
+      Facts.assertMentions(adviceOnOldMachine(), "retired", "restore --revive");
     }
     StartException refusal = assertThrows(StartException.class, () -> old.restart(2));
     assertEquals(4, refusal.exitCode());
@@ -121,6 +132,7 @@ final class ReplacedClusterTest {
 
     run(0, old.config().file(), "restore", "--revive");
     try (Server _ = startRestored()) {
+      Facts.assertMentions(adviceOnOldMachine(), "revived", "stop the restored cluster");
       old.restart(2);
       old.restart(3);
       await().until(() -> acknowledges(2));
