@@ -59,7 +59,7 @@ final class RoomCommand extends ConfiguredCommand {
   @Command(
       description = {
         "List public, private, empty and archived rooms, with their owners, members and last message.",
-        "A room is marked with ! if all its owners, or all its members, are disabled or gone."
+        "A room is marked with ! if all its owners, or all its members, are disabled or gone. The number of messages includes deleted ones."
       })
   int list(
       @Parameters(
