@@ -3,24 +3,50 @@ package peers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/// Measures each system once per round, and prints the medians as a Markdown table. The systems
-/// alternate, because a machine's speed drifts.
+/// Measures each system once per round, on new servers and again after a warm-up, and prints the
+/// medians as a Markdown table. The systems alternate, because a machine's speed drifts.
 ///
 /// Arguments: an empty directory, the number of rounds, the seconds per load, and the systems.
 public final class Compare {
   private static final List<String> SYSTEMS = List.of("holdfast", "redis", "etcd", "jraft");
 
+  /// Followed by the directory of another built checkout, this names that checkout's Holdfast.
+  private static final String CHECKOUT = "holdfast=";
+
   /// The numbers of outstanding writes, in the order in which they are measured.
   private static final List<Integer> LOADS = List.of(64, 256, 1);
 
-  /// Duration of the unmeasured run before each load, except the first. That one is as long as the
-  /// measured run.
+  /// Duration of the unmeasured run before each load.
   private static final int SETTLE_SECONDS = 2;
+
+  /// The unmeasured run between the measurements of new and of warm servers.
+  private static final int WARM_UP_SECONDS = 25;
+
+  private static final int WARM_UP_LOAD = 256;
+
+  private enum Age {
+    NEW,
+    WARM
+  }
+
+  private record Row(Age age, int outstanding) {
+    static final Comparator<Row> ORDER =
+        Comparator.comparing(Row::age).thenComparing(Row::outstanding);
+
+    String label() {
+      return age.name().toLowerCase(Locale.ROOT) + ", " + outstanding;
+    }
+  }
 
   private Compare() {}
 
@@ -42,46 +68,75 @@ public final class Compare {
 
   private static void compare(Path data, int rounds, int seconds, List<String> systems)
       throws Exception {
-    Map<Integer, Map<String, List<Long>>> rates = new TreeMap<>();
+    // For each row and system, the rates in the order of the rounds.
+    Map<Row, Map<String, List<Long>>> rates = new TreeMap<>(Row.ORDER);
     for (int round = 1; round <= rounds; round++) {
       for (String name : systems) {
-        Cluster cluster = cluster(name);
-        Path directory = Files.createDirectory(data.resolve(name + "-" + round));
-        try (Load load = new Load(cluster.start(directory))) {
-          for (int outstanding : LOADS) {
-            load.run(outstanding, outstanding == LOADS.getFirst() ? seconds : SETTLE_SECONDS);
-            long rate = load.run(outstanding, seconds);
-            System.out.printf(
-                "round %d, %s, %d outstanding: %d/s%n", round, name, outstanding, rate);
-            rates
-                .computeIfAbsent(outstanding, _ -> new LinkedHashMap<>())
-                .computeIfAbsent(name, _ -> new ArrayList<>())
-                .add(rate);
-          }
-        } finally {
-          Cluster.killAll();
+        Path directory = Files.createTempDirectory(data, "cluster-");
+        for (Map.Entry<Row, Long> rate : measure(cluster(name), directory, seconds).entrySet()) {
+          System.out.printf(
+              "round %d, %s, %s: %d/s%n", round, name, rate.getKey().label(), rate.getValue());
+          rates
+              .computeIfAbsent(rate.getKey(), _ -> new LinkedHashMap<>())
+              .computeIfAbsent(name, _ -> new ArrayList<>())
+              .add(rate.getValue());
         }
       }
     }
-    System.out.printf("%n| outstanding | %s |%n", String.join(" | ", systems));
+    System.out.printf("%n| servers, outstanding | %s |%n", String.join(" | ", systems));
     System.out.println("|---".repeat(systems.size() + 1) + "|");
-    rates.forEach((outstanding, bySystem) -> {
-      List<String> medians = bySystem.values().stream().map(Compare::median).toList();
-      System.out.printf("| %d | %s |%n", outstanding, String.join(" | ", medians));
-    });
+    rates.forEach((row, bySystem) ->
+        System.out.printf("| %s | %s |%n", row.label(), cells(List.copyOf(bySystem.values()))));
+    System.out.printf(
+        "%nIn brackets: the rate of %s divided by this one in the same round, as a median.%n",
+        systems.getFirst());
+  }
+
+  private static Map<Row, Long> measure(Cluster cluster, Path directory, int seconds)
+      throws Exception {
+    Map<Row, Long> rates = new LinkedHashMap<>();
+    try (Load load = new Load(cluster.start(directory))) {
+      for (Age age : Age.values()) {
+        if (age == Age.WARM) {
+          load.run(WARM_UP_LOAD, WARM_UP_SECONDS);
+        }
+        for (int outstanding : LOADS) {
+          load.run(outstanding, SETTLE_SECONDS);
+          rates.put(new Row(age, outstanding), load.run(outstanding, seconds));
+        }
+      }
+    } finally {
+      Cluster.killAll();
+    }
+    return rates;
+  }
+
+  /// Formats the median rate of each system, and from the second on the first one's ratio to it.
+  private static String cells(List<List<Long>> systems) {
+    List<Long> first = systems.getFirst();
+    StringJoiner cells = new StringJoiner(" | ").add(median(first.stream()).toString());
+    for (List<Long> rates : systems.subList(1, systems.size())) {
+      double ratio =
+          median(IntStream.range(0, rates.size()).mapToObj(i -> 1.0 * first.get(i) / rates.get(i)));
+      cells.add(String.format(Locale.ROOT, "%d (%.2f)", median(rates.stream()), ratio));
+    }
+    return cells.toString();
   }
 
   private static Cluster cluster(String name) {
     return switch (name) {
-      case "holdfast" -> new Holdfast();
+      case "holdfast" -> new Holdfast(Path.of("."));
       case "redis" -> new Redis();
       case "etcd" -> new Etcd();
       case "jraft" -> new JRaft();
+      case String other when other.startsWith(CHECKOUT) ->
+          new Holdfast(Path.of(other.substring(CHECKOUT.length())));
       default -> throw new IllegalArgumentException(name + " is not one of " + SYSTEMS);
     };
   }
 
-  private static String median(List<Long> rates) {
-    return rates.stream().sorted().toList().get(rates.size() / 2).toString();
+  private static <T extends Comparable<T>> T median(Stream<T> values) {
+    List<T> sorted = values.sorted().toList();
+    return sorted.get(sorted.size() / 2);
   }
 }

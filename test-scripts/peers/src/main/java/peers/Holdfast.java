@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Holdfast with its default settings, started from the checkout in the working directory. Each
-/// message is one SEND to an offline account. Each server has one client, with its own account.
+/// Holdfast with its default settings, started from a built checkout. Each message is one SEND to
+/// an offline account. Each server has one client, with its own account.
 final class Holdfast extends Cluster {
   private static final int CLIENT_PORT = 30240;
   private static final int PEER_PORT = 30250;
@@ -30,6 +30,12 @@ final class Holdfast extends Cluster {
   private static final String ERROR = "{\"type\":\"ERROR\",\"id\":";
   private static final Executor AFTER_BACKOFF =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+
+  private final Path checkout;
+
+  Holdfast(Path checkout) {
+    this.checkout = checkout;
+  }
 
   @Override
   List<String> command(int server, Path directory) throws IOException {
@@ -41,7 +47,7 @@ final class Holdfast extends Cluster {
       }
       Files.write(file, lines);
     }
-    String script = Path.of("setup_distributed.sh").toAbsolutePath().toString();
+    String script = checkout.resolve("setup_distributed.sh").toAbsolutePath().toString();
     return List.of(script, Integer.toString(server + 1), "--config", file.toString());
   }
 
