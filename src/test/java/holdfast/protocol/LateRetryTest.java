@@ -84,4 +84,26 @@ final class LateRetryTest {
       }
     }
   }
+
+  @Test
+  void lateWriteToAReplacedRoomIsRejectedForGood(@TempDir Path tempDir) throws Exception {
+    ChatLimits limits = new ChatLimits(ChatLimits.DAY_MS, KEPT, 100, 100);
+    try (TestServers servers = TestServers.startWithLimits(tempDir, 1, limits)) {
+      TestUser alice = servers.newUser("alice");
+      try (RawClient client = servers.as(alice, 1)) {
+        client.ok("CREATE_ROOM", "{'room':'#kept'}");
+        client.ok("CREATE_ROOM", "{'room':'#plans'}");
+        String since = since(client);
+        client.ok("DELETE_ROOM", "{'room':'#plans'}");
+        client.ok("CREATE_ROOM", "{'room':'#plans'}");
+        flood(client, alice.name(), 5 * WINDOW);
+        RawClient.errorPayload(
+            "FORGOTTEN",
+            client.ask("SEND", "{'to':'#kept','text':'x'}", "'request_id':'a'", since));
+        RawClient.errorPayload(
+            "NO_SUCH_ROOM",
+            client.ask("SEND", "{'to':'#plans','text':'x'}", "'request_id':'b'", since));
+      }
+    }
+  }
 }

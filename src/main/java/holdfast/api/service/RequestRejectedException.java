@@ -11,15 +11,31 @@ public final class RequestRejectedException extends Exception {
 
   private final ErrorCode code;
   private final long retryAfterMs;
+  private final boolean isRoomReplaced;
 
   public RequestRejectedException(ErrorCode code, String message) {
     this(code, message, -1);
   }
 
   public RequestRejectedException(ErrorCode code, String message, long retryAfterMs) {
+    this(code, message, retryAfterMs, false);
+  }
+
+  private RequestRejectedException(
+      ErrorCode code, String message, long retryAfterMs, boolean isRoomReplaced) {
     super(message, null, false, false);
     this.code = code;
     this.retryAfterMs = retryAfterMs;
+    this.isRoomReplaced = isRoomReplaced;
+  }
+
+  /// Returns the rejection of a write whose room has been deleted, and whose name is taken again.
+  public static RequestRejectedException roomReplaced(String name) {
+    return new RequestRejectedException(
+        ErrorCode.NO_SUCH_ROOM,
+        "the room for which this was written is gone, and %s is now another room".formatted(name),
+        -1,
+        true);
   }
 
   /// Returns the exception for a write that the state machine has rejected.
@@ -42,6 +58,10 @@ public final class RequestRejectedException extends Exception {
 
   public ErrorCode code() {
     return code;
+  }
+
+  public boolean isRoomReplaced() {
+    return isRoomReplaced;
   }
 
   /// Returns the response to send to the client.

@@ -54,6 +54,10 @@ public record RequestKey(
     return new RequestKey(account, username, requestId, payload, Optional.of(id), login);
   }
 
+  public RequestKey withoutSince() {
+    return new RequestKey(account, username, requestId, payload, Optional.empty(), login);
+  }
+
   /// Returns the key of this request's withdrawal. It has a request id of its own, so that each id
   /// keeps one content and one outcome.
   public RequestKey withdrawal() {

@@ -135,10 +135,7 @@ public final class NameResolver {
     }
     long room = found.get();
     if (isReplacement(room)) {
-      throw new RequestRejectedException(
-          ErrorCode.NO_SUCH_ROOM,
-          "the room for which this was written is gone, and %s is now another room"
-              .formatted(name));
+      throw RequestRejectedException.roomReplaced(name);
     }
     return room;
   }

@@ -109,7 +109,9 @@ public final class WriteHandler {
       }
       command = resolve(builder, key, earlier);
     } catch (RequestRejectedException e) {
-      if (!respondIfDuplicate(connection, write, key, reply)) {
+      // After FORGOTTEN, a client may resend the write with a new `since`, and so to the new room.
+      RequestKey sought = e.isRoomReplaced() ? key.withoutSince() : key;
+      if (!respondIfDuplicate(connection, write, sought, reply)) {
         replicaExecutor.failEarly(connection, write.header().requestId(), reply, e);
       }
       return;
