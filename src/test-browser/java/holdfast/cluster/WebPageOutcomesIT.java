@@ -135,7 +135,7 @@ final class WebPageOutcomesIT {
     bob.ok("SET_INVITE_CODE", "{'room':'#club','invite_code':'%s','uses':1}".formatted(code));
     page.evaluate("window.held = []");
     ann.go("join/" + code);
-    page.waitForFunction("held.length > 0");
+    page.waitForFunction("() => held.length > 0");
     ann.go("town");
     ann.textbox("Message").pressSequentially("see you");
     page.evaluate("held.pop()()");
