@@ -23,6 +23,9 @@ final class WebPageLeftoversIT {
   private static final String PIXEL =
       "R0lGODlhAQABAIAAAAAAAP///yH5BAEAAAAALAAAAAABAAEAAAIBRAA7"; // a GIF
 
+  private static final String IMAGES_ARE_LOADED =
+      "() => [...document.querySelectorAll('.image, .enlarged')].every(it => it.querySelector('img')?.naturalWidth > 0)";
+
   private ChatPage ann;
   private Page page;
   private RawClient bob;
@@ -99,8 +102,10 @@ final class WebPageLeftoversIT {
 
   private void closesWithTheSession(Runnable open) throws IOException {
     ann.sees("private words");
+    ann.seesConfirmed("a picture");
     open.run();
     page.getByRole(AriaRole.DIALOG).waitFor();
+    page.waitForFunction(IMAGES_ARE_LOADED); // Their links end with the session.
     endSessionOfThePage();
     assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(0);
     assertThat(page.locator("body")).not().containsText("private words");
