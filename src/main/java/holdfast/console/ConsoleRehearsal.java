@@ -20,8 +20,8 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.terminal.impl.ExternalTerminal;
 
-/// Runs a short console session during the training run for the JVM's start-up cache. Loading and
-/// linking classes takes nearly all of the console's start, unless the cache has them.
+/// Runs a short console session during the training run for the JVM's start-up cache. The console
+/// starts faster if the cache has its classes.
 public final class ConsoleRehearsal {
   private ConsoleRehearsal() {}
 
