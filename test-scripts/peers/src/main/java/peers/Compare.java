@@ -116,9 +116,9 @@ public final class Compare {
     List<Long> first = systems.getFirst();
     StringJoiner cells = new StringJoiner(" | ").add(median(first.stream()).toString());
     for (List<Long> rates : systems.subList(1, systems.size())) {
-      double ratio =
-          median(IntStream.range(0, rates.size()).mapToObj(i -> 1.0 * first.get(i) / rates.get(i)));
-      cells.add(String.format(Locale.ROOT, "%d (%.2f)", median(rates.stream()), ratio));
+      Stream<Double> ratios =
+          IntStream.range(0, rates.size()).mapToObj(i -> 1.0 * first.get(i) / rates.get(i));
+      cells.add(String.format(Locale.ROOT, "%d (%.2f)", median(rates.stream()), median(ratios)));
     }
     return cells.toString();
   }
