@@ -2,4 +2,5 @@
 
 export const html = (strings, ...values) => ({ markup: strings.join('$').trim(), values });
 export const useEffect = () => {};
+export const useLayoutEffect = () => {};
 export const useState = initial => [initial, () => {}];
