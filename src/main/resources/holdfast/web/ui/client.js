@@ -28,8 +28,9 @@ export const onSessionEnd = listener => void accountListeners.push(listener);
  * @template T
  * @param {(state: State) => T} select
  * @param {(a: T, b: T) => boolean} isSame
+ * @param {(check: () => void) => () => void} subscribe Reports the changes that can affect the part. Called once.
  */
-export function useChat(select, isSame = Object.is) {
+export function useChat(select, isSame = Object.is, subscribe = check => client.subscribe(check)) {
   const [, rerender] = useReducer(count => count + 1, 0);
   const latest = useRef();
   const value = select(client.state);
@@ -40,7 +41,7 @@ export function useChat(select, isSame = Object.is) {
       if (!isSame(current(client.state), shown)) rerender();
     };
     check();
-    return client.subscribe(check);
+    return subscribe(check);
   }, []);
   return value;
 }

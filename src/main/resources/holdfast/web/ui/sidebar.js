@@ -12,6 +12,7 @@ import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, badge, Icon, IconButton, Name, ConversationIcon } from './parts.js';
 import { Logo } from './logo.js';
 import { Saved } from './pins.js';
+import { rowChanges } from './row-changes.js';
 import { forYou, listed, sections, withUnsentOnly } from './sections.js';
 import { ConnectionStatus } from './status.js';
 import { plain } from './text.js';
@@ -31,11 +32,13 @@ function useOrder(isHeld, isAlone) {
   useChat(state => (isAlone && !isHeld && !WIDE.matches ? state.conversations : alphabetical(state.conversations)));
   const names = listed(client.state.conversations);
   const places = useRef(null);
-  const held = isHeld && places.current;
-  const placeOf = name => held.get(name) ?? held.size;
-  const shown = held ? names.toSorted((a, b) => placeOf(a) - placeOf(b)) : names;
-  places.current = isHeld && new Map(shown.map((name, place) => [name, place]));
-  return shown;
+  return useMemo(() => {
+    const held = isHeld && places.current;
+    const placeOf = name => held.get(name) ?? held.size;
+    const shown = held ? names.toSorted((a, b) => placeOf(a) - placeOf(b)) : names;
+    places.current = isHeld && new Map(shown.map((name, place) => [name, place]));
+    return shown;
+  }, [names, isHeld]);
 }
 
 export function Sidebar({ current, page, children }) {
@@ -50,9 +53,12 @@ export function Sidebar({ current, page, children }) {
   const me = useChat(state => state.me);
   const lacksName = useChat(state => state.isNew && !own(state.profiles, state.me)?.name);
   const list = useRef();
-  useChat(state => forYou(state).join());
-  useChat(state => state.preferences);
-  const { lifted, favourites, rooms, people } = sections(client.state, conversations);
+  const liftedNames = useChat(state => forYou(state).join());
+  const preferences = useChat(state => state.preferences);
+  const { lifted, favourites, rooms, people } = useMemo(
+    () => sections(client.state, conversations),
+    [conversations, liftedNames, preferences],
+  );
   return html`
     <div class="sidebar" role=${isAlone ? 'main' : 'region'} aria-label="Holdfast">
       <div class="sidebar-head">
@@ -215,7 +221,7 @@ function Section({ name, conversations, current, canCollapse = true }) {
       <ul aria-labelledby=${id}>
         ${shown.map(one => h(Row, { key: one, name: one, isCurrent: one === current, today }))}
       </ul>`,
-    [id, shown.join(), current, today],
+    [id, shown.join(), shown.includes(current) && current, today],
   );
   return html`
     <h2 id=${id} class="section-name">
@@ -241,7 +247,9 @@ class Row extends Component {
   }
 }
 
-/** Returns what a row shows of the state. One subscription per row keeps a change elsewhere cheap. */
+const subscribeRow = rowChanges(client);
+
+/** Returns what a row shows of the state. `rowChanges` must know every field that this reads. */
 function rowOf(state, name) {
   const { count, mentions, forYou: alerts, hasNews, isInvited } = unreadOf(state, name);
   const person = isRoom(name) ? null : name.slice(1);
@@ -263,7 +271,11 @@ function rowOf(state, name) {
 }
 
 function SubscribedRow({ name, isCurrent }) {
-  const row = useChat(state => rowOf(state, name), hasSameFields);
+  const row = useChat(
+    state => rowOf(state, name),
+    hasSameFields,
+    check => subscribeRow(name, check),
+  );
   // A row may learn before its section that the conversation is gone.
   return row.isInvited ? h(InvitationRow, { row, isCurrent }) : row.conversation && h(RowContent, { row, isCurrent });
 }

@@ -1,0 +1,47 @@
+// Tells the rows of the conversation list about state changes. A change in one conversation concerns only its row.
+
+/** @import { State } from '../core/model.js' */
+import { conversationOf } from '../core/state.js';
+import { alphabetical } from './titles.js';
+
+/**
+ * Returns everything that a row depends on, apart from its own conversation. `alphabetical` stands for the names and
+ * titles of the other conversations.
+ *
+ * @param {State} state
+ */
+const sharedInputs = ({ conversations, invitedTo, mentions, preferences, presence, profiles, titles, unsent }) => [
+  alphabetical(conversations),
+  invitedTo,
+  mentions.items,
+  preferences,
+  presence,
+  profiles,
+  titles,
+  unsent,
+];
+
+/**
+ * Returns a function that subscribes a listener to the changes that can affect the row of one conversation. That
+ * function returns another one, which unsubscribes it.
+ *
+ * @param {{ state: State, subscribe: (listener: () => void) => unknown }} store
+ */
+export function rowChanges(store) {
+  /** @type {Map<() => void, string>} The name of each listener's conversation. */
+  const listeners = new Map();
+  let known = { state: store.state, shared: sharedInputs(store.state) };
+  store.subscribe(() => {
+    const before = known;
+    const { state, shared } = (known = { state: store.state, shared: sharedInputs(store.state) });
+    const affectsAll = shared.some((input, i) => input !== before.shared[i]);
+    if (!affectsAll && state.conversations === before.state.conversations) return;
+    listeners.forEach((name, listener) => {
+      if (affectsAll || conversationOf(state, name) !== conversationOf(before.state, name)) listener();
+    });
+  });
+  return (/** @type {string} */ name, /** @type {() => void} */ listener) => {
+    listeners.set(listener, name);
+    return () => listeners.delete(listener);
+  };
+}
