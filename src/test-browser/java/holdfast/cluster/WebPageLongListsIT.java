@@ -19,6 +19,22 @@ final class WebPageLongListsIT {
   /// More than one page of USERS.
   private static final int MEMBERS = 250;
 
+  /// Puts 20,000 rooms of other users before those that the server lists.
+  private static final String LIST_MANY_ROOMS =
+      """
+      async () => {
+        const main = document.querySelector('script[type=module]').src;
+        const { client } = await import(new URL('ui/client.js', main));
+        const request = client.request.bind(client);
+        let listed = 0;
+        const other = () => ({ room: `#a${listed++}`, member: false, members: 2 });
+        client.request = async (type, payload, options) =>
+          type === 'ROOMS' && !payload.pattern && listed < 20000
+            ? { rooms: Array.from({ length: payload.limit }, other), more: true }
+            : request(type, payload, options);
+      }\
+      """;
+
   @Test
   void longListsStayCompleteAndCurrent() throws Exception {
     try (ServerProcesses servers = WebPageIT.cluster(1);
@@ -30,8 +46,10 @@ final class WebPageLongListsIT {
       importLargeRoom(servers);
       ann.ok("JOIN_ROOM", "{'room':'#large'}");
       String address = WebPageIT.address(servers, 1);
-      realNamesAreFoundToTheEnd(signIn(browsers, browsers.visitor(), address));
+      ChatPage desktop = signIn(browsers, browsers.visitor(), address);
+      realNamesAreFoundToTheEnd(desktop);
       aPhoneReordersItsListOnlyOutOfSight(signIn(browsers, browsers.phone(), address).page(), ann);
+      solitaryRoomsAreFoundToTheEnd(desktop);
       assertEquals(List.of(), browsers.problems());
       servers.passed();
     }
@@ -83,6 +101,14 @@ final class WebPageLongListsIT {
     rows.first().tap();
     phone.locator(".back").tap();
     assertThat(rows).hasText(new String[] {"small", "large"});
+  }
+
+  private static void solitaryRoomsAreFoundToTheEnd(ChatPage page) {
+    assertThat(page.page().locator("nav")).containsText("newest");
+    page.page().evaluate(LIST_MANY_ROOMS);
+    page.button("Settings of ann").click();
+    page.button("Delete the account").click();
+    assertThat(page.page().locator("input[name=rooms]")).hasAttribute("value", "#small");
   }
 
   private static ChatPage signIn(Browsers browsers, BrowserContext visitor, String address) {

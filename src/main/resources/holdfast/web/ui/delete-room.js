@@ -50,7 +50,7 @@ function Question({ name, messages, resolve }) {
 /** Resolves to the rooms with messages that the user owns and is alone in. */
 async function solitaryRooms() {
   const found = [];
-  for (const { room, member, members } of await loadRooms()) {
+  for (const { room, member, members } of await loadRooms(null, Infinity)) {
     const lastSeq = conversationOf(client.state, room)?.lastSeq;
     if (!member || members > 1 || !lastSeq) continue;
     const [own, { expired = 0 }] = await Promise.all([

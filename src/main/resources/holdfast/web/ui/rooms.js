@@ -16,15 +16,16 @@ const CREATE_ATTEMPTS = 3;
 export const TITLE_MAX = 80; // Characters.
 
 /**
- * Loads all rooms that the user may see. Titles have to be matched in the client, because servers search only by name.
+ * Loads the rooms that the user may see, up to `max`. Titles have to be matched in the client, because servers search
+ * only by name.
  */
-export async function loadRooms(onPage = _ => {}) {
+export async function loadRooms(onPage = null, max = ROOMS_MAX) {
   const rooms = [];
-  for (let more = true; more && rooms.length < ROOMS_MAX;) {
+  for (let more = true; more && rooms.length < max;) {
     const page = await client.request('ROOMS', { after: rooms.at(-1)?.room, limit: ROOMS_PAGE });
     rooms.push(...page.rooms);
     more = page.more;
-    onPage([...rooms]);
+    onPage?.([...rooms]);
   }
   return rooms;
 }
