@@ -7,6 +7,7 @@ import { client, realName, errorMessage, useChat } from './client.js';
 import { conversationAddress, go } from './address.js';
 import { isLocalOnly, joinLink } from './links.js';
 import { openMenu, toast } from './layers.js';
+import { LongList } from './long-list.js';
 import { attempt } from './message.js';
 import { useOneAtATime, usePages, useRequest } from './panel.js';
 import { Avatar, IconButton } from './parts.js';
@@ -55,9 +56,8 @@ function MemberList({ name, members, myRole }) {
       <h3>Members <span class="number">${members.length}</span></h3>
       ${members.length >= FILTER_FROM && html`<input type="search" class="input" aria-label="Find a member"
         placeholder="Find a member" value=${text} onInput=${event => setText(event.target.value)} />`}
-      <ul class="people">
-        ${found.slice(0, shownMax).map(member => html`<${Member} key=${member.username} room=${name} myRole=${myRole} member=${member} />`)}
-      </ul>
+      <${LongList} kind="people"
+        rows=${found.slice(0, shownMax).map(member => html`<${Member} key=${member.username} room=${name} myRole=${myRole} member=${member} />`)} />
       ${found.length > shownMax && html`<button type="button" class="button" onClick=${() => setShownMax(shownMax + SHOWN_STEP)}>Show more</button>`}
     </section>`;
 }

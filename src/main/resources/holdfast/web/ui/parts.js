@@ -2,6 +2,7 @@
 
 import { html } from '/lib/preact.js';
 import { senderName, useProfile } from './client.js';
+import { nameHash } from './name-hash.js';
 
 // Stroked paths on a 20 by 20 grid.
 const ICONS = {
@@ -72,7 +73,7 @@ export const badge = number => (number > BADGE_MAX ? `${BADGE_MAX}+` : String(nu
 const TONES = 8;
 
 /** Derives an account's colour from its name. */
-const tone = name => [...name].reduce((sum, letter) => (sum * 31 + letter.codePointAt(0)) % 9973, 7) % TONES;
+const tone = name => nameHash(name) % TONES;
 
 export function Avatar({ name, online = undefined, small = false }) {
   const { avatar } = useProfile(name);

@@ -11,6 +11,7 @@ import { openDialog } from './layers.js';
 import { openSettings, openPeople, openRooms, openSwitcher } from './open.js';
 import { Avatar, badge, Icon, IconButton, Name, ConversationIcon } from './parts.js';
 import { Logo } from './logo.js';
+import { LongList } from './long-list.js';
 import { Saved } from './pins.js';
 import { rowChanges } from './row-changes.js';
 import { forYou, listed, sections, withUnsentOnly } from './sections.js';
@@ -120,7 +121,11 @@ function firstIndex(rows, holds) {
  */
 function hiddenRows(list, side) {
   const rows = [...list.querySelectorAll('li.unread')];
-  const middle = row => row.offsetTop + row.offsetHeight / 2 - list.scrollTop;
+  const listTop = list.getBoundingClientRect().top;
+  const middle = row => {
+    const { top, height } = row.getBoundingClientRect();
+    return top + height / 2 - listTop;
+  };
   const firstBelow = y => firstIndex(rows, row => middle(row) > y);
   const beyond = inset =>
     side === 'above' ? rows.slice(0, firstBelow(inset)).reverse() : rows.slice(firstBelow(list.clientHeight - inset));
@@ -218,9 +223,8 @@ function Section({ name, conversations, current, canCollapse = true }) {
   const today = useChat(() => new Date().toDateString()); // Rows show times relative to today.
   const rows = useMemo(
     () => html`
-      <ul aria-labelledby=${id}>
-        ${shown.map(one => h(Row, { key: one, name: one, isCurrent: one === current, today }))}
-      </ul>`,
+      <${LongList} labelledBy=${id}
+        rows=${shown.map(one => h(Row, { key: one, name: one, isCurrent: one === current, today }))} />`,
     [id, shown.join(), shown.includes(current) && current, today],
   );
   return html`
