@@ -246,7 +246,7 @@ final class Chat {
     ui.flush();
     requests.close();
     lock.run(outbox::cancel);
-    if (!lock.call(lookups::drained).isDone()) {
+    if (lock.call(lookups::hasUnheldLines)) {
       ui.error(
           "Some input lines were not executed: no server answered in time to look up the names in them.");
     }

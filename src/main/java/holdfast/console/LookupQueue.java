@@ -14,6 +14,9 @@ final class LookupQueue {
   /// Completes when the last input line with a lookup has been executed.
   private CompletableFuture<Void> lastLookup = Requests.DONE;
 
+  /// Like `lastLookup`, for the lines that the outbox does not hold.
+  private CompletableFuture<Void> lastUnheld = Requests.DONE;
+
   LookupQueue(UserInterface ui, Requests requests) {
     this.ui = ui;
     this.requests = requests;
@@ -25,14 +28,19 @@ final class LookupQueue {
   /// Except in a script, this method waits briefly until the result has been handled.
   ///
   /// @param what the text to quote when telling the user that the line is delayed
+  /// @param isHeld whether the line is a message that the outbox holds meanwhile
   <T> void add(
       CompletableFuture<T> lookup,
       String what,
+      boolean isHeld,
       Consumer<? super T> done,
       Consumer<ChatException> failed) {
     CompletableFuture<Void> handled = new CompletableFuture<>();
     CompletableFuture<T> inOrder = lastLookup.thenCompose(_ -> lookup);
     lastLookup = handled;
+    if (!isHeld) {
+      lastUnheld = handled;
+    }
     Consumer<T> unlessFinished =
         found -> Optional.of(found).filter(_ -> !requests.isClosed()).ifPresent(done);
     var _ =
@@ -61,6 +69,11 @@ final class LookupQueue {
   /// Returns true if a line that the user typed, perhaps their newest message, waits for a lookup.
   boolean isWaiting() {
     return !ui.isScript() && !lastLookup.isDone();
+  }
+
+  /// Returns true if a waiting line would be lost if the console ended now.
+  boolean hasUnheldLines() {
+    return !lastUnheld.isDone();
   }
 
   /// Returns a future that completes when all lines so far have been executed.

@@ -39,7 +39,8 @@ record NameLookups(
   /// another account or the title of another room. Without this check, `Anna Schmidt hello` would
   /// send "Schmidt hello" to the account `anna`.
   ///
-  /// @param expires whether the check times out during an outage
+  /// @param expires whether the check times out during an outage. If not, the outbox must hold the
+  ///   line's message
   /// @param onRejected runs instead of the action if a server's check does not pass
   void unlessAmbiguous(String line, boolean expires, Runnable action, Runnable onRejected) {
     Words words = Words.of(line);
@@ -88,6 +89,7 @@ record NameLookups(
             ? otherAccount(account, longest, typed, Optional.empty(), expires)
             : CompletableFuture.completedFuture(Optional.<String>empty()),
         line,
+        !expires,
         other -> {
           if (other.isPresent()) {
             onRejected.run();
@@ -162,6 +164,7 @@ record NameLookups(
     lookups.add(
         rooms("*"),
         text,
+        false,
         titles -> {
           List<String> matches = RoomTitles.resolve(text, titles);
           if (matches.isEmpty() && name.isEmpty()) {

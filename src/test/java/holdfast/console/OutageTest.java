@@ -133,6 +133,28 @@ final class OutageTest {
   }
 
   @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"/msg bob one, false", "/room the plans, true"})
+  void onlyALineThatIsNotListedAsUnsentIsCalledNotExecuted(String line, boolean isLost)
+      throws Exception {
+    try (FakeCluster world = new FakeCluster()) {
+      FakeServer server = world.server("1");
+      world.account("alice", TestServers.PASSWORD);
+      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
+        server.script((peer, request) -> {
+          peer.fail(request, ErrorCode.BUSY);
+          return true;
+        });
+        server.dropAll();
+        console.type(line, "/msg bob two", "/logout");
+        assertEquals(isLost, console.await("Not sent to @bob: two").contains("not executed"));
+        server.hasPrimary(true);
+        console.await("Signed out");
+      }
+    }
+  }
+
+  @Tag("slow")
   @Test
   void newClusterIsSaidToNeedAllServers() throws Exception {
     try (FakeCluster world = new FakeCluster()) {
