@@ -40,6 +40,11 @@ public final class SampleRequests {
   public static List<ClientRequest> all() {
     List<ClientRequest> requests = new ArrayList<>();
     requests.add(new ClientRequest.Withdraw(FULL));
+    requests.add(
+        new ClientRequest.Preferences(
+            RequestHeader.PLAIN, Optional.of("mute"), Optional.of("theme")));
+    requests.add(
+        new UserAdmin.ExportAccount(RequestHeader.PLAIN, "bob", none(), Optional.of("mute")));
     for (RequestHeader header : List.of(RequestHeader.PLAIN, FULL)) {
       String cursor = EventCursor.text(CLUSTER, 17, 3);
       requests.addAll(
