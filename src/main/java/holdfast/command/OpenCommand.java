@@ -1,12 +1,9 @@
 package holdfast.command;
 
-import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
-import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
-import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
 import holdfast.config.HttpAddress;
 import holdfast.config.LocalSecret;
@@ -50,7 +47,7 @@ import picocli.CommandLine.Command;
       "",
       "Adds the missing settings to the config file, and starts or restarts the servers on this "
           + "machine. Then prints a URL and its QR code. The URL works as long as one of these servers is running.",
-      "If the cluster has accounts, and you have not chosen a registration mode, sign-up is first restricted to "
+      "If the cluster has accounts, and you have not chosen a registration mode, sign-up is restricted to "
           + "invited users. Whenever an invitation is needed, the URL contains a new one.",
       "Run the command again to see the URL.",
       "Exit status: 0 the URL responds, or a new cluster only lacks other machines; 1 it does not respond; otherwise as for up."
@@ -74,17 +71,27 @@ final class OpenCommand extends ConfiguredCommand {
     List<Member> here = LocalAddresses.localServers(config, List.of());
     boolean isMoving = LoopbackData.check(config, here.getFirst().id()).isPresent();
     boolean isHidden = false;
+    boolean restrictsLater = false;
     if (ClusterStatus.queryCluster(config).primary().isPresent()) {
       restrictSignUp(config);
     } else if (SignUpRestriction.mayBeNeeded(config, here)) {
-      int status = restrictSignUpWhileHidden(config, here);
+      // A hidden server would stay hidden if it had to wait for other machines. That is the
+      // better outcome only if this command would expose something new.
+      boolean needsOthers = 2 * here.size() <= config.servers().size();
+      restrictsLater = needsOthers && !isMoving && missingWebAddress(config).isEmpty();
+      isHidden = !restrictsLater;
+      int status = isHidden ? restrictSignUpWhileHidden(config, here) : 0;
       if (status != 0) {
         return status;
       }
-      isHidden = true;
     }
     isChanged |= addSettings(missingWebAddress(config));
-    return open(options.load(), here, isChanged || isHidden, isMoving || isHidden);
+    int status =
+        open(options.load(), here, isChanged || isHidden, isMoving || isHidden, restrictsLater);
+    if (status != 0 && restrictsLater) {
+      printLine("Sign-up is not restricted yet. Once the cluster has a primary, run `open` again.");
+    }
+    return status;
   }
 
   private void restrictSignUp(ServerConfig config)
@@ -115,7 +122,13 @@ final class OpenCommand extends ConfiguredCommand {
   ///
   /// @param isChanged whether the running servers have other settings than the config file
   /// @param stopsAll whether to stop them all at once
-  private int open(ServerConfig config, List<Member> here, boolean isChanged, boolean stopsAll)
+  /// @param restricts whether sign-up has yet to be restricted
+  private int open(
+      ServerConfig config,
+      List<Member> here,
+      boolean isChanged,
+      boolean stopsAll,
+      boolean restricts)
       throws ConfigException, IOException, InterruptedException {
     String address = address(config, here.getFirst());
     printCopyAdvice(config, here);
@@ -147,7 +160,10 @@ final class OpenCommand extends ConfiguredCommand {
       printLine("Once all servers run, `open` prints the URL of the web client.");
       return 0;
     }
-    printInstructions(config, here.getFirst(), address);
+    if (restricts) {
+      restrictSignUp(config);
+    }
+    printInstructions(config, address);
     return 0;
   }
 
@@ -283,11 +299,13 @@ final class OpenCommand extends ConfiguredCommand {
     }
   }
 
-  private void printInstructions(ServerConfig config, Member own, String address)
+  private void printInstructions(ServerConfig config, String address)
       throws ConfigException, IOException, InterruptedException {
-    Optional<Registration> mode = registrationPolicy(config, config.dialed(own));
-    boolean needsCode =
-        mode.filter(one -> one == Registration.TEAM || one == Registration.INVITE).isPresent();
+    Registration mode;
+    try (OperatorClient client = new OperatorClient(config, this::printError)) {
+      mode = SignUpRestriction.read(client).mode();
+    }
+    boolean needsCode = mode == Registration.TEAM || mode == Registration.INVITE;
     Optional<String> code = needsCode ? Optional.of(issueCode()) : Optional.empty();
     String link = address + code.map(one -> "/#/join/" + one).orElse("");
     printLine(
@@ -309,8 +327,7 @@ final class OpenCommand extends ConfiguredCommand {
           already trust, such as your company's or Tailscale's (tls.certificate).
           """);
     }
-    mode.map(Registration::description)
-        .ifPresent(who -> printLine("From now on " + who + ". To change that: `registration`"));
+    printLine("From now on " + mode.description() + ". To change that: `registration`");
     printLine(
         "Sign up there, then run `user admin NAME` to manage users and rooms in the web client.");
   }
@@ -334,22 +351,6 @@ final class OpenCommand extends ConfiguredCommand {
     boolean hasProxy =
         hasPublicUrl(config) && (!config.web().isOpen() || config.encryption().plainClients());
     return config.encryption().certificate().isEmpty() && !AcmeState.isNeeded(config) && !hasProxy;
-  }
-
-  /// Returns who may sign up with a password.
-  private static Optional<Registration> registrationPolicy(ServerConfig config, Member own)
-      throws IOException {
-    try (DirectClient server =
-        DirectClient.open(
-            own.host(), own.clientPort(), OperatorClient.trust(config), REQUEST_TIMEOUT)) {
-      return server
-          .ask(
-              new ClientRequest.Status(RequestHeader.PLAIN),
-              OkPayload.Status.class,
-              REQUEST_TIMEOUT)
-          .signUp()
-          .flatMap(Registration::of);
-    }
   }
 
   private void printCopyAdvice(ServerConfig config, List<Member> here) {

@@ -25,16 +25,26 @@ import java.util.Optional;
 final class SignUpRestriction {
   private SignUpRestriction() {}
 
-  /// Restricts sign-up if necessary. Returns true if it did.
-  static boolean apply(OperatorClient client)
+  /// @param mode who may sign up with a password
+  record State(boolean hasAccounts, Registration mode, boolean isChosen) {}
+
+  /// Returns the state after all acknowledged writes.
+  static State read(OperatorClient client)
       throws ConfigException, IOException, InterruptedException {
     // The server catches up before it lists accounts, so its status is then current.
     UserAdmin accounts = new UserAdmin.Accounts(RequestHeader.PLAIN, "*", Optional.empty(), 1);
-    boolean isUsed = !client.ask(accounts, OkPayload.Accounts.class).accounts().isEmpty();
+    boolean hasAccounts = !client.ask(accounts, OkPayload.Accounts.class).accounts().isEmpty();
     OkPayload.Status status =
         client.ask(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.Status.class);
-    boolean isOpen = Registration.ofPreference(status.signUp()) == Registration.OPEN;
-    if (!isUsed || !isOpen || status.signUpChosen()) {
+    return new State(
+        hasAccounts, Registration.ofPreference(status.signUp()), status.signUpChosen());
+  }
+
+  /// Restricts sign-up if necessary. Returns true if it did.
+  static boolean apply(OperatorClient client)
+      throws ConfigException, IOException, InterruptedException {
+    State state = read(client);
+    if (!state.hasAccounts() || state.mode() != Registration.OPEN || state.isChosen()) {
       return false;
     }
     client.ask(

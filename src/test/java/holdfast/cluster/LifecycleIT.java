@@ -13,6 +13,8 @@ import holdfast.util.Processes;
 import holdfast.util.Programs;
 import holdfast.util.RootSafe;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,6 +93,50 @@ final class LifecycleIT {
         Commands.ok(servers, "down");
       }
       servers.passed();
+    }
+  }
+
+  @Test
+  void openKeepsTheWebPortOfTheFirstMachineAfterAFullStop() throws Exception {
+    List<Integer> ports = FreePorts.take(2);
+    try (ServerProcesses servers =
+        ServerProcesses.create(
+            2, ServerProcesses.LONG_ELECTION_TIMEOUT, "web.url=http://localhost")) {
+      List<String[]> opens = new ArrayList<>();
+      for (int number : servers.all()) {
+        opens.add(
+            new String[] {
+              "open",
+              "--set=local.server=" + number,
+              "--set=web.address=127.0.0.1:" + ports.get(number - 1)
+            });
+      }
+      try {
+        Commands.ok(servers, "up", "--set=web.address=off");
+        assertEquals("OK", signUp(servers, "ann", ""));
+        Commands.ok(servers, "down");
+        Process first = Processes.start(Commands.start(servers, opens.getFirst()));
+        try {
+          ServerProcesses.await("server 1 responds", () -> servers.hello(1).isPresent());
+        } finally {
+          first.destroy();
+          first.waitFor();
+        }
+        assertMentions(Commands.ok(servers, opens.getLast()), "/#/join/");
+        ServerProcesses.await("the web port", () -> isListening(ports.getFirst()));
+        assertEquals("ERROR", signUp(servers, "bob", ""));
+      } finally {
+        Commands.ok(servers, "down");
+      }
+      servers.passed();
+    }
+  }
+
+  private static boolean isListening(int port) {
+    try (var _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      return true;
+    } catch (IOException _) {
+      return false;
     }
   }
 
