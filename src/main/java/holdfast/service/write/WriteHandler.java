@@ -110,7 +110,8 @@ public final class WriteHandler {
       command = resolve(builder, key, earlier);
     } catch (RequestRejectedException e) {
       // After FORGOTTEN, a client may resend the write with a new `since`, and so to the new room.
-      RequestKey sought = e.isRoomReplaced() ? key.withoutSince() : key;
+      // A retryable rejection may come before the room was checked.
+      RequestKey sought = e.isRoomReplaced() || e.code().retry() ? key.withoutSince() : key;
       if (!respondIfDuplicate(connection, write, sought, reply)) {
         replicaExecutor.failEarly(connection, write.header().requestId(), reply, e);
       }
