@@ -183,7 +183,8 @@ final class SchemaMigrationIT {
             () -> servers.operator(number))) {
       data.responses()
           .assertSameAt(
-              clients, read -> read.lasts() && !read.type().matches("USERS|ACCOUNTS|ROOMS"));
+              clients,
+              read -> read.lasts() && !read.type().matches("USERS|ACCOUNTS|ROOMS|ALL_ROOMS"));
     }
   }
 

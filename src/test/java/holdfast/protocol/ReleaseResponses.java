@@ -37,9 +37,18 @@ public record ReleaseResponses(Map<String, String> tokens, List<Exchange> exchan
   /// Stands for a SEND that always has the same `request_id`.
   private static final String RETRY = "RETRY";
 
-  /// Fields that describe the connection or the machine instead of the stored data.
+  /// Fields that describe the connection, the machine or the time instead of the stored data.
   private static final Set<String> TRANSIENT =
-      Set.of("online", "last_seen", "file_bytes", "disk_bytes", "upgraded", "groups", "limit");
+      Set.of(
+          "online",
+          "last_seen",
+          "file_bytes",
+          "disk_bytes",
+          "upgraded",
+          "groups",
+          "limit",
+          "before",
+          "has_links");
 
   /// Objects whose keys are data, so that an added key is a difference.
   private static final Set<String> MAPS = Set.of("preferences", "reactions");
@@ -97,7 +106,14 @@ public record ReleaseResponses(Map<String, String> tokens, List<Exchange> exchan
       recorder.readAs(account, cursor);
     }
     for (String type :
-        List.of("ACCOUNTS", "ALL_INVITE_CODES", "ADMIN_ACTIONS", "FILE_USAGE", "STORED_FILES")) {
+        List.of(
+            "ACCOUNTS",
+            "ALL_INVITE_CODES",
+            "ADMIN_ACTIONS",
+            "FILE_USAGE",
+            "STORED_FILES",
+            "ALL_ROOMS",
+            "RETENTION")) {
       recorder.ask(OPERATOR, type, "{}");
     }
     for (int round = 1; round <= rounds; round++) {

@@ -13,7 +13,8 @@ import tools.jackson.databind.JsonNode;
 
 /// Writes every kind of data that a release has. Add a line for each new kind.
 ///
-/// Push subscriptions are missing, because a released server accepts only real push services.
+/// Push subscriptions are missing, because a released server accepts only real push services. So
+/// are expired messages, because retention takes at least a day.
 public final class ReleaseWrites {
   /// One request per line: the first release that has it, the sender, the type and the payload.
   /// `$r` is the round, which keeps the names of different rounds apart.
@@ -105,6 +106,17 @@ public final class ReleaseWrites {
       1.5 carol$r JOIN_ROOM {'room':'#left$r'}
       1.5 carol$r DELETE_ROOM {'room':'#left$r'}
       1.5 operator REMOVE_ACCOUNT {'username':'bot$r'}
+      1.5 carol$r CREATE_ROOM {'room':'#empty$r','private':true}
+      1.5 carol$r SEND {'to':'#empty$r','text':'kept tomatoes'}
+      1.5 carol$r LEAVE_ROOM {'room':'#empty$r'}
+      1.5 carol$r WITHDRAW {}
+      1.5 bob$r SET_PREFERENCE {'name':'highlight','add':'frost','value':'frost'}
+      1.5 bob$r SEND {'to':'#garden$r','text':'unseen','seen':0}
+      1.5 nobody REGISTER {'username':'erased$r',$password}
+      1.5 erased$r SEND {'to':'@alice$r','text':'erased tomatoes'}
+      1.5 operator REMOVE_ACCOUNT {'username':'erased$r','messages':true}
+      1.5 operator REMOVE_MESSAGES {'username':'erased$r'}
+      1.5 operator SET_RETENTION {'days':36500}
       1.0 operator SET_REGISTRATION {'registration':'invite'}
       """;
 
@@ -160,12 +172,14 @@ public final class ReleaseWrites {
       payload = payload.replaceFirst("\\$file", lastFile);
     }
     String complete = payload;
+    String[] header =
+        type.equals("WITHDRAW") ? new String[] {"'request_id':'withdrawn'"} : new String[0];
     JsonNode response =
         await()
             .pollInSameThread()
             .pollDelay(Duration.ZERO)
             .until(
-                () -> client.ask(type, complete),
+                () -> client.ask(type, complete, header),
                 one -> !one.at("/payload/code").asString("").matches("BUSY|RATE_LIMITED"));
     RawClient.okPayload(response);
   }
