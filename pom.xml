@@ -22,17 +22,16 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- setup_distributed.sh turns this off: warnings added by a newer JDK must not break a user's build. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-    <!-- Newer Error Prone (2.51, 2.52) depends on an artifact that Maven Central does not have. -->
-    <error.prone.version>2.50.0</error.prone.version>
+    <error.prone.version>2.54.0</error.prone.version>
     <!-- docs/DECISIONS.md explains the choice of libraries. -->
     <jackson.version>3.3.1</jackson.version>
-    <!-- SQLite 3.55 scans a table for `(a, b) IN (SELECT … ORDER BY …)`, which InviteCodeIndexTest notices. -->
-    <sqlite.version>3.54.1.0</sqlite.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <acme4j.version>4.0.0</acme4j.version>
     <jose4j.version>0.9.7</jose4j.version>
+    <!-- The parent and the WebSocket module of 12.1.17 are missing from Maven Central. -->
     <jetty.version>12.1.16</jetty.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>4.7.1</jline.version>
@@ -41,20 +40,20 @@
     <preact.version>10.28.0</preact.version>
     <htm.version>3.1.1</htm.version>
     <marked.version>18.1.3</marked.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <jemoji.version>2.0.0</jemoji.version>
     <junit.version>6.1.3</junit.version>
-    <mockito.version>5.24.0</mockito.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <mockito.version>5.25.0</mockito.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <diffutils.version>4.18</diffutils.version>
     <typescript.version>6.0.3</typescript.version>
     <prettier.version>3.9.6</prettier.version>
     <format.version>2.0.0</format.version>
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <selenium.version>4.55.0</selenium.version>
-    <axe.version>4.11.0</axe.version>
+    <axe.version>4.11.3</axe.version>
     <!-- google-java-format reads the compiler's own syntax tree. -->
     <format.exports>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</format.exports>
     <format.mode>check</format.mode>
@@ -283,11 +282,31 @@
          running from the previous one. -->
     <finalName>holdfast-alone</finalName>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Holdfast needs Maven 3.10 or newer: sdk install maven, or https://maven.apache.org/download.cgi</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Finds a JDK 25 automatically, so that plain `mvn verify` works where the default java is older. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <goals>
@@ -309,12 +328,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <fork>true</fork>
           <showWarnings>true</showWarnings>
@@ -329,7 +348,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.jvm}</argLine>
           <excludedGroups>${test.excluded}</excludedGroups>
@@ -349,7 +368,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Servers that the product starts inherit these flags and the jar, and with them the start-up cache. -->
           <argLine>--enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g -XX:+UseCompactObjectHeaders "-XX:AOTCache=${project.build.directory}/holdfast.aot" -Xlog:aot=off</argLine>
@@ -385,7 +404,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.5.1</version>
         <configuration>
           <archive>
             <manifestEntries>
@@ -446,7 +465,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>format</id>
@@ -494,8 +513,10 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- Records carry encoded commands as byte arrays, and never modify them. -->
-                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF</arg>
+                <!-- Records carry encoded commands as byte arrays, and never modify them. InvalidParam takes the names
+                     of fields and methods in comments for misspelt parameters. MixedMutabilityReturnType rejects an early
+                     `return List.of()`, and asks for Guava's types. -->
+                <arg>-Xplugin:ErrorProne -Xep:ArrayRecordComponent:OFF -Xep:InvalidParam:OFF -Xep:MixedMutabilityReturnType:OFF</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -554,7 +575,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <goals>
@@ -600,7 +621,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.8.1</version>
+            <version>3.11.0</version>
             <executions>
               <execution>
                 <phase>validate</phase>

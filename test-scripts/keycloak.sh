@@ -7,7 +7,7 @@ set -euo pipefail
 unset CDPATH
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-version=26.7.3
+version=26.8.4
 work_dir=target/keycloak
 
 command -v chromium >/dev/null || { echo "chromium is missing: apt-get install chromium" >&2; exit 2; }

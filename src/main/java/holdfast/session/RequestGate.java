@@ -2,8 +2,8 @@ package holdfast.session;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /// Rejects requests while the server is stopping or its replica thread is stalled, and checks that
 /// a connection is logged in. Thread-safe.
@@ -66,7 +66,7 @@ public final class RequestGate {
       throw new RequestRejectedException(
           ErrorCode.SIGN_IN_AGAIN,
           "this request requires a sign-in within the last %d minutes; sign in again without using a token"
-              .formatted(TimeUnit.MILLISECONDS.toMinutes(Login.RECENT_MS)));
+              .formatted(Duration.ofMillis(Login.RECENT_MS).toMinutes()));
     }
   }
 

@@ -975,11 +975,11 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public void removeInviteCodesUntil(long time, int max) {
-    main.query(
-            "DELETE FROM invite_code WHERE (high, low) IN (SELECT high, low FROM invite_code"
-                + " WHERE until <= ? ORDER BY until, high, low LIMIT ?)")
+    // SQLite 3.55 would scan the table for `DELETE … WHERE (high, low) IN (SELECT …)`.
+    main.query(ChatRows.INVITE_CODES + " WHERE until <= ? ORDER BY until, high, low LIMIT ?")
         .with(time, max)
-        .update();
+        .list(ChatRows::readInviteCode)
+        .forEach(expired -> removeInviteCode(expired.code()));
   }
 
   @Override

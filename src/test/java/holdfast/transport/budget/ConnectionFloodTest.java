@@ -34,7 +34,8 @@ final class ConnectionFloodTest {
   @Test
   void rejectedConnectionsOfOneAddressShareASearch() {
     // The very first search also loads classes.
-    long bytesPerSearch = Math.min(bytesToConnect(full(), 1), bytesToConnect(full(), 1));
+    long first = bytesToConnect(full(), 1);
+    long bytesPerSearch = Math.min(first, bytesToConnect(full(), 1));
     ConnectionBudget budget = full();
     long startNanos = System.nanoTime();
     long searches = bytesToConnect(budget, CONNECTIONS) / bytesPerSearch;
