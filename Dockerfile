@@ -1,6 +1,6 @@
 # Builds from a clone, with only a container engine installed: docker build --tag holdfast .
 # The image contains the archive of a release. compose.yaml shows how to run it.
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /build
 COPY . .
 RUN ./setup_distributed.sh package \

@@ -114,27 +114,6 @@ is_stale() {
   [ ! -e "$jar" ] || [ -n "$(find "$root/pom.xml" "$root/src/main" -newer "$jar" | sed -n 1p)" ]
 }
 
-# Prints this system's command for installing the package $1.
-install_command() {
-  local sudo=""
-  [ "$(id -u)" = 0 ] || sudo="sudo "
-  if command -v apt-get >/dev/null; then
-    echo "${sudo}apt-get install $1"
-  elif command -v dnf >/dev/null; then
-    echo "${sudo}dnf install $1"
-  elif command -v zypper >/dev/null; then
-    echo "${sudo}zypper install $1"
-  elif command -v pacman >/dev/null; then
-    echo "${sudo}pacman -S $1"
-  elif command -v apk >/dev/null; then
-    echo "${sudo}apk add $1"
-  elif command -v brew >/dev/null; then
-    echo "brew install $1"
-  else
-    echo "install the package $1 with your package manager"
-  fi
-}
-
 # Condenses Maven's output to one line per step. Unexpected output, such as errors, is passed through.
 show_progress() {
   local line files=0 hidden=no
@@ -162,7 +141,7 @@ show_progress() {
 # Prints $1, and runs Maven with the other arguments.
 maven() {
   find_jdk javac
-  command -v mvn >/dev/null || die "building needs Maven: $(install_command maven)"
+  command -v mvn >/dev/null || die "building needs Maven 3.10 or newer: sdk install maven, or https://maven.apache.org/download.cgi"
   say "$1"
   shift
   # These flags suppress the warnings that Maven itself causes on a recent JDK.

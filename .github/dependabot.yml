@@ -20,7 +20,7 @@ updates:
     schedule:
       interval: weekly
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/java]
     schedule:
       interval: weekly
     groups:

@@ -21,7 +21,7 @@ jobs:
     timeout-minutes: 222
     container:
       # .ci/run installs Debian's packages. Tests create network namespaces, and rely on an init that reaps killed servers.
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 2g
     steps:
       - uses: actions/checkout@v6
@@ -29,10 +29,7 @@ jobs:
           persist-credentials: false
           # .ci/lint reads an old commit. "all" and "fresh" build the last release, to upgrade from it.
           fetch-depth: 0
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
+      - uses: ./.github/actions/java
       # .ci/run installs ShellCheck, Ruff and geckodriver with it.
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -20,17 +20,14 @@ jobs:
     timeout-minutes: 30
     container:
       # Debian has Chromium as an ordinary package. The test relies on an init that reaps killed servers.
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --init --shm-size 2g
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - run: apt-get update -q && apt-get install -q -y --no-install-recommends maven chromium
+      - uses: ./.github/actions/java
+      - run: apt-get update -q && apt-get install -q -y --no-install-recommends chromium
       - run: test-scripts/keycloak.sh
       - if: failure()
         uses: actions/upload-artifact@v6

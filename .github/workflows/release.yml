@@ -54,10 +54,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
+      - uses: ./.github/actions/java
       - run: ./setup_distributed.sh package
       - name: Check that pom.xml has the tag's version
         run: ls "target/package/holdfast_${GITHUB_REF_NAME#v}_$ARCH.deb"

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 import { test } from 'node:test';
+import { resolve } from './demo-paths.js';
 
-register('./demo-paths.js', import.meta.url);
+registerHooks({ resolve });
 const { nextStep } = await import('../../../main/resources/holdfast/demo/lesson.js');
 const { lastFailover, steps } = await import('../../../main/resources/holdfast/demo/failover.js');
 

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 import test from 'node:test';
+import { resolve } from './page-paths.js';
 
-register('./page-paths.js', import.meta.url);
+registerHooks({ resolve });
 const { grouped } = await import('../../../main/resources/holdfast/web/ui/long-list.js');
 
 const ROWS = Array.from({ length: 1000 }, (_, n) => ({ key: `#room-${n}` }));

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 import { test } from 'node:test';
+import { resolve } from './page-paths.js';
 
-register('./page-paths.js', import.meta.url);
+registerHooks({ resolve });
 globalThis.matchMedia = () => ({ matches: true });
 const { conversationAddress, parseAddress } = await import('../../../main/resources/holdfast/web/ui/address.js');
 const { errorMessage } = await import('../../../main/resources/holdfast/web/core/errors.js');

@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -381,12 +382,9 @@ final class SetupScriptTest {
 
   @Test
   void missingMavenIsNamedWithTheCommandThatInstallsIt() throws Exception {
-    program("tools/dnf", "#!/bin/sh\n");
-    program("tools/id", "#!/bin/sh\necho 1000\n");
     Result result = finish(start(Map.of("PATH", pathWithoutMaven()), "status"));
     assertEquals(1, result.status());
-    assertEquals(
-        "setup_distributed.sh: building needs Maven: sudo dnf install maven\n", result.out());
+    assertMentions(result.out(), "Maven 3.10", "sdk install maven");
   }
 
   /// With CDPATH, `cd` prints where it goes, and may go elsewhere.

@@ -32,12 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(1)
 final class WebClientScriptsTest {
   private static final Path TESTS = Path.of("src/test/web");
-  private static final Pattern VERSION = Pattern.compile("v(\\d+)\\.(\\d+)\\..*");
-
-  /// The oldest Node version that detects ES modules by their syntax.
-  private static final int MAJOR_MIN = 20;
-
-  private static final int MINOR_MIN = 19;
+  private static final Pattern VERSION = Pattern.compile("v(\\d+)\\..*");
+  private static final int NODE_MIN = 26;
 
   /// The number of seeds for the web client's simulation.
   private static final int SEEDS = 10;
@@ -123,19 +119,14 @@ final class WebClientScriptsTest {
 
   private static void requireNode() throws InterruptedException {
     if (!hasNode()) {
-      throw Programs.missing("Node 20.19 or later is not on the PATH");
+      throw Programs.missing("Node " + NODE_MIN + " or later is not on the PATH");
     }
   }
 
   private static boolean hasNode() throws InterruptedException {
     try {
       Matcher version = VERSION.matcher(run(TESTS, "node", "--version").output.strip());
-      if (!version.matches()) {
-        return false;
-      }
-      int major = Integer.parseInt(version.group(1));
-      return major > MAJOR_MIN
-          || (major == MAJOR_MIN && Integer.parseInt(version.group(2)) >= MINOR_MIN);
+      return version.matches() && Integer.parseInt(version.group(1)) >= NODE_MIN;
     } catch (IOException _) {
       return false;
     }
