@@ -223,7 +223,11 @@ public final class PeerLinkHandler implements PeerLinks.Handler {
     post(() -> {
       driver.peerConditions().onInbound(new ServerId(peer), Optional.of(from));
       driver.members().onInboundUp(new ServerId(peer), other);
-      driver.checkForRollback(new ServerId(peer), other);
+      // The dialer has not checked who this server is. If that is an empty one, the dialer may mean
+      // another data directory with the same number, such as that before a restore.
+      if (other.clusterId().isPresent() && other.clusterId().equals(views.current().clusterId())) {
+        driver.checkForRollback(new ServerId(peer), other);
+      }
     });
   }
 

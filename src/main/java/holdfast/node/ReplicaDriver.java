@@ -664,7 +664,7 @@ public final class ReplicaDriver {
     requests.onLinkUp(peer);
   }
 
-  /// Tells the core which entry `peer` has seen this server hold. Called after every handshake.
+  /// Tells the core which entry `peer` has seen this server hold.
   void checkForRollback(ServerId peer, PeerIdentity identity) {
     LogPosition seen = identity.seen().map(SeenPosition::position).orElse(LogPosition.NONE);
     events.add(new Event.LogSeen(peer, seen, identity.content().logEntries()));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.api.ConditionCode;
 import holdfast.command.HoldfastCommand;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
@@ -13,10 +14,13 @@ import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import holdfast.server.StartException;
+import holdfast.storage.log.LogFiles;
+import holdfast.storage.log.PositionsFile;
 import holdfast.storage.snapshot.NewDirectories;
 import holdfast.util.Directories;
 import holdfast.util.Facts;
 import holdfast.util.Processes;
+import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -86,10 +90,17 @@ final class ReplacedClusterTest {
   }
 
   private Server startRestored() throws Exception {
+    return startOnMachine(1);
+  }
+
+  private Server startOnMachine(int number) throws Exception {
     ServerConfig config =
         ServerConfig.load(
-            machine, Map.of(), List.of(ONLY_FIRST, "http.address=off", "web.address=off"));
-    return Processes.withoutForks(() -> Server.start(config, new ServerId(1), TestServers.CHEAP));
+            machine,
+            Map.of(),
+            List.of("local.server=" + number, "http.address=off", "web.address=off"));
+    return Processes.withoutForks(
+        () -> Server.start(config, new ServerId(number), TestServers.CHEAP));
   }
 
   private boolean acknowledges(int number) throws IOException {
@@ -138,6 +149,31 @@ final class ReplacedClusterTest {
       await().until(() -> acknowledges(2));
     }
     run(1, old.config().file(), "restore", "--revive");
+  }
+
+  @Test
+  void emptyServerIsNotTakenForRolledBackBecauseAnOldOneKnewItsPredecessor() throws Exception {
+    Path third = old.config().directory(new ServerId(3));
+    old.server(3).close();
+    String key = LogFiles.inspect(third, new CommandCodec()).memberKey();
+    old.restart(3);
+    await().until(() -> new PositionsFile(third, key).seen().containsKey(new ServerId(2)));
+    old.closeAll();
+    restore(0);
+    old.restart(3);
+    try (Server empty = startOnMachine(2);
+        RawClient client = old.client(2)) {
+      await().until(() -> conditions(client).contains(ConditionCode.NOT_ADMITTED.name()));
+      assertFalse(conditions(client).contains(ConditionCode.ROLLED_BACK.name()));
+      try (Server _ = startRestored()) {
+        assertEquals(
+            Server.RESTART, empty.awaitExit(), "elects server 1, and installs its snapshot");
+      }
+    }
+  }
+
+  private static List<String> conditions(RawClient client) throws IOException {
+    return client.ok("STATUS", "{}").findValuesAsString("code");
   }
 
   @Test
