@@ -56,6 +56,9 @@ record Plan(
   /// The worst-case time per pipelined write, with small batches and slow disks.
   private static final long WRITE_US_MAX = 60 * Scheduler.MS;
 
+  /// A round trip between servers that are far apart, with an fsync.
+  private static final long FAR_ROUND_TRIP_US = 100 * Scheduler.MS;
+
   private static final int FEW = 5;
   private static final int REQUESTS_KEPT = 20;
   private static final long REQUEST_AGE_MS = 3_000;
@@ -87,10 +90,13 @@ record Plan(
   }
 
   /// Returns whether the servers are distant and have low bandwidth. Never true with many writes in
-  /// flight or a low limit on uncommitted bytes, because clients would time out.
+  /// flight, a low limit on uncommitted bytes, or a send window that needs more round trips for the
+  /// writes in flight than a request may take, because clients would time out.
   boolean isFarApart() {
+    long roundTrips = Math.ceilDiv(clients * window, settings.windowEntriesMax());
     return thinkUs / Scheduler.MS % 16 == 1
         && window <= FEW
+        && roundTrips * FAR_ROUND_TRIP_US < requestTimeoutUs
         && settings.uncommittedBytesMax() >= 1_000_000;
   }
 
