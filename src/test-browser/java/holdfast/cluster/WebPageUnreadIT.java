@@ -207,6 +207,9 @@ final class WebPageUnreadIT {
     assertThat(link(page, "ben, 1 unread")).isInViewport();
     link(page, "#phone-3").tap();
     assertThat(link(page, "Back to the list, 1 unread")).hasText("1");
+    // The hidden list must not prepare a button that would flash when it returns.
+    page.page().evaluate("new Promise(done => setTimeout(() => requestAnimationFrame(done), 100))");
+    assertThat(page.page().locator(".out-of-view button")).hasCount(0);
     assertTrue(page.log().locator(".name-button").first().boundingBox().height >= 24);
     link(page, "1 reply").tap();
     send(ben, "@bea", "now");

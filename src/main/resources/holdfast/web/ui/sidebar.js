@@ -120,6 +120,8 @@ function firstIndex(rows, holds) {
  * any, a button appears, and the rows under it count too.
  */
 function hiddenRows(list, side) {
+  // On a phone, a conversation hides the list. All positions are then 0, which would count as above.
+  if (list.clientHeight === 0) return [];
   const rows = [...list.querySelectorAll('li.unread')];
   const listTop = list.getBoundingClientRect().top;
   const middle = row => {
