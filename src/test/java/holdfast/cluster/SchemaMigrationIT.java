@@ -79,6 +79,9 @@ final class SchemaMigrationIT {
         writers.stop();
         writers.check(servers, servers.all());
       }
+      try (RawClient client = servers.operator(servers.awaitPrimary())) {
+        client.ok("SET_REGISTRATION", "{'registration':'invite'}"); // As it was before the flood.
+      }
       for (int number : servers.all()) {
         assertEquals(Schema.MAIN.version(), number(number, "PRAGMA user_version"));
         assertKeepsConversations(data, number);
