@@ -7,7 +7,8 @@ set -euo pipefail
 unset CDPATH
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-version=26.8.4
+# Maven Central lacks the archives of 26.8.
+version=26.7.3
 work_dir=target/keycloak
 
 command -v chromium >/dev/null || { echo "chromium is missing: apt-get install chromium" >&2; exit 2; }
