@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /// Tests that [RequestCosts] measures what it claims to. It does not judge the times.
 final class RequestCostsTest {
@@ -32,8 +34,10 @@ final class RequestCostsTest {
     assertEquals(Set.of(), missing, "add the worst case of each to CostScenarios");
   }
 
+  /// Runs alone, because it waits until the threads of all servers in this JVM are idle.
   @Test
   @Tag("nightly")
+  @ResourceLock(Resources.GLOBAL)
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void everyMeasuredRequestHasItsIntendedOutcome(@TempDir Path directory) throws Exception {
     assertEquals(Map.of(), RequestCosts.measure(directory, 1).unexpected());
