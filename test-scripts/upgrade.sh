@@ -8,8 +8,8 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.4.2. Change it with the first commit after a release.
-LAST_RELEASE=600a36e558f5dfcd0af263a31a25104a1a2adeeb
+# Version 1.5.0. Change it with the first commit after a release.
+LAST_RELEASE=443aa7daf33860d4fddedc58f6b0a72fa390b09e
 
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
