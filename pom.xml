@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>holdfast</groupId>
   <artifactId>holdfast</artifactId>
-  <version>1.5.0</version>
+  <version>1.6.0</version>
   <packaging>jar</packaging>
   <name>Holdfast</name>
   <description>A chat cluster that keeps talking while its servers die</description>

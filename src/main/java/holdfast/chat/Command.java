@@ -44,6 +44,9 @@ public sealed interface Command {
   /// The command version introduced by release 1.5. Raising the cluster to it migrates the schema.
   int VERSION_1_5 = 5;
 
+  /// The command version introduced by release 1.6.
+  int VERSION_1_6 = 6;
+
   /// The first entry of a term. It changes nothing.
   record Noop() implements Command {}
 

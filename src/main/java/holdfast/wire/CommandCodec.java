@@ -40,7 +40,7 @@ public final class CommandCodec implements MembershipReader, WriteCodec {
   /// The newest command version that this server can write and read. Each command is written with
   /// the lowest command version that can express it (see `Since`), so that older servers can read
   /// it whenever possible.
-  public static final int VERSION = Command.VERSION_1_5;
+  public static final int VERSION = Command.VERSION_1_6;
 
   /// The largest possible command version, since the command prefix has room for only one digit.
   private static final int VERSION_MAX = 9;
