@@ -5,6 +5,7 @@ import holdfast.api.OkPayload.RemovedMessages;
 import holdfast.api.OkPayload.RoomState;
 import holdfast.api.UserAdmin;
 import holdfast.console.TextTable;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.OperatorClient;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import holdfast.console.TerminalWriter;
 import holdfast.demo.ClusterDrill;
 import holdfast.demo.DrillException;
 import holdfast.demo.Narrator;
+import holdfast.demo.WriteLoad;
 import holdfast.operate.ClusterStatus;
 import holdfast.replication.log.Member;
 import java.io.IOException;

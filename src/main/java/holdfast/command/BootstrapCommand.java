@@ -6,6 +6,7 @@ import holdfast.api.ServerAdmin;
 import holdfast.client.DirectClient;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import java.time.Duration;

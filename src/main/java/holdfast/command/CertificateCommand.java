@@ -6,6 +6,7 @@ import holdfast.api.ServerAdmin;
 import holdfast.client.DirectClient;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.OperatorClient;
 import holdfast.server.acme.AcmeOrders;
 import java.util.Optional;

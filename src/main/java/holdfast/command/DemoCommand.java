@@ -4,6 +4,7 @@ import holdfast.console.TerminalWriter;
 import holdfast.demo.Demo;
 import holdfast.demo.Narrator;
 import holdfast.demo.WebDemo;
+import holdfast.operate.ExitStatus;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

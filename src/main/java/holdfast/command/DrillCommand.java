@@ -8,6 +8,7 @@ import holdfast.demo.Narrator;
 import holdfast.demo.ProxyNetwork;
 import holdfast.demo.ReplaceAll;
 import holdfast.demo.SplitBrain;
+import holdfast.operate.ExitStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,8 @@
 package holdfast.command;
 
 import holdfast.importexport.MattermostWriter;
-import holdfast.storage.snapshot.BackupChecksum;
+import holdfast.operate.ExitStatus;
+import holdfast.storage.restore.BackupChecksum;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;

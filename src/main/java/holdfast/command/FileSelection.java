@@ -4,6 +4,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.UserAdmin;
 import holdfast.console.TerminalSanitizer;
 import holdfast.console.TextTable;
+import holdfast.operate.HumanUnits;
 import holdfast.operate.OperatorClient;
 import java.io.PrintWriter;
 import java.time.LocalDate;

@@ -4,6 +4,7 @@ import holdfast.api.ServerStatus;
 import holdfast.config.ServerConfig;
 import holdfast.node.status.ServerHealth;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.Poll;
 import holdfast.operate.RestartOrder;

@@ -6,6 +6,7 @@ import holdfast.client.ChatException;
 import holdfast.config.ConfigException;
 import holdfast.config.ConfigParsers;
 import holdfast.console.TerminalWriter;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.LogFile;
 import holdfast.operate.OperatorClient;
 import holdfast.replication.log.ServerId;

@@ -5,6 +5,8 @@ import holdfast.console.TerminalWriter;
 import holdfast.importexport.Cluster;
 import holdfast.importexport.ImportException;
 import holdfast.importexport.Importer;
+import holdfast.operate.ExitStatus;
+import holdfast.operate.HumanUnits;
 import holdfast.operate.OperatorClient;
 import holdfast.util.StandardOutput;
 import java.io.IOException;

@@ -5,12 +5,13 @@ import static holdfast.server.LeftoverDirectories.memberships;
 
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.server.StartException;
-import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.restore.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,16 +11,17 @@ import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServersFile;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.LocalServers;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
 import holdfast.operate.Systemd;
+import holdfast.operate.status.StartupMonitor;
 import holdfast.replication.log.Member;
 import holdfast.server.acme.AcmeState;
 import holdfast.storage.sqlite.LockHolder;
-import holdfast.util.LocalHost;
 import holdfast.util.RootSafe;
 import holdfast.util.SpokenSecret;
 import io.nayuki.qrcodegen.QrCode;
@@ -130,7 +131,7 @@ final class OpenCommand extends ConfiguredCommand {
       boolean stopsAll,
       boolean restricts)
       throws ConfigException, IOException, InterruptedException {
-    String address = address(config, here.getFirst());
+    String address = LocalAddresses.webUrl(config, here.getFirst());
     printCopyAdvice(config, here);
     if (isChanged || stopsAll || probeWebPort(config, here.getFirst()).isPresent()) {
       boolean isNew = lacksOnlyMachines(config, here);
@@ -258,17 +259,6 @@ final class OpenCommand extends ConfiguredCommand {
 
   private static boolean hasPublicUrl(ServerConfig config) {
     return config.web().url().isPresent();
-  }
-
-  /// Returns the URL to share with users. It is `web.url` if that is set, and otherwise the web
-  /// address of the given server's machine.
-  static String address(ServerConfig config, Member own) {
-    if (hasPublicUrl(config)) {
-      return config.web().url().orElseThrow();
-    }
-    String host = MemberReader.isLoopback(own.host()) ? LocalHost.networkAddress() : own.host();
-    int port = config.web().address().orElseThrow().portFor(own.clientPort());
-    return "https://%s:%d".formatted(host.contains(":") ? "[" + host + "]" : host, port);
   }
 
   /// Returns why the web port is not ready, or empty if it is ready. The probe uses plain HTTP and

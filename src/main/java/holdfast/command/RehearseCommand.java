@@ -10,6 +10,7 @@ import holdfast.client.ClientSettings;
 import holdfast.client.HostPort;
 import holdfast.console.ConsoleRehearsal;
 import holdfast.demo.LocalCluster;
+import holdfast.demo.WriteLoad;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.Poll;
 import holdfast.replication.log.Member;

@@ -4,6 +4,8 @@ import holdfast.api.OkPayload;
 import holdfast.api.UserAdmin;
 import holdfast.chat.model.Retention;
 import holdfast.console.TextTable;
+import holdfast.operate.ExitStatus;
+import holdfast.operate.HumanUnits;
 import holdfast.operate.OperatorClient;
 import holdfast.util.StandardOutput;
 import java.time.Duration;

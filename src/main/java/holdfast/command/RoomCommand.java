@@ -5,6 +5,8 @@ import holdfast.api.OkPayload.RoomAccounts;
 import holdfast.api.OkPayload.RoomState;
 import holdfast.api.UserAdmin;
 import holdfast.console.TextTable;
+import holdfast.operate.ExitStatus;
+import holdfast.operate.HumanUnits;
 import holdfast.operate.OperatorClient;
 import java.io.PrintWriter;
 import java.util.ArrayList;

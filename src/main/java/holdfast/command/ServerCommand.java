@@ -2,6 +2,7 @@ package holdfast.command;
 
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.LocalServers;
 import holdfast.operate.Systemd;

@@ -2,6 +2,7 @@ package holdfast.command;
 
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.JavaCommand;
 import holdfast.operate.Systemd;
 import holdfast.replication.log.ServerId;

@@ -12,7 +12,7 @@ import holdfast.operate.OperatorClient;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.server.LeftoverDirectories;
-import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.restore.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,8 +2,12 @@ package holdfast.command;
 
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.Systemd;
 import holdfast.operate.UnreachableServers;
+import holdfast.operate.status.ClusterAdvice;
+import holdfast.operate.status.StatusChangeLog;
+import holdfast.operate.status.StatusTable;
 import holdfast.replication.log.Member;
 import holdfast.util.StandardOutput;
 import holdfast.wire.peer.PeerIdentity;

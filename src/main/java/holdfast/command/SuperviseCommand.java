@@ -1,9 +1,12 @@
 package holdfast.command;
 
 import holdfast.config.ServerConfig;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.LocalServers;
 import holdfast.operate.SupervisorSocket;
+import holdfast.operate.supervise.ServerReplacement;
+import holdfast.operate.supervise.Supervisor;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.util.FileOwner;
@@ -74,7 +77,8 @@ final class SuperviseCommand extends ConfiguredCommand {
         return ExitStatus.IN_USE;
       }
     }
-    Supervisor supervisor = new Supervisor(config, options, members, ids.isEmpty(), replaceAfter);
+    Supervisor supervisor =
+        new Supervisor(config, options.sets(), members, ids.isEmpty(), replaceAfter);
     try (ShutdownOnSignal _ = new ShutdownOnSignal(_ -> stop(supervisor))) {
       return supervisor.run() ? 0 : ExitStatus.FAILED;
     } finally {

@@ -2,10 +2,12 @@ package holdfast.command;
 
 import holdfast.config.ServerConfig;
 import holdfast.operate.BackgroundProcess;
+import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.LocalServers;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
+import holdfast.operate.status.StartupMonitor;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.LockHolder;

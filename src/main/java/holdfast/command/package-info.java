@@ -1,5 +1,5 @@
-/// The command line, with one class per subcommand.
+/// The command line: the subcommands, their options, and what they share for parsing and asking.
+/// Their logic is in `operate`.
 ///
-/// Start with [HoldfastCommand]. [MemberCommands] holds the commands that change the membership,
-/// [StatusTable] formats `status`, and [WriteLoad] generates the load for `bench`.
+/// Start with [HoldfastCommand]. [MemberCommands] holds the commands that change the membership.
 package holdfast.command;

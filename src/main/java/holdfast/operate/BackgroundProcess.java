@@ -3,7 +3,7 @@ package holdfast.operate;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.snapshot.NewDirectories;
+import holdfast.storage.restore.NewDirectories;
 import holdfast.transport.ServerSockets;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;

@@ -1,6 +1,7 @@
 package holdfast.operate;
 
 import holdfast.config.ConfigException;
+import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -9,9 +10,20 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Finds the members of a cluster that run on this machine.
+/// Finds the members of a cluster that run on this machine, and their addresses.
 public final class LocalAddresses {
   private LocalAddresses() {}
+
+  /// Returns the URL to share with users. It is `web.url` if that is set, and otherwise the web
+  /// address of the given server's machine.
+  public static String webUrl(ServerConfig config, Member own) {
+    if (config.web().url().isPresent()) {
+      return config.web().url().orElseThrow();
+    }
+    String host = MemberReader.isLoopback(own.host()) ? LocalHost.networkAddress() : own.host();
+    int port = config.web().address().orElseThrow().portFor(own.clientPort());
+    return "https://%s:%d".formatted(host.contains(":") ? "[" + host + "]" : host, port);
+  }
 
   /// Returns the servers of `config` that run on this machine.
   public static List<Member> localServers(ServerConfig config) {

@@ -6,7 +6,7 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.server.OfflineLogReplay;
-import holdfast.storage.snapshot.OfflineDirectory;
+import holdfast.storage.restore.OfflineDirectory;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.wire.CommandCodec;
 import java.io.IOException;

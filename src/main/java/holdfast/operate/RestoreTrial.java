@@ -9,7 +9,7 @@ import holdfast.config.ServerConfig;
 import holdfast.replication.log.Member;
 import holdfast.server.Server;
 import holdfast.server.StartException;
-import holdfast.storage.snapshot.StateFile;
+import holdfast.storage.restore.StateFile;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.Directories;
 import java.io.IOException;

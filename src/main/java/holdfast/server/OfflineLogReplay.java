@@ -4,7 +4,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.node.log.Applier;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
-import holdfast.storage.snapshot.StateFile;
+import holdfast.storage.restore.StateFile;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.storage.sqlite.StoreException;

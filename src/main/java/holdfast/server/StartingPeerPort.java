@@ -7,7 +7,7 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.server.keys.ServerEncryption;
 import holdfast.server.keys.ServerKeys;
-import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.restore.DirectorySummary;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.transport.PeerLinks;
 import holdfast.transport.tls.KeySalt;

@@ -9,7 +9,7 @@ import holdfast.service.backup.ScheduledBackups;
 import holdfast.storage.LogReplay;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
-import holdfast.storage.snapshot.NewDirectories;
+import holdfast.storage.restore.NewDirectories;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.util.FileOwner;

@@ -2,9 +2,9 @@ package holdfast.storage;
 
 import holdfast.replication.log.Membership;
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.snapshot.BackupChecksum;
+import holdfast.storage.restore.BackupChecksum;
+import holdfast.storage.restore.StateFile;
 import holdfast.storage.snapshot.SnapshotState;
-import holdfast.storage.snapshot.StateFile;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.SpareSpace;

@@ -9,7 +9,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.RollbackState;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
-import holdfast.storage.snapshot.RescuedWrites;
+import holdfast.storage.rescue.RescuedWrites;
 import holdfast.storage.snapshot.SnapshotStore;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,6 +4,7 @@
 /// [FileDirectory] holds uploaded files.
 ///
 /// The subpackages are `sqlite` (connections, files, schema), `log` (identity, term, vote and
-/// entries), `chat` (tables), `index` (data derived from the tables) and `snapshot` (copies of the
-/// whole state).
+/// entries), `chat` (tables), `index` (data derived from the tables), `snapshot` (copies of the
+/// whole state), `restore` (backups), `salvage` (corrupt databases) and `rescue` (the writes of a
+/// lost timeline).
 package holdfast.storage;

@@ -3,7 +3,7 @@ package holdfast.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import holdfast.protocol.RawClient;
-import holdfast.storage.snapshot.StateFile;
+import holdfast.storage.restore.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.config.Enrollment;
 import holdfast.protocol.TestServers;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.restore.DirectorySummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.util.Directories;
 import java.io.StringWriter;

@@ -7,7 +7,7 @@ import holdfast.config.ServerConfig;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.restore.DirectorySummary;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import holdfast.config.Enrollment;
 import holdfast.protocol.FreePorts;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
-import holdfast.storage.snapshot.DirectorySummary;
+import holdfast.storage.restore.DirectorySummary;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

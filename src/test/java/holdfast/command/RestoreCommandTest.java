@@ -19,7 +19,7 @@ import holdfast.storage.RawSql;
 import holdfast.storage.chat.AdminReads;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ImportRows;
-import holdfast.storage.snapshot.Salvage;
+import holdfast.storage.salvage.Salvage;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Facts;

@@ -8,7 +8,7 @@ import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.snapshot.OfflineDirectory;
+import holdfast.storage.restore.OfflineDirectory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

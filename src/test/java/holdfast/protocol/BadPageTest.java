@@ -10,7 +10,7 @@ import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.server.Server;
 import holdfast.storage.RawSql;
-import holdfast.storage.snapshot.Salvage;
+import holdfast.storage.salvage.Salvage;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.PageFaults;
 import holdfast.storage.sqlite.Sqlite;

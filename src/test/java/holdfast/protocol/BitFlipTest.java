@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.operate.NewCluster;
-import holdfast.storage.snapshot.Salvage;
-import holdfast.storage.snapshot.StateFile;
+import holdfast.storage.restore.StateFile;
+import holdfast.storage.salvage.Salvage;
 import holdfast.util.Cases;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -11,7 +11,7 @@ import holdfast.protocol.TestServers.TestUser;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.DatabaseFile;
 import holdfast.storage.RawSql;
-import holdfast.storage.snapshot.Salvage;
+import holdfast.storage.salvage.Salvage;
 import holdfast.storage.sqlite.Schema;
 import holdfast.util.Facts;
 import holdfast.util.LogLines;

@@ -16,7 +16,7 @@ import holdfast.server.Server;
 import holdfast.server.StartException;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.log.PositionsFile;
-import holdfast.storage.snapshot.NewDirectories;
+import holdfast.storage.restore.NewDirectories;
 import holdfast.util.Directories;
 import holdfast.util.Facts;
 import holdfast.util.Processes;

@@ -14,7 +14,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.Store;
-import holdfast.storage.snapshot.RescuedWrites;
+import holdfast.storage.rescue.RescuedWrites;
 import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.sqlite.DiskFullException;
 import holdfast.util.Check;

@@ -10,7 +10,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.StoredLog;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
-import holdfast.storage.snapshot.RescuedWrites;
+import holdfast.storage.rescue.RescuedWrites;
 import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.Schema;

@@ -11,7 +11,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.replication.member.MemberChange;
-import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
+import holdfast.storage.rescue.RescuedWrites.UnreplayableWrite;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -16,7 +16,7 @@ import holdfast.storage.chat.ThreadReads;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexCheck;
 import holdfast.storage.index.IndexRows;
-import holdfast.storage.snapshot.Salvage;
+import holdfast.storage.salvage.Salvage;
 import holdfast.storage.sqlite.PageFaults;
 import holdfast.storage.sqlite.Sqlite;
 import java.nio.file.Path;

@@ -186,7 +186,7 @@ class TidyTest {
     check(
         noClasses()
             .that()
-            .resideOutsideOfPackages("holdfast.command..", "holdfast.config")
+            .resideOutsideOfPackages("holdfast.command..", "holdfast.operate..", "holdfast.config")
             .should()
             .dependOnClassesThat()
             .haveFullyQualifiedName("holdfast.config.ServersFile"));

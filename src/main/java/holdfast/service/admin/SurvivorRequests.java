@@ -7,7 +7,7 @@ import holdfast.node.ReplicaExecutor;
 import holdfast.node.members.ChangeResult;
 import holdfast.node.status.ClusterViews;
 import holdfast.replication.log.ServerId;
-import holdfast.storage.snapshot.RescuedWrites.UnreplayableWrite;
+import holdfast.storage.rescue.RescuedWrites.UnreplayableWrite;
 import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.BackupFiles.Origin;
 import holdfast.storage.FileDirectory;
-import holdfast.storage.snapshot.BackupChecksum;
+import holdfast.storage.restore.BackupChecksum;
 import holdfast.util.Directories;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package holdfast.storage.snapshot;
 import static holdfast.storage.sqlite.CorruptionMarker.UNCONFIRMED;
 import static holdfast.storage.sqlite.CorruptionMarker.UNTRUSTED;
 
+import holdfast.storage.rescue.SqliteRescuedWrites;
 import holdfast.storage.sqlite.DataDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -33,7 +33,7 @@ public final class SnapshotBuilder implements AutoCloseable {
 
   /// A copy is fsynced each time this many bytes have been written. Larger fsyncs would delay
   /// appends to the server's log.
-  static final int SYNC_BYTES = 4 << 20;
+  public static final int SYNC_BYTES = 4 << 20;
 
   private static final List<String> CRASH_SAFE =
       List.of(
@@ -70,7 +70,7 @@ public final class SnapshotBuilder implements AutoCloseable {
 
   /// Begins a copy that is not crash-safe, and therefore cannot be resumed. The caller must fsync
   /// `file` as it grows.
-  static SnapshotBuilder disposable(Path file, SpareSpace space) throws IOException {
+  public static SnapshotBuilder disposable(Path file, SpareSpace space) throws IOException {
     DataDirectory.delete(file);
     return new SnapshotBuilder(file, space, DISPOSABLE);
   }

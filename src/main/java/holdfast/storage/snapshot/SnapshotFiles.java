@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /// Manages the snapshot files of a data directory: the snapshot that is being received, and the
 /// fully received snapshot that will be installed at the next startup.
-final class SnapshotFiles {
+public final class SnapshotFiles {
   /// The file name prefix of the temporary files of `SnapshotTail`.
   static final String TAIL = "snapshot-tail-";
 
@@ -37,7 +37,7 @@ final class SnapshotFiles {
 
   /// Returns the complete snapshot that awaits installation in `directory`, if any. The directory
   /// need not be locked.
-  static Optional<Path> waitingIn(Path directory) {
+  public static Optional<Path> waitingIn(Path directory) {
     return Optional.of(directory.resolve(READY)).filter(Files::exists);
   }
 
@@ -77,7 +77,7 @@ final class SnapshotFiles {
 
   /// Copies a database file and its write-ahead log. A file that does not exist is skipped. Nothing
   /// may write to the database meanwhile.
-  static void copyDatabase(Path from, Path to) throws IOException {
+  public static void copyDatabase(Path from, Path to) throws IOException {
     for (String suffix : List.of("", "-wal")) {
       if (Files.exists(DataDirectory.withSuffix(from, suffix))) {
         copy(DataDirectory.withSuffix(from, suffix), DataDirectory.withSuffix(to, suffix));
@@ -87,7 +87,7 @@ final class SnapshotFiles {
 
   /// Copies `from` to the new file `to`, and fsyncs the copy. Only its owner can access the copy.
   /// The source must not change meanwhile.
-  static void copy(Path from, Path to) throws IOException {
+  public static void copy(Path from, Path to) throws IOException {
     DataDirectory.create(to);
     try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);
         FileChannel out =

@@ -11,6 +11,7 @@ import holdfast.replication.log.LogPosition;
 import holdfast.storage.chat.ChatRows;
 import holdfast.storage.chat.ImportRows;
 import holdfast.storage.log.LogFiles;
+import holdfast.storage.rescue.SqliteRescuedWrites;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;

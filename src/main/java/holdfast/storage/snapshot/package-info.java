@@ -1,7 +1,5 @@
-/// Complete copies of the state: snapshots for members that are too far behind, backups for
-/// operators, and new clusters that are restored from a copy. The writes rescued from a lost
-/// timeline are here, too. Start with [Snapshots]. [BackupFile] writes a backup, and [Salvage]
-/// reads what is left of a corrupt database.
+/// Complete copies of the state, for members that are too far behind and for backups. Start with
+/// [Snapshots].
 ///
 /// A copy is sent in parts. [SnapshotSource] reads them from a running server, each in a short
 /// transaction. It pauses only while clients are writing (`Pacer`), and compresses only on slow
@@ -13,7 +11,6 @@
 /// ([SnapshotInstall]). It contains no identity, term or vote: the receiver keeps those in its log.
 /// A crash at any point leaves either the old state or the new one.
 ///
-/// Installing a snapshot from a later timeline is a [TimelineMove]. The client writes after the
-/// last common log entry are saved in `rescued.db`. They are later resubmitted one at a time, under
-/// their original request ids (survivor rules 7 and 9).
+/// Installing a snapshot from a later timeline is a [TimelineMove], which first rescues the client
+/// writes after the last common log entry.
 package holdfast.storage.snapshot;

@@ -16,7 +16,7 @@ import holdfast.storage.StoreFixture;
 import holdfast.storage.chat.ThreadReads;
 import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.index.IndexCheck;
-import holdfast.storage.snapshot.Salvage;
+import holdfast.storage.salvage.Salvage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

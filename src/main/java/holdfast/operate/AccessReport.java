@@ -1,0 +1,49 @@
+package holdfast.operate;
+
+import holdfast.storage.restore.AccessChanges;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Tells the operator whom a restore keeps out, and what access it gives back.
+public final class AccessReport {
+  private AccessReport() {}
+
+  public static List<String> lines(AccessChanges changes) {
+    List<String> lines = new ArrayList<>();
+    if (!changes.lockouts().isEmpty()) {
+      lines.add(
+          "disabled or deleted since, and restored as disabled (`user enable NAME` admits one again): "
+              + String.join(
+                  ", ", changes.lockouts().stream().map(AccessChanges.Lockout::username).toList()));
+    }
+    for (AccessChanges.Kind kind : AccessChanges.Kind.values()) {
+      if (changes.regained().containsKey(kind)) {
+        lines.add(heading(kind) + ": " + String.join(", ", changes.regained().get(kind)));
+      }
+    }
+    lines.add(
+        (changes.knownUntil().isPresent()
+                ? "this machine's data ends at %s. Repeat any later changes"
+                    .formatted(HumanUnits.utc(changes.knownUntil().getAsLong()))
+                : "this machine has no readable, later data of that cluster to compare with. Repeat any later changes")
+            + " that keep people out or remove text: disabled or deleted accounts, changed passwords, revoked invite codes and webhooks, bans, rooms made private, and deleted rooms and messages");
+    return lines;
+  }
+
+  private static String heading(AccessChanges.Kind kind) {
+    return switch (kind) {
+      case PASSWORD -> "earlier passwords that become valid again (`user reset NAME` ends one)";
+      case INVITE_CODE ->
+          "invite codes that become valid again (`user invite --end ID` revokes one)";
+      case WEBHOOK -> "webhooks that become valid again";
+      case ADMINISTRATOR ->
+          "former administrators who get the role back (`user admin NAME --remove`)";
+      case PRIVATE_ROOM -> "former members who are back in private rooms";
+      case BAN -> "bans that are lifted";
+      case SETTING -> "settings that become less strict again";
+      case PUBLIC_ROOM -> "rooms that were made private, and are public again";
+      case DELETED_ROOM -> "deleted rooms that return (`room delete '#ROOM'`)";
+      case REMOVED_TEXT -> "deleted or edited messages whose earlier text returns, by sender";
+    };
+  }
+}

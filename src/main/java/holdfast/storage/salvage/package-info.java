@@ -1,0 +1,2 @@
+/// Reads what is left of a corrupt database. Start with [Salvage].
+package holdfast.storage.salvage;
