@@ -138,7 +138,7 @@ final class PresenceNotifier {
                 new SharedEvent(event),
                 account,
                 username,
-                reads.directPartners(account, CONTACTS_MAX)));
+                reads.run(view -> view.conversations().directPartners(account, CONTACTS_MAX))));
       }
       profiles.forEach(account -> found.add(profileOf(account)));
     } catch (RejectedReadException e) {
@@ -151,12 +151,16 @@ final class PresenceNotifier {
   private Notification profileOf(long account) {
     String username = nameCache.accountName(account);
     Optional<ProfileRow> row =
-        reads.profiles(account, List.of(username), false).stream().findFirst();
+        reads.run(view -> view.lists().profiles(account, List.of(username), false)).stream()
+            .findFirst();
     ServerEvent event =
         new ServerEvent.Profile(
             username, row.flatMap(ProfileRow::name), row.flatMap(ProfileRow::faceId));
     return new Notification(
-        new SharedEvent(event), account, username, reads.directPartners(account, CONTACTS_MAX));
+        new SharedEvent(event),
+        account,
+        username,
+        reads.run(view -> view.conversations().directPartners(account, CONTACTS_MAX)));
   }
 
   private boolean isOnline(String username) {

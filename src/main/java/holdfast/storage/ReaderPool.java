@@ -5,6 +5,7 @@ import static java.util.Comparator.comparingLong;
 import holdfast.quota.LifeCycle;
 import holdfast.quota.Quota;
 import holdfast.storage.sqlite.Threads;
+import holdfast.util.Check;
 import holdfast.util.ProcessEnd;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -133,6 +134,7 @@ final class ReaderPool implements AutoCloseable {
   ///   no longer wanted
   @SuppressWarnings("unchecked") // The result is that of `work`.
   <T> T read(Function<Reads.Connections, T> work) {
+    Check.that(!threads.contains(Thread.currentThread()), "a read must not start another read");
     Job job = new Job(work);
     var _ = job.result.whenComplete((_, _) -> LockSupport.unpark(job.caller));
     add(job);

@@ -199,7 +199,7 @@ final class CatchUpTest {
           try (var _ = new FakeChannel().quota().bind()) {
             fixture
                 .reads()
-                .admin(_ -> {
+                .run(_ -> {
                   running.release();
                   return Optional.ofNullable(readersReleased.join());
                 });

@@ -45,7 +45,7 @@ final class AdminActionsTest {
     fixture.write(TestCommands.announce(time, request(0, "at " + time, ""), "hello"));
     return fixture
         .reads()
-        .admin(admin -> admin.actions(FIRST_ID + 6, 6))
+        .run(view -> view.admin().actions(FIRST_ID + 6, 6))
         .items()
         .reversed()
         .stream()
@@ -61,7 +61,7 @@ final class AdminActionsTest {
       assertEquals(List.of(0L), oldestAfterAction(fixture, START_MS + 2 * YEAR_MS));
       assertEquals(
           AdminAction.NEWEST_KEPT + 1,
-          fixture.reads().admin(admin -> admin.actions(Long.MAX_VALUE, 20_000)).items().size());
+          fixture.reads().run(view -> view.admin().actions(Long.MAX_VALUE, 20_000)).items().size());
     }
   }
 

@@ -113,18 +113,23 @@ final class ConcurrentReadsTest {
 
   private static void checkConversation(Reads reads, ConversationId conversation) {
     long atLeast = lastSeqAt(reads.appliedId(), conversation);
-    long lastSeq = reads.lastSeq(conversation);
+    long lastSeq = reads.run(view -> view.index().lastSeq(conversation));
     assertTrue(lastSeq >= atLeast, () -> lastSeq + " of " + atLeast);
     OptionalLong none = OptionalLong.empty();
-    List<ShownMessage> newest = reads.history(1, conversation, none, none, 30).items();
+    List<ShownMessage> newest =
+        reads.run(view -> view.conversations().history(1, conversation, none, none, 30)).items();
     checkRun(newest, Math.max(lastSeq, 0), Long.MAX_VALUE);
     if (lastSeq > 40) {
       List<ShownMessage> middle =
-          reads.history(1, conversation, none, OptionalLong.of(lastSeq / 2), 20).items();
+          reads
+              .run(view ->
+                  view.conversations()
+                      .history(1, conversation, none, OptionalLong.of(lastSeq / 2), 20))
+              .items();
       assertEquals(20, middle.size());
       checkRun(middle, lastSeq / 2 + 20, lastSeq / 2 + 20);
     }
-    assertTrue(reads.readSeq(1, conversation) >= lastSeq);
+    assertTrue(reads.run(view -> view.index().readSeq(1, conversation)) >= lastSeq);
   }
 
   /// Asserts that the messages are consecutive, and that the last seq is in the given range.
@@ -141,7 +146,10 @@ final class ConcurrentReadsTest {
 
   private static void checkList(Reads reads) {
     long applied = reads.appliedId();
-    List<ConversationRow> rows = reads.conversations(1, Optional.empty(), 50).items();
+    List<ConversationRow> rows =
+        reads
+            .run(view -> view.conversations().page(1, Optional.empty(), 50, Optional.empty()))
+            .items();
     assertTrue(rows.size() >= Math.min(applied, CONVERSATIONS), () -> rows + " at " + applied);
     for (ConversationRow row : rows) {
       assertTrue(row.lastSeq() >= lastSeqAt(applied, row.conversation()), row::toString);
@@ -149,6 +157,6 @@ final class ConcurrentReadsTest {
       // All of them belong to the account.
       assertEquals(row.lastSeq(), row.readSeq());
     }
-    assertEquals(new Unread(0, 0), reads.unread(1));
+    assertEquals(new Unread(0, 0), reads.run(view -> view.conversations().unread(1)));
   }
 }

@@ -150,21 +150,32 @@ final class LiveFlipTest {
     OptionalLong none = OptionalLong.empty();
     for (long account : model.readers()) {
       reads.add(store -> store.reads().account(account));
-      reads.add(store -> store.reads().conversations(account, Optional.empty(), 100));
-      reads.add(store -> store.reads().mentions(account, false, Long.MAX_VALUE, 100));
-      reads.add(store -> store.reads().rooms(account, "*", Optional.empty(), 100));
-      reads.add(store -> store.reads().users("*", "*", Optional.empty(), 100));
-      reads.add(store -> store.reads().preferences(account, "", 100));
-      reads.add(store -> store.reads().sessions(account));
-      reads.add(store -> store.reads().invitations(account));
+      reads.add(store ->
+          store
+              .reads()
+              .run(view ->
+                  view.conversations().page(account, Optional.empty(), 100, Optional.empty())));
+      reads.add(store ->
+          store.reads().run(view -> view.mentions(account).page(false, Long.MAX_VALUE, 100)));
+      reads.add(store ->
+          store.reads().run(view -> view.lists().rooms(account, "*", Optional.empty(), 100)));
+      reads.add(
+          store -> store.reads().run(view -> view.lists().users("*", "*", Optional.empty(), 100)));
+      reads.add(store -> store.reads().run(view -> view.rows().preferences(account, "", 100)));
+      reads.add(store -> store.reads().run(view -> view.rows().sessions(account)));
+      reads.add(store -> store.reads().run(view -> view.lists().invitations(account)));
     }
     for (long room : model.roomIds()) {
-      reads.add(store -> store.reads().members(room, Optional.empty(), 100));
-      reads.add(store -> store.reads().bans(room, Optional.empty(), 100));
+      reads.add(
+          store -> store.reads().run(view -> view.lists().members(room, Optional.empty(), 100)));
+      reads.add(store -> store.reads().run(view -> view.lists().bans(room, Optional.empty(), 100)));
     }
     long reader = model.readers().getFirst();
     for (ConversationId conversation : model.readable()) {
-      reads.add(store -> store.reads().history(reader, conversation, none, none, 100));
+      reads.add(store ->
+          store
+              .reads()
+              .run(view -> view.conversations().history(reader, conversation, none, none, 100)));
     }
     reads.add(LiveFlipTest::allRows);
   }

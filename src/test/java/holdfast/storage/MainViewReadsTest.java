@@ -46,7 +46,9 @@ final class MainViewReadsTest {
   }
 
   private static MainViewPage page(StoreFixture fixture, OptionalLong before) {
-    return fixture.reads().mainView(ALICE, ROOM, before, OptionalLong.empty(), 50);
+    return fixture
+        .reads()
+        .run(view -> view.conversations().mainView(ALICE, ROOM, before, OptionalLong.empty(), 50));
   }
 
   private static List<Long> seqs(MainViewPage page) {
@@ -76,7 +78,11 @@ final class MainViewReadsTest {
               1, key(ALICE, Optional.empty()), "unread.#r", Optional.of("1")));
       var marked = Optional.of(new MainViewReads.Filter(Set.of()));
       ConversationRow row =
-          fixture.reads().conversations(ALICE, Optional.empty(), 1, marked).items().getFirst();
+          fixture
+              .reads()
+              .run(view -> view.conversations().page(ALICE, Optional.empty(), 1, marked))
+              .items()
+              .getFirst();
       assertEquals(Optional.of(List.of()), row.unreadSeqs());
       assertTrue(row.unsearchedSeq().isPresent());
     }

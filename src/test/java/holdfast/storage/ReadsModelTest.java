@@ -144,19 +144,26 @@ final class ReadsModelTest {
     }
     for (long account : model.readers()) {
       assertEquals(model.state().account(account), reads.account(account), where);
-      assertEquals(model.state().roomsOf(account), reads.roomsOf(account), where);
-      assertEquals(model.unreadOf(account), reads.unread(account), where);
-      assertEquals(model.contactsOf(account), reads.directPartners(account, 1_000), where);
       assertEquals(
-          model.state().blocked(account), reads.blocked(account).stream().sorted().toList(), where);
+          model.state().roomsOf(account), reads.run(view -> view.rows().roomsOf(account)), where);
+      assertEquals(
+          model.unreadOf(account), reads.run(view -> view.conversations().unread(account)), where);
+      assertEquals(
+          model.contactsOf(account),
+          reads.run(view -> view.conversations().directPartners(account, 1_000)),
+          where);
+      assertEquals(
+          model.state().blocked(account),
+          reads.run(view -> view.rows().blocked(account)).stream().sorted().toList(),
+          where);
       assertEquals(
           List.copyOf(new TreeMap<>(model.state().preferences(account)).entrySet()),
-          reads.preferences(account, "", 1_000),
+          reads.run(view -> view.rows().preferences(account, "", 1_000)),
           where);
       for (long room : model.state().roomsOf(account)) {
         assertEquals(
             model.state().bans(room).stream().map(RoomBan::time).sorted().toList(),
-            reads.bans(room, Optional.empty(), 1_000).items().stream()
+            reads.run(view -> view.lists().bans(room, Optional.empty(), 1_000)).items().stream()
                 .map(BanRow::time)
                 .sorted()
                 .toList(),
@@ -165,20 +172,24 @@ final class ReadsModelTest {
       for (ConversationId conversation : someConversations(4)) {
         assertEquals(
             model.state().readSeq(account, conversation),
-            reads.readSeq(account, conversation),
+            (long) reads.run(view -> view.index().readSeq(account, conversation)),
             where);
       }
       int limit = limit();
       assertEquals(
           model.conversationsOf(account),
-          pages(after -> reads.conversations(account, after, limit), ConversationRow::conversation),
+          pages(
+              after ->
+                  reads.run(
+                      view -> view.conversations().page(account, after, limit, Optional.empty())),
+              ConversationRow::conversation),
           where);
       checkMainViews(account, limit);
       for (String pattern : List.of("*", "#r*", "#?1", "#[r]*", "#general")) {
         assertEquals(
             model.rooms(account, pattern),
             pages(
-                after -> reads.rooms(account, pattern, after, limit),
+                after -> reads.run(view -> view.lists().rooms(account, pattern, after, limit)),
                 (RoomRow row) -> row.room().name()),
             where);
       }
@@ -197,7 +208,9 @@ final class ReadsModelTest {
     var filter = Optional.of(new MainViewReads.Filter(Set.of(ignored)));
     OptionalLong none = OptionalLong.empty();
     for (ConversationRow row :
-        reads.conversations(account, Optional.empty(), 200, filter).items()) {
+        reads
+            .run(view -> view.conversations().page(account, Optional.empty(), 200, filter))
+            .items()) {
       List<Message> all = model.mainView(account, row.conversation());
       List<Message> drawn = all.stream().filter(m -> m.sender() != ignored).toList();
       assertEquals(drawn.reversed().stream().findFirst(), row.last(), where);
@@ -215,9 +228,16 @@ final class ReadsModelTest {
           row.unreadSeqs().orElseThrow(),
           where);
       Page<ShownMessage> first =
-          reads.mainView(account, row.conversation(), none, OptionalLong.of(0), limit).messages();
+          reads
+              .run(view ->
+                  view.conversations()
+                      .mainView(account, row.conversation(), none, OptionalLong.of(0), limit))
+              .messages();
       Page<ShownMessage> last =
-          reads.mainView(account, row.conversation(), none, none, limit).messages();
+          reads
+              .run(view ->
+                  view.conversations().mainView(account, row.conversation(), none, none, limit))
+              .messages();
       all =
           all.stream()
               .map(m -> row.conversation().isRoom() && model.standsIn(m) ? m.asBroadcast() : m)
@@ -240,7 +260,9 @@ final class ReadsModelTest {
     List<ShownMessage> found = new ArrayList<>();
     OptionalLong before = OptionalLong.of(Long.MAX_VALUE);
     while (before.isPresent()) {
-      MentionPage page = fixture.reads().mentions(account, unseenOnly, before.getAsLong(), limit());
+      long end = before.getAsLong();
+      MentionPage page =
+          fixture.reads().run(view -> view.mentions(account).page(unseenOnly, end, limit()));
       assertEquals(model.mentions(account, true).size(), page.unseen().size(), where);
       found.addAll(page.messages());
       before = page.next();
@@ -310,14 +332,18 @@ final class ReadsModelTest {
             "u".repeat(60_000))) {
       assertEquals(
           model.users(pattern),
-          pages(after -> reads.users(pattern, "", after, limit), Account::username),
+          pages(
+              after -> reads.run(view -> view.lists().users(pattern, "", after, limit)),
+              Account::username),
           where + " " + pattern.length());
     }
     for (long room : model.roomIds()) {
       assertEquals(model.state().room(room), reads.room(room), where);
       assertEquals(
           model.members(room),
-          pages(after -> reads.members(room, after, limit), MemberRow::username),
+          pages(
+              after -> reads.run(view -> view.lists().members(room, after, limit)),
+              MemberRow::username),
           where);
     }
     for (int i = 0; i < 7; i++) {
@@ -331,7 +357,7 @@ final class ReadsModelTest {
     Reads reads = fixture.reads();
     long account = model.readers().get(random.nextInt(model.readers().size()));
     long last = model.state().lastSeq(conversation);
-    assertEquals(last, reads.lastSeq(conversation), where);
+    assertEquals(last, (long) reads.run(view -> view.index().lastSeq(conversation)), where);
     long seq = random.nextLong(-1, last + 3);
     List<Message> all = model.messagesOf(conversation);
     Optional<Message> at = all.stream().filter(message -> message.seq() == seq).findFirst();
@@ -339,28 +365,28 @@ final class ReadsModelTest {
         at.isPresent()
             || all.stream()
                 .anyMatch(message -> model.state().threadRoot(conversation, message.seq()) == seq);
-    assertEquals(at, reads.messageAt(conversation, seq), where);
+    assertEquals(at, reads.run(view -> view.messages().at(conversation, seq)), where);
     OptionalLong none = OptionalLong.empty();
     assertEquals(
         Optional.of(model.thread(account, conversation, seq)).filter(_ -> isThread),
         reads
-            .thread(account, conversation, seq, none, none, 200)
+            .run(view -> view.threads().page(account, conversation, seq, none, none, 200))
             .map(page -> page.replies().items()),
         where);
     for (int limit : List.of(limit(), 200)) {
       String what = "%s: %s from %d, %d".formatted(where, conversation, seq, limit);
       assertEquals(
           model.history(account, conversation, none, none, limit),
-          reads.history(account, conversation, none, none, limit),
+          reads.run(view -> view.conversations().history(account, conversation, none, none, limit)),
           what);
       OptionalLong from = OptionalLong.of(seq);
       assertEquals(
           model.history(account, conversation, from, none, limit),
-          reads.history(account, conversation, from, none, limit),
+          reads.run(view -> view.conversations().history(account, conversation, from, none, limit)),
           what);
       assertEquals(
           model.history(account, conversation, none, from, limit),
-          reads.history(account, conversation, none, from, limit),
+          reads.run(view -> view.conversations().history(account, conversation, none, from, limit)),
           what);
     }
   }

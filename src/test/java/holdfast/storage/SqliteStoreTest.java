@@ -382,17 +382,18 @@ final class SqliteStoreTest {
     assertEquals(2, store.chat().lastSeq(TALK));
     assertEquals(2, store.chat().readSeq(1, TALK));
     assertTrue(store.chat().message(2).isPresent());
-    assertEquals(1, store.reads().lastSeq(TALK));
-    assertEquals(1, store.reads().readSeq(1, TALK));
+    assertEquals(1, (long) store.reads().run(view -> view.index().lastSeq(TALK)));
+    assertEquals(1, (long) store.reads().run(view -> view.index().readSeq(1, TALK)));
     assertEquals(1, store.reads().appliedId());
     store.commit();
-    assertEquals(2, store.reads().lastSeq(TALK));
+    assertEquals(2, (long) store.reads().run(view -> view.index().lastSeq(TALK)));
     assertEquals(2, store.reads().appliedId());
   }
 
   /// Starts a read on a new thread, and returns once the read is blocked or has finished.
   private FutureTask<Long> startRead() {
-    FutureTask<Long> read = new FutureTask<>(() -> store.reads().lastSeq(TALK));
+    FutureTask<Long> read =
+        new FutureTask<>(() -> store.reads().run(view -> view.index().lastSeq(TALK)));
     Thread reader = Thread.ofPlatform().start(read);
     await().until(() -> reader.getState() == Thread.State.WAITING || read.isDone());
     return read;
@@ -408,7 +409,10 @@ final class SqliteStoreTest {
   @Test
   void readsWaitForAnnouncedCommandsToBeCommitted() throws Exception {
     applyFirstMessage();
-    assertEquals(0, store.reads().lastSeq(TALK), "the message is not announced yet");
+    assertEquals(
+        0,
+        (long) store.reads().run(view -> view.index().lastSeq(TALK)),
+        "the message is not announced yet");
     store.announceApplied();
     FutureTask<Long> read = startRead();
     assertFalse(read.isDone(), "it waits for the commit");
@@ -425,7 +429,7 @@ final class SqliteStoreTest {
     // The client knows about the message, so the read must fail rather than miss it.
     assertInstanceOf(
         RejectedReadException.class, assertThrows(ExecutionException.class, read::get).getCause());
-    assertEquals(0, store.reads().lastSeq(TALK));
+    assertEquals(0, (long) store.reads().run(view -> view.index().lastSeq(TALK)));
   }
 
   @Test
@@ -468,7 +472,8 @@ final class SqliteStoreTest {
       sendFirst(late);
       assertEquals(0, late.committedIndex());
       assertTrue(late.commitDueNanos().orElseThrow() > 0);
-      FutureTask<Long> read = new FutureTask<>(() -> late.reads().lastSeq(TALK));
+      FutureTask<Long> read =
+          new FutureTask<>(() -> late.reads().run(view -> view.index().lastSeq(TALK)));
       Thread.ofVirtual().start(read);
       hurried.await();
       late.commit();
@@ -481,7 +486,9 @@ final class SqliteStoreTest {
   @Test
   void theReplicaThreadMayNotReadEvenIfNothingIsUncommitted() {
     store.reads().onWaiting(() -> {});
-    assertThrows(Check.InvariantException.class, () -> store.reads().lastSeq(TALK));
+    assertThrows(
+        Check.InvariantException.class,
+        () -> store.reads().run(view -> view.index().lastSeq(TALK)));
     assertThrows(Check.InvariantException.class, () -> store.reads().mentionedIn("@ann"));
   }
 
@@ -517,7 +524,9 @@ final class SqliteStoreTest {
         1,
         store
             .reads()
-            .history(1, TALK, OptionalLong.empty(), OptionalLong.empty(), 9)
+            .run(view ->
+                view.conversations()
+                    .history(1, TALK, OptionalLong.empty(), OptionalLong.empty(), 9))
             .items()
             .size());
   }

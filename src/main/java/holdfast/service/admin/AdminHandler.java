@@ -152,7 +152,7 @@ public final class AdminHandler {
     // revocation of the login.
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     Login login = RequestGate.requireLogin(connection);
-    if (!store.reads().isAdministrator(login.account())) {
+    if (!store.reads().run(view -> view.rows().isAdministrator(login.account()))) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.NOT_ADMINISTRATOR);
     }
     if (request instanceof UserAdmin.Change) {

@@ -53,7 +53,7 @@ final class DeletionRequests {
     String pattern =
         request.pattern().startsWith("#") ? request.pattern() : "#" + request.pattern();
     Page<RoomReads.Summary> page =
-        reads.aboutRooms(rooms -> rooms.summaries(by, pattern, request.after(), request.limit()));
+        reads.run(view -> view.rooms().summaries(by, pattern, request.after(), request.limit()));
     return new OkPayload.AllRooms(
         page.items().stream().map(DeletionRequests::state).toList(), page.more());
   }
@@ -85,7 +85,9 @@ final class DeletionRequests {
                 new RequestRejectedException(
                     ErrorCode.NO_SUCH_USER, "no account is named " + request.username()));
     AuthorReads.Step step =
-        reads.written(author.id(), request.after().map(SearchToken::parse).orElse(0L));
+        reads.run(view ->
+            view.authors()
+                .written(author.id(), request.after().map(SearchToken::parse).orElse(0L)));
     if (!request.countOnly()) {
       Map<ConversationId, List<Long>> messages =
           step.messages().stream()

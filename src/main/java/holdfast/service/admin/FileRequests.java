@@ -113,8 +113,8 @@ final class FileRequests {
   private void visit(
       OptionalLong sender, long beforeId, long beforeTime, Predicate<LiveFile> visitor) {
     boolean _ =
-        reads.files(rows -> {
-          rows.visitLive(sender, beforeId, beforeTime, visitor);
+        reads.run(view -> {
+          view.files().visitLive(sender, beforeId, beforeTime, visitor);
           return true;
         });
   }
@@ -137,7 +137,7 @@ final class FileRequests {
   private OkPayload.StoredFileInfo describe(LiveFile held, long by) {
     Optional<ConversationId> readable =
         reads
-            .message(held.message())
+            .run(view -> view.messages().withId(held.message()))
             .map(Message::conversation)
             .filter(conversation ->
                 by == UserRequests.OPERATOR || reads.isParticipant(by, conversation));

@@ -85,7 +85,8 @@ final class ImportRequests {
       throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case ImportAdmin.ImportStatus status -> status(status);
-      case ImportAdmin.ImportLookup lookup -> reads.imports(rows -> lookUp(rows, lookup.name()));
+      case ImportAdmin.ImportLookup lookup ->
+          reads.run(view -> lookUp(view.imports(), lookup.name()));
       case ImportAdmin.ImportTally tally -> tally(tally);
       case ImportAdmin.ImportFile file -> upload(file);
       case ImportAdmin.ImportAccount account -> log(connection, List.of(command(account)));
@@ -108,7 +109,8 @@ final class ImportRequests {
     // Read the registration mode from the database rather than from `ClusterViews`, which is
     // updated
     // only once per tick, and so may not show the operator's latest change yet.
-    return reads.imports(rows -> {
+    return reads.run(view -> {
+      ImportReads rows = view.imports();
       List<OkPayload.ImportItem> items =
           rows.page(request.source(), request.after(), PAGE_ITEMS).stream()
               .map(item -> describe(rows, item))
@@ -179,11 +181,12 @@ final class ImportRequests {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     ConversationId conversation = conversation(request.item());
     long last = Math.min(request.last(), request.after() + PAGE_MESSAGES);
-    return reads.imports(rows -> {
+    return reads.run(view -> {
       Map<Long, String> names = new HashMap<>();
-      return rows.messages(conversation, request.after(), last).stream()
+      return view.imports().messages(conversation, request.after(), last).stream()
           .map(found ->
-              asImported(request.item(), found, id -> names.computeIfAbsent(id, rows::username)))
+              asImported(
+                  request.item(), found, id -> names.computeIfAbsent(id, view.imports()::username)))
           .map(ImportedMessage::tally)
           .reduce(OkPayload.Tally.NONE, OkPayload.Tally::plus);
     });
@@ -337,10 +340,11 @@ final class ImportRequests {
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     List<Command.Write> marks =
-        reads.imports(rows ->
-            rows.lockedConversation(request.item()).stream()
+        reads.run(view ->
+            view.imports().lockedConversation(request.item()).stream()
                 .flatMap(locked ->
-                    rows.earlierReaders(locked).stream().map(id -> member(locked, id, false)))
+                    view.imports().earlierReaders(locked).stream()
+                        .map(id -> member(locked, id, false)))
                 .toList());
     Command.Write end =
         new Command.EndImport(UNSTAMPED, key(), request.item(), request.pins(), request.abandon());
@@ -429,9 +433,10 @@ final class ImportRequests {
     Map<K, V> found =
         consistency.confirmed(
             () ->
-                reads.imports(rows -> {
+                reads.run(view -> {
                   Map<K, V> values = new HashMap<>();
-                  keys.forEach(key -> find.apply(rows, key).ifPresent(v -> values.put(key, v)));
+                  keys.forEach(
+                      key -> find.apply(view.imports(), key).ifPresent(v -> values.put(key, v)));
                   return values;
                 }),
             values -> values.size() < keys.size());

@@ -50,12 +50,13 @@ final class RetentionRequests {
         page = after(Optional.of(page.getLast()))) {
       List<ConversationId> some = page;
       count +=
-          reads.retention(rows -> some.stream().mapToLong(one -> rows.count(one, cutoff)).sum());
+          reads.run(
+              view -> some.stream().mapToLong(one -> view.retention().count(one, cutoff)).sum());
     }
     return count;
   }
 
   private List<ConversationId> after(Optional<ConversationId> last) {
-    return reads.retention(rows -> rows.conversations(last));
+    return reads.run(view -> view.retention().conversations(last));
   }
 }

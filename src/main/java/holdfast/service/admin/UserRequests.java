@@ -209,7 +209,7 @@ final class UserRequests {
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     long account = account(request.username()).id();
-    if (by != OPERATOR && reads.isAdministrator(account)) {
+    if (by != OPERATOR && reads.run(view -> view.rows().isAdministrator(account))) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.IS_ADMINISTRATOR);
     }
     return messages.sessions(account, 0);
@@ -220,7 +220,7 @@ final class UserRequests {
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     long before = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
-    Page<AdminAction> page = reads.admin(admin -> admin.actions(before, request.limit()));
+    Page<AdminAction> page = reads.run(view -> view.admin().actions(before, request.limit()));
     return new OkPayload.AdminActions(
         page.items().stream().map(action -> messages.action(action, by)).toList(),
         page.more()
@@ -234,8 +234,8 @@ final class UserRequests {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     String name = request.name().map(NameSyntax::foldForSearch).orElse("");
     Page<AccountRow> page =
-        reads.admin(
-            admin -> admin.accounts(request.pattern(), name, request.after(), request.limit()));
+        reads.run(view ->
+            view.admin().accounts(request.pattern(), name, request.after(), request.limit()));
     SsoPolicy policy = reads.ssoPolicy();
     return new OkPayload.Accounts(
         page.items().stream().map(row -> state(by, row, policy, request.pattern())).toList(),
@@ -266,7 +266,7 @@ final class UserRequests {
 
   /// Returns the working webhooks that `creator` has created, as `by` may see them.
   private List<OkPayload.AccountWebhook> webhooks(long by, long creator) {
-    return reads.admin(admin -> admin.webhooks(creator)).stream()
+    return reads.run(view -> view.admin().webhooks(creator)).stream()
         .filter(reads::works)
         .map(webhook ->
             new OkPayload.AccountWebhook(
@@ -280,7 +280,8 @@ final class UserRequests {
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
     OptionalLong room = by == OPERATOR ? OptionalLong.empty() : OptionalLong.of(0);
-    return Queries.codes(reads.inviteCodes(room, request.after(), request.limit()));
+    return Queries.codes(
+        reads.run(view -> view.lists().inviteCodes(room, request.after(), request.limit())));
   }
 
   /// Returns the id of the room for a new invite code, or 0 if the code belongs to no room.
@@ -325,7 +326,7 @@ final class UserRequests {
     Login login = new Login(account.id(), account.username(), account.generation());
     // The first page contains only the profile, whose rooms and blocks can fill half of a frame.
     if (request.after().isEmpty()) {
-      ExportProfile profile = reads.exportedProfile(account.id());
+      ExportProfile profile = reads.run(view -> view.exports().profile(account.id()));
       long bytesMax = budget.pageBytes() / 2 - profile.face().orElse("").length();
       OkPayload.Preferences preferences =
           messages.preferences(account.id(), request.afterPreference(), bytesMax);
@@ -336,7 +337,9 @@ final class UserRequests {
           preferences.next(),
           List.of());
     }
-    ExportPage page = reads.exported(account.id(), position(request), PAGE_MESSAGES);
+    long after = position(request);
+    ExportPage page =
+        reads.run(view -> view.exports().exported(account.id(), after, PAGE_MESSAGES));
     List<OkPayload.FoundMessage> shown = new ArrayList<>();
     List<String> files = new ArrayList<>();
     long last = page.lastId();
@@ -388,8 +391,10 @@ final class UserRequests {
         account.lastSeen(),
         account.isDisabled(),
         preferences,
-        reads.blocked(account.id()).stream().map(nameCache::accountName).toList(),
-        reads.roomsOf(account.id()).stream()
+        reads.run(view -> view.rows().blocked(account.id())).stream()
+            .map(nameCache::accountName)
+            .toList(),
+        reads.run(view -> view.rows().roomsOf(account.id())).stream()
             .flatMap(room -> reads.member(room, account.id()).stream())
             .map(member ->
                 new OkPayload.ExportedRoom(

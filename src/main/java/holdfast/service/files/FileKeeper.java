@@ -13,7 +13,6 @@ import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
-import holdfast.storage.chat.FileRows;
 import holdfast.storage.chat.FileRows.SentFile;
 import holdfast.util.Backoff;
 import holdfast.util.LogThrottle;
@@ -322,12 +321,12 @@ final class FileKeeper implements Workers.Work {
     pollDue = System.nanoTime() + POLL_NANOS;
     long appliedId = reads.appliedId();
     if (isDue(sweepDue)) {
-      dirty.addAll(reads.files(FileRows::prefixes));
+      dirty.addAll(reads.run(view -> view.files().prefixes()));
       dirty.addAll(directory.shards());
       deleteExpired();
       sweepDue = System.nanoTime() + leaseNanos();
     } else if (appliedId != followedId) {
-      dirty.addAll(reads.files(rows -> rows.prefixesChangedAfter(followedId)));
+      dirty.addAll(reads.run(view -> view.files().prefixesChangedAfter(followedId)));
     }
     followedId = appliedId;
     retryUnavailable();
@@ -475,7 +474,7 @@ final class FileKeeper implements Workers.Work {
     boolean isObsolete =
         row.live().isPresent()
             ? directory.isIntact(row.live().get())
-            : reads.files(rows -> rows.isDeleted(row));
+            : reads.run(view -> view.files().isDeleted(row));
     if (isObsolete) {
       directory.delete(file);
       quarantined.remove(file);
@@ -497,7 +496,7 @@ final class FileKeeper implements Workers.Work {
     List<SentFile> page = List.of();
     do {
       String after = page.isEmpty() ? "" : page.getLast().id();
-      page = reads.files(rows -> rows.page(shard, after, PAGE_ROWS));
+      page = reads.run(view -> view.files().page(shard, after, PAGE_ROWS));
       page.forEach(row -> sent.put(row.id(), row));
     } while (page.size() == PAGE_ROWS);
     return sent;
@@ -519,12 +518,12 @@ final class FileKeeper implements Workers.Work {
           "keeping expired unsent files, because no read index was confirmed: {}", e.getMessage());
       return;
     }
-    if (views.hasRescuedWrites() || reads.files(rows -> rows.mayReplay(views.time()))) {
+    if (views.hasRescuedWrites() || reads.run(view -> view.files().mayReplay(views.time()))) {
       return;
     }
-    Set<StoredFile> named = reads.files(rows -> rows.referenced(Set.copyOf(expired)));
+    Set<StoredFile> named = reads.run(view -> view.files().referenced(Set.copyOf(expired)));
     for (StoredFile file : expired) {
-      if (reads.files(rows -> rows.isSent(file.id()))) {
+      if (reads.run(view -> view.files().isSent(file.id()))) {
         continue;
       }
       if (named.contains(file)) {

@@ -19,7 +19,6 @@ import holdfast.replication.member.MemberRules;
 import holdfast.session.limits.WorkerPool;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
-import holdfast.storage.chat.FileRows;
 import holdfast.util.FileOwner;
 import holdfast.wire.peer.PeerFrame;
 import java.io.IOException;
@@ -315,7 +314,7 @@ public final class FileService {
 
   private StoredFile uploaded(long account, String id)
       throws RequestRejectedException, IOException {
-    if (reads.files(rows -> rows.isSent(id))) {
+    if (reads.run(view -> view.files().isSent(id))) {
       throw new RequestRejectedException(ErrorCode.BAD_REQUEST, Attachment.SENT_ALREADY);
     }
     Optional<StoredFile> file = directory.find(id, account);
@@ -491,7 +490,7 @@ public final class FileService {
             e.getMessage());
       }
     }
-    return !reads.files(FileRows::prefixes).isEmpty();
+    return !reads.run(view -> view.files().prefixes()).isEmpty();
   }
 
   /// Checks whether `server` has the files of all commands whose id is at most `asOf`. Returns

@@ -104,7 +104,7 @@ final class Uploads {
         requireSize(stored.get().size(), size);
         return new Progress(size, stored);
       }
-      if (reads.files(rows -> rows.isSent(id))) {
+      if (reads.run(view -> view.files().isSent(id))) {
         // A message with this file has already been sent, so report the upload as complete without
         // storing anything. The bytes are not needed: a retry of that SEND is recognized as a
         // duplicate, and any other SEND with this file is rejected.
@@ -166,7 +166,7 @@ final class Uploads {
           ErrorCode.FORBIDDEN, "guests cannot send files; sign up first");
     }
     long dayAgo = views.time() - TimeUnit.DAYS.toMillis(1);
-    FileRows.Usage usage = reads.files(rows -> rows.usage(account.id(), dayAgo));
+    FileRows.Usage usage = reads.run(view -> view.files().usage(account.id(), dayAgo));
     List<StoredFile> unsent = unsentOf(account.id());
     admission.lock();
     try {
@@ -193,7 +193,7 @@ final class Uploads {
         keeper.unsent().stream()
             .filter(file -> file.account() == account && directory.has(file))
             .toList();
-    return reads.files(rows -> own.stream().filter(file -> !rows.isSent(file.id())).toList());
+    return reads.run(view -> own.stream().filter(file -> !view.files().isSent(file.id())).toList());
   }
 
   private void endIdle(long account) {

@@ -329,7 +329,7 @@ public final class AccountWrites {
   private boolean isInvited(ClientRequest.Register register) {
     return register
         .inviteCode()
-        .flatMap(code -> reads.inviteCode(InviteCode.digest(code)))
+        .flatMap(code -> reads.run(view -> view.rows().inviteCode(InviteCode.digest(code))))
         .filter(code ->
             code.isOfficial()
                 || reads.account(code.by()).filter(creator -> !creator.uninvited()).isPresent())

@@ -203,7 +203,7 @@ public final class LoginHandler {
     // that command. That way, no message is missed or counted twice.
     reads.awaitAnnounced();
     long now = reads.appliedId();
-    Unread unread = reads.unread(account.id());
+    Unread unread = reads.run(view -> view.conversations().unread(account.id()));
     Optional<EventCursor.Position> resumed = cursor.filter(this::isInCurrentTimeline);
     EventCursor.Position from =
         resumed.orElseGet(() -> new EventCursor.Position(now, MissedEvents.WHOLE_COMMAND));
@@ -240,7 +240,7 @@ public final class LoginHandler {
             /* reset= */ request.cursor().isPresent() && resumed.isEmpty(),
             /* announcements= */ Optional.of(announcements).filter(found -> !found.isEmpty()),
             /* guest= */ account.isGuest(),
-            /* administrator= */ reads.isAdministrator(account.id()),
+            /* administrator= */ reads.run(view -> view.rows().isAdministrator(account.id())),
             /* sso= */ account.isSso(),
             /* markEnd= */ request.markEnd());
     Runnable onLoggedIn =
@@ -267,7 +267,7 @@ public final class LoginHandler {
         .connection()
         .login()
         .filter(own -> own.account() == account.id() && own.generation() == account.generation())
-        .filter(own -> reads.isAdministrator(own.account()))
+        .filter(own -> reads.run(view -> view.rows().isAdministrator(own.account())))
         .orElse(Login.NONE);
   }
 
@@ -276,7 +276,7 @@ public final class LoginHandler {
   /// once, the administrator could hide it by signing in before the user. Clients that resume from
   /// a cursor, as IRC clients always do, get the notice only while the reset is recent.
   private Optional<OkPayload.Announcement> resetNotice(Account account, boolean onlyIfRecent) {
-    List<AdminAction> resets = reads.admin(admin -> admin.resets(account.id()));
+    List<AdminAction> resets = reads.run(view -> view.admin().resets(account.id()));
     if (resets.isEmpty()
         || (onlyIfRecent && views.time() - resets.getFirst().time() > ANNOUNCED_MS_MAX)) {
       return Optional.empty();
@@ -301,7 +301,7 @@ public final class LoginHandler {
   /// last command to include. The client receives later announcements as events.
   private List<OkPayload.Announcement> announcements(Account account, long until) {
     long since = Math.max(account.lastSeen() - SEEN_LATE_MS_MAX, views.time() - ANNOUNCED_MS_MAX);
-    return reads.announcementsSince(since, ANNOUNCEMENTS_MAX).stream()
+    return reads.run(view -> view.lists().announcementsSince(since, ANNOUNCEMENTS_MAX)).stream()
         .filter(announced -> announced.id() <= until)
         .map(a -> new OkPayload.Announcement(a.text(), a.time()))
         .toList();
@@ -425,7 +425,9 @@ public final class LoginHandler {
         // Check this before the login is charged to the account, whose quota a revoked token must
         // not use.
         .filter(account ->
-            !reads.isTokenRevoked(account.id(), claims.get().session(), claims.get().begin()));
+            !reads.run(view ->
+                view.rows()
+                    .isTokenRevoked(account.id(), claims.get().session(), claims.get().begin())));
   }
 
   /// Returns the error for a wrong name, password, token or ticket. It does not reveal which was

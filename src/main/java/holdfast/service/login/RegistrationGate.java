@@ -49,7 +49,7 @@ public final class RegistrationGate {
       checkCode(inviteCode.get(), origin);
       if (registration() == Registration.TEAM
           && !reads
-              .inviteCode(InviteCode.digest(inviteCode.get()))
+              .run(view -> view.rows().inviteCode(InviteCode.digest(inviteCode.get())))
               .map(InviteCode::isOfficial)
               .orElse(true)) {
         throw new RequestRejectedException(ErrorCode.FORBIDDEN, Registration.NEEDS_OFFICIAL_CODE);
@@ -101,17 +101,18 @@ public final class RegistrationGate {
   public OkPayload.Invitation invitation(String inviteCode, String origin)
       throws RequestRejectedException, InterruptedException {
     checkCode(inviteCode, origin);
-    Optional<InviteCode> code = reads.inviteCode(InviteCode.digest(inviteCode));
+    Optional<InviteCode> code =
+        reads.run(view -> view.rows().inviteCode(InviteCode.digest(inviteCode)));
     return new OkPayload.Invitation(
         code.flatMap(found -> reads.room(found.room())).map(Room::name),
         code.flatMap(found -> reads.account(found.by())).map(Account::username),
-        code.map(found -> reads.roomOptions(found.room()).title())
+        code.map(found -> reads.run(view -> view.rows().roomOptions(found.room())).title())
             .filter(title -> !title.isEmpty()));
   }
 
   private boolean isValid(String inviteCode) {
     return reads
-        .inviteCode(InviteCode.digest(inviteCode))
+        .run(view -> view.rows().inviteCode(InviteCode.digest(inviteCode)))
         .filter(code -> code.until() > time.millis())
         .isPresent();
   }

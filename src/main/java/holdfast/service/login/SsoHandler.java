@@ -89,7 +89,7 @@ public final class SsoHandler {
     // This server may not yet have applied the command that created or enabled the account.
     Optional<Account> known =
         consistency.confirmed(
-            () -> reads.accountOf(person.identity()),
+            () -> reads.run(view -> view.rows().accountOf(person.identity())),
             found -> found.map(Account::isDisabled).orElse(true));
     if (known.isEmpty() && (request.existing() || request.link())) {
       throw new RequestRejectedException(
@@ -164,9 +164,11 @@ public final class SsoHandler {
               UNSTAMPED, key, person.identity(), name, NameSyntax.foldForSearch(name)));
     } catch (RequestRejectedException e) {
       // A concurrent sign-in by the same user may have created the account.
-      return reads.accountOf(person.identity()).orElseThrow(() -> e);
+      return reads.run(view -> view.rows().accountOf(person.identity())).orElseThrow(() -> e);
     }
-    return reads.accountOf(person.identity()).orElseThrow(LoginHandler::badCredentials);
+    return reads
+        .run(view -> view.rows().accountOf(person.identity()))
+        .orElseThrow(LoginHandler::badCredentials);
   }
 
   /// Derives an account name from the provider's username: `Jörg Meier` and

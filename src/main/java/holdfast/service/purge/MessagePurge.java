@@ -87,7 +87,8 @@ public final class MessagePurge implements Workers.Work {
       return false;
     }
     while (!conversations.isEmpty()) {
-      List<Long> next = reads.oldest(conversations.element(), BATCH_MESSAGES);
+      List<Long> next =
+          reads.run(view -> view.conversations().oldest(conversations.element(), BATCH_MESSAGES));
       if (!next.isEmpty()) {
         return propose(next);
       }
@@ -108,7 +109,9 @@ public final class MessagePurge implements Workers.Work {
   }
 
   private boolean findMore() {
-    List<Ended> found = reads.ended(last, views.time() - retentionMs, ENDED_PER_READ);
+    List<Ended> found =
+        reads.run(
+            view -> view.conversations().ended(last, views.time() - retentionMs, ENDED_PER_READ));
     found.forEach(ended -> conversations.addAll(ended.conversations()));
     if (!found.isEmpty()) {
       last = found.getLast();

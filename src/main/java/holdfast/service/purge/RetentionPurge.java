@@ -92,7 +92,7 @@ public final class RetentionPurge implements Workers.Work {
     long now = views.time();
     pass =
         reads
-            .retention(rows -> rows.loggedBefore(now, requestAgeMs))
+            .run(view -> view.retention().loggedBefore(now, requestAgeMs))
             .map(loggedBefore -> new Pass(new Cutoff(now - enforced.ageMs(), loggedBefore)));
     nextPassMs = now + (pass.isPresent() ? PASS_INTERVAL : RETRY_INTERVAL).toMillis();
   }
@@ -127,10 +127,10 @@ public final class RetentionPurge implements Workers.Work {
 
     void step() {
       if (!isSearched) {
-        isSearched = reads.retention(this::search);
+        isSearched = reads.run(view -> search(view.retention()));
         return;
       }
-      List<Due> batch = reads.retention(this::nextBatch);
+      List<Due> batch = reads.run(view -> nextBatch(view.retention()));
       if (!batch.isEmpty()) {
         propose.accept(new Command.Expire(0, batch.stream().map(Due::id).toList()));
         awaited = Optional.of(batch.getLast());

@@ -151,7 +151,7 @@ public final class PushSender implements Workers.Work {
     }
     PushQueue own = queue.get();
     while (own.cursor() < applied) {
-      own.add(reads.pushReceivers(own.cursor(), applied));
+      own.add(reads.runWithoutWaiting(view -> view.push().after(own.cursor(), applied)));
     }
     for (Delivery delivery : own.start(views.time(), presence::isOnline)) {
       deliveries.execute(() -> {
@@ -166,7 +166,10 @@ public final class PushSender implements Workers.Work {
     long since = views.time() - LOOK_BACK.toMillis();
     return views
         .pushProgress()
-        .orElseGet(() -> new PushProgress(reads.lastIdBefore(since, applied), List.of()));
+        .orElseGet(() ->
+            new PushProgress(
+                reads.runWithoutWaiting(view -> view.push().lastBefore(since, applied)),
+                List.of()));
   }
 
   // ---- on the virtual thread of a delivery
@@ -212,9 +215,11 @@ public final class PushSender implements Workers.Work {
     boolean hasText = !reads.preference(account, "notify.text").equals(Optional.of("off"));
     List<String> ignored = Preferences.words(reads.preference(account, Preferences.IGNORE));
     return reads
-        .messageAt(conversation, receiver.seq())
-        .filter(message -> !message.deleted() && !reads.blocked(account).contains(message.sender()))
-        .filter(message -> reads.isUnread(account, message))
+        .run(view -> view.messages().at(conversation, receiver.seq()))
+        .filter(message ->
+            !message.deleted()
+                && !reads.run(view -> view.rows().blocked(account)).contains(message.sender()))
+        .filter(message -> reads.run(view -> view.threads().isUnread(account, message)))
         .filter(message -> !ignored.contains(names.accountName(message.sender())))
         .map(message -> payload(account, name, message, hasText));
   }
@@ -246,18 +251,18 @@ public final class PushSender implements Workers.Work {
   private byte[] payload(long account, String conversation, Message message, boolean hasText) {
     String sender = names.accountName(message.sender());
     Optional<String> name =
-        reads.profiles(account, List.of(sender), false).stream()
+        reads.run(view -> view.lists().profiles(account, List.of(sender), false)).stream()
             .flatMap(profile -> profile.name().stream())
             .findFirst();
     Optional<String> text = hasText ? Optional.of(shortened(message.text())) : Optional.empty();
     Optional<String> title =
         Optional.of(message.conversation())
             .filter(ConversationId::isRoom)
-            .map(room -> reads.roomOptions(room.roomId()).title())
+            .map(room -> reads.run(view -> view.rows().roomOptions(room.roomId())).title())
             .filter(found -> !found.isEmpty());
     Optional<Long> edited = Optional.of(message.edited()).filter(time -> time > 0);
     List<Revised> revised =
-        reads.pushRevisions(account).stream()
+        reads.run(view -> view.push().revisions(account)).stream()
             .map(one -> new Revised(nameOf(one.conversation(), account), one.seq(), one.edited()))
             .toList();
     return Json.write(
@@ -295,7 +300,7 @@ public final class PushSender implements Workers.Work {
       return Optional.empty();
     }
     long lifetimeMs = account.get().tokenLifetimeMs(tokenLifetime.toMillis());
-    for (LoginSession session : reads.sessions(receiver.account())) {
+    for (LoginSession session : reads.run(view -> view.rows().sessions(receiver.account()))) {
       boolean isExpired = views.time() - session.begin() > lifetimeMs;
       if (session.subscription().isEmpty() || isExpired || served.contains(session.id())) {
         continue;

@@ -55,7 +55,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -120,7 +119,7 @@ public final class Queries {
 
   private OkPayload conversations(ClientRequest.Conversations request, Login login)
       throws RequestRejectedException {
-    Optional<ConversationId> after = Optional.empty();
+    Optional<ConversationId> after;
     if (request.after().isPresent()) {
       String name = request.after().get();
       // The room named by `after` may not be found if the account has left it since the previous
@@ -129,17 +128,19 @@ public final class Queries {
           name.startsWith("#")
               ? names.findRoom(name, login).map(ConversationId::room)
               : Optional.of(names.conversation(name, login));
+    } else {
+      after = Optional.empty();
     }
     Optional<List<String>> invited =
         Optional.of(login)
             .filter(_ -> request.after().isEmpty())
-            .map(one -> reads.invitations(one.account()))
+            .map(one -> reads.run(view -> view.lists().invitations(one.account())))
             .filter(rooms -> !rooms.isEmpty());
+    Optional<MainViewReads.Filter> filter =
+        request.timeline() ? Optional.of(filterOf(login)) : Optional.empty();
     Page<ConversationRow> page =
-        request.timeline()
-            ? reads.conversations(
-                login.account(), after, request.limit(), Optional.of(filterOf(login)))
-            : reads.conversations(login.account(), after, request.limit());
+        reads.run(
+            view -> view.conversations().page(login.account(), after, request.limit(), filter));
     List<OkPayload.Conversation> rows = new ArrayList<>();
     long bytes = 0;
     for (ConversationRow row : page.items()) {
@@ -189,7 +190,7 @@ public final class Queries {
   }
 
   private OkPayload.RoomOptionsInfo options(long room) {
-    return OkPayload.RoomOptionsInfo.of(reads.roomOptions(room));
+    return OkPayload.RoomOptionsInfo.of(reads.run(view -> view.rows().roomOptions(room)));
   }
 
   private String conversationName(ConversationId conversation, Login login) {
@@ -211,14 +212,21 @@ public final class Queries {
     OptionalLong after = toOptionalLong(request.after());
     MainViewPage page =
         request.timeline()
-            ? reads.mainView(login.account(), conversation, before, after, request.limit())
+            ? reads.run(view ->
+                view.conversations()
+                    .mainView(login.account(), conversation, before, after, request.limit()))
             : new MainViewPage(
-                reads.history(login.account(), conversation, before, after, request.limit()),
+                reads.run(view ->
+                    view.conversations()
+                        .history(login.account(), conversation, before, after, request.limit())),
                 Optional.empty());
     names.requireParty(conversation, request.conversation(), login);
     OkPayload.History shown = trimToFrame(page.messages(), after.isPresent(), 0, login);
     return new OkPayload.History(
-        shown.messages(), shown.more(), page.next(), reads.expiredSeq(conversation));
+        shown.messages(),
+        shown.more(),
+        page.next(),
+        reads.run(view -> view.index().expired(conversation).seq()));
   }
 
   /// Handles UNREACHED: lists the users for whom a message is intended but who cannot receive it. A
@@ -239,7 +247,11 @@ public final class Queries {
       Quota.charged(() -> Mentions.namesInProse(message.text())).get().stream()
           .filter(name -> !NameSyntax.mentionsAll(name))
           .forEach(name -> nameCache.accountId(name).ifPresent(addressees::add));
-      message.replyTo().flatMap(reads::message).map(Message::sender).ifPresent(addressees::add);
+      message
+          .replyTo()
+          .flatMap(one -> reads.run(view -> view.messages().withId(one)))
+          .map(Message::sender)
+          .ifPresent(addressees::add);
     } else {
       addressees.add(conversation.other(login.account()));
     }
@@ -267,13 +279,15 @@ public final class Queries {
       throws RequestRejectedException {
     ConversationId conversation = names.conversation(request.conversation(), login);
     Optional<ThreadPage> found =
-        reads.thread(
-            login.account(),
-            conversation,
-            request.seq(),
-            toOptionalLong(request.before()),
-            toOptionalLong(request.after()),
-            request.limit());
+        reads.run(view ->
+            view.threads()
+                .page(
+                    login.account(),
+                    conversation,
+                    request.seq(),
+                    toOptionalLong(request.before()),
+                    toOptionalLong(request.after()),
+                    request.limit()));
     names.requireParty(conversation, request.conversation(), login);
     ThreadPage thread = found.orElseThrow(() -> NameResolver.noSuchMessage(request.seq()));
     Optional<OkPayload.HistoryMessage> root = thread.root().map(one -> historyMessage(one, login));
@@ -284,12 +298,19 @@ public final class Queries {
             root.map(budget::bytesOf).orElse(0L),
             login);
     return new OkPayload.Replies(
-        root, page.messages(), page.more(), thread.muted(), true, reads.expiredSeq(conversation));
+        root,
+        page.messages(),
+        page.more(),
+        thread.muted(),
+        true,
+        reads.run(view -> view.index().expired(conversation).seq()));
   }
 
   private OkPayload mentions(ClientRequest.Mentions request, Login login) {
     long before = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
-    MentionPage page = reads.mentions(login.account(), request.unread(), before, request.limit());
+    MentionPage page =
+        reads.run(
+            view -> view.mentions(login.account()).page(request.unread(), before, request.limit()));
     List<OkPayload.Mention> found = new ArrayList<>();
     OptionalLong next = page.next();
     long bytes = 0;
@@ -424,11 +445,12 @@ public final class Queries {
   /// Lists saved messages, newest first. Omits messages that the account can no longer read, so a
   /// page may be empty even though more pages follow.
   private OkPayload saved(ClientRequest.Saved request, Login login) {
-    long last = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
+    long before = request.before().map(SearchToken::parse).orElse(Long.MAX_VALUE);
+    long last = before;
     List<OkPayload.FoundMessage> found = new ArrayList<>();
     long bytes = 0;
     int seen = 0;
-    for (long id : reads.saved(login.account(), last, SAVED_PAGE + 1)) {
+    for (long id : reads.run(view -> view.rows().saved(login.account(), before, SAVED_PAGE + 1))) {
       Optional<OkPayload.FoundMessage> shown = readable(id, login);
       bytes += shown.map(one -> budget.bytesOf(one.message())).orElse(0L);
       if (seen++ == SAVED_PAGE || (!found.isEmpty() && bytes > budget.pageBytes())) {
@@ -444,7 +466,7 @@ public final class Queries {
   /// `NameResolver.requireParty`.
   private Optional<OkPayload.FoundMessage> readable(long id, Login login) {
     return reads
-        .message(id)
+        .run(view -> view.messages().withId(id))
         .filter(
             row -> row.conversation().isRoom() || row.conversation().isDirectOf(login.account()))
         .flatMap(row ->
@@ -459,7 +481,14 @@ public final class Queries {
   private Optional<OkPayload.FoundMessage> message(
       ConversationId conversation, long seq, Login login) {
     return reads
-        .history(login.account(), conversation, OptionalLong.of(seq + 1), OptionalLong.empty(), 1)
+        .run(view ->
+            view.conversations()
+                .history(
+                    login.account(),
+                    conversation,
+                    OptionalLong.of(seq + 1),
+                    OptionalLong.empty(),
+                    1))
         .items()
         .stream()
         .filter(shown -> shown.message().seq() == seq)
@@ -549,12 +578,17 @@ public final class Queries {
 
   private OkPayload rooms(ClientRequest.Rooms request, Login login) {
     Page<RoomRow> page =
-        reads.rooms(
-            login.account(), roomPattern(request.pattern()), request.after(), request.limit());
+        reads.run(view ->
+            view.lists()
+                .rooms(
+                    login.account(),
+                    roomPattern(request.pattern()),
+                    request.after(),
+                    request.limit()));
     List<OkPayload.RoomInfo> rooms = new ArrayList<>();
     long bytes = 0;
     for (RoomRow row : page.items()) {
-      RoomOptions options = reads.roomOptions(row.room().id());
+      RoomOptions options = reads.run(view -> view.rows().roomOptions(row.room().id()));
       OkPayload.RoomInfo shown =
           new OkPayload.RoomInfo(
               row.room().name(),
@@ -564,7 +598,7 @@ public final class Queries {
               row.member(),
               row.invited(),
               OkPayload.RoomOptionsInfo.of(options),
-              options.isArchived() && reads.wasReadOnly(row.room().id()));
+              options.isArchived() && reads.run(view -> view.rooms().wasReadOnly(row.room().id())));
       bytes += budget.bytesOf(shown);
       if (!rooms.isEmpty() && bytes > budget.pageBytes()) {
         return new OkPayload.Rooms(rooms, true);
@@ -577,11 +611,12 @@ public final class Queries {
   private OkPayload members(ClientRequest.Members request, Login login)
       throws RequestRejectedException {
     long room = names.room(request.room(), login);
-    Page<MemberRow> page = reads.members(room, request.after(), request.limit());
+    Page<MemberRow> page =
+        reads.run(view -> view.lists().members(room, request.after(), request.limit()));
     // Any account that is allowed to join the room may also list its members.
     boolean mayJoin =
         !reads.room(room).map(Room::isPrivate).orElse(false)
-            && !reads.isBanned(room, login.account());
+            && !reads.run(view -> view.rows().isBanned(room, login.account()));
     if (!mayJoin) {
       names.requireMember(room, request.room(), login);
     }
@@ -600,12 +635,16 @@ public final class Queries {
                 .member(room, login.account())
                 .filter(self ->
                     self.role().compareTo(RoomRole.MODERATOR) >= 0
-                        || reads.roomOptions(room).isGroup())
+                        || reads.run(view -> view.rows().roomOptions(room)).isGroup())
                 .isPresent();
-    List<String> invited = listsInvited ? reads.invitees(room) : List.of();
+    List<String> invited =
+        listsInvited ? reads.run(view -> view.lists().invitees(room)) : List.of();
     boolean hasLinks =
         listsInvited
-            && !reads.inviteCodes(OptionalLong.of(room), Optional.empty(), 1).items().isEmpty();
+            && !reads
+                .run(view -> view.lists().inviteCodes(OptionalLong.of(room), Optional.empty(), 1))
+                .items()
+                .isEmpty();
     return new OkPayload.Members(
         members,
         page.more(),
@@ -615,7 +654,8 @@ public final class Queries {
 
   private OkPayload bans(ClientRequest.Bans request, Login login) throws RequestRejectedException {
     long room = names.room(request.room(), login);
-    Page<BanRow> page = reads.bans(room, request.after(), request.limit());
+    Page<BanRow> page =
+        reads.run(view -> view.lists().bans(room, request.after(), request.limit()));
     RoomMember self = names.requireMember(room, request.room(), login);
     if (self.role().compareTo(RoomRole.MODERATOR) < 0) {
       throw new RequestRejectedException(
@@ -631,7 +671,7 @@ public final class Queries {
   private OkPayload webhooks(ClientRequest.Webhooks request, Login login)
       throws RequestRejectedException {
     long room = names.room(request.room(), login);
-    List<Webhook> webhooks = reads.webhooks(room);
+    List<Webhook> webhooks = reads.run(view -> view.rows().webhooks(room));
     if (names.requireMember(room, request.room(), login).role() != RoomRole.OWNER) {
       throw new RequestRejectedException(
           ErrorCode.FORBIDDEN, "only an owner of the room can see its webhooks");
@@ -652,7 +692,8 @@ public final class Queries {
       throws RequestRejectedException {
     long room = names.room(request.room(), login);
     Page<InviteCodeRow> page =
-        reads.inviteCodes(OptionalLong.of(room), request.after(), request.limit());
+        reads.run(view ->
+            view.lists().inviteCodes(OptionalLong.of(room), request.after(), request.limit()));
     RoomMember self = names.requireMember(room, request.room(), login);
     if (self.role() != RoomRole.OWNER) {
       throw new RequestRejectedException(
@@ -701,7 +742,9 @@ public final class Queries {
   public OkPayload.Preferences preferences(long account, Optional<String> after, long bytesMax) {
     SequencedMap<String, String> page = new LinkedHashMap<>();
     long bytes = 0;
-    for (var entry : reads.preferences(account, after.orElse(""), PREFERENCES_PAGE + 1)) {
+    for (var entry :
+        reads.run(
+            view -> view.rows().preferences(account, after.orElse(""), PREFERENCES_PAGE + 1))) {
       bytes += budget.bytesOf(entry);
       if (page.size() == PREFERENCES_PAGE || (!page.isEmpty() && bytes > bytesMax)) {
         return new OkPayload.Preferences(page, Optional.of(page.lastEntry().getKey()));
@@ -716,7 +759,7 @@ public final class Queries {
   /// @param current the session of the requesting connection, or 0 if there is none
   public OkPayload.Sessions sessions(long account, long current) {
     return new OkPayload.Sessions(
-        reads.sessions(account).stream()
+        reads.run(view -> view.rows().sessions(account)).stream()
             .map(session ->
                 new OkPayload.SessionInfo(
                     session.id(),
@@ -725,7 +768,7 @@ public final class Queries {
                     session.lastSeen(),
                     session.id() == current))
             .toList(),
-        reads.admin(admin -> admin.resets(account)).stream()
+        reads.run(view -> view.admin().resets(account)).stream()
             .map(reset -> action(reset, account))
             .toList());
   }
@@ -756,7 +799,7 @@ public final class Queries {
 
   /// Returns the push endpoint of the login's session, if it has subscribed.
   Optional<String> pushEndpoint(Login login) {
-    return reads.sessions(login.account()).stream()
+    return reads.run(view -> view.rows().sessions(login.account())).stream()
         .filter(session -> session.id() == login.session())
         .flatMap(session -> session.subscription().stream())
         .map(LoginSession.Subscription::endpoint)
@@ -769,16 +812,18 @@ public final class Queries {
   }
 
   private OkPayload users(ClientRequest.Users request, Login login) {
-    Set<Long> blocked = new TreeSet<>(reads.blocked(login.account()));
+    Set<Long> blocked = reads.run(view -> Set.copyOf(view.rows().blocked(login.account())));
     Page<Account> page =
-        reads.users(
-            request.pattern(),
-            request.name().map(NameSyntax::foldForSearch).orElse(""),
-            request.after(),
-            request.limit());
+        reads.run(view ->
+            view.lists()
+                .users(
+                    request.pattern(),
+                    request.name().map(NameSyntax::foldForSearch).orElse(""),
+                    request.after(),
+                    request.limit()));
     List<String> usernames = page.items().stream().map(Account::username).toList();
     Map<String, ProfileRow> profiles =
-        reads.profiles(login.account(), usernames, false).stream()
+        reads.run(view -> view.lists().profiles(login.account(), usernames, false)).stream()
             .collect(Collectors.toMap(ProfileRow::username, row -> row));
     List<OkPayload.User> users = new ArrayList<>();
     for (Account account : page.items()) {
@@ -797,7 +842,10 @@ public final class Queries {
 
   private OkPayload profiles(ClientRequest.Profiles request, Login login) {
     return new OkPayload.Profiles(
-        reads.profiles(login.account(), request.usernames(), request.faces()).stream()
+        reads
+            .run(view ->
+                view.lists().profiles(login.account(), request.usernames(), request.faces()))
+            .stream()
             .map(row ->
                 new OkPayload.ProfileInfo(row.username(), row.name(), row.faceId(), row.face()))
             .toList());

@@ -53,7 +53,8 @@ public final class Audiences {
 
   private Audience ofReply(Audience mentioned, Message parent) {
     ThreadReads.Context thread =
-        reads.threadContext(parent, MENTION_WINDOW_REPLIES, SMALL_ROOM_MEMBERS_MAX);
+        reads.run(
+            view -> view.threads().context(parent, MENTION_WINDOW_REPLIES, SMALL_ROOM_MEMBERS_MAX));
     List<Long> accounts = new ArrayList<>(mentioned.accounts());
     accounts.addAll(followers(thread));
     return new Audience(accounts, mentioned.all(), thread.root().id(), mentioned.accounts());
@@ -75,8 +76,10 @@ public final class Audiences {
     involved.addAll(thread.subscribers());
     thread.texts().forEach(text -> mentioned.addAll(reads.mentionedIn(text)));
     Set<Long> listeners =
-        reads.threadListeners(
-            thread.root(), Stream.concat(involved.stream(), mentioned.stream()).toList());
+        reads.run(view ->
+            view.threads()
+                .listeners(
+                    thread.root(), Stream.concat(involved.stream(), mentioned.stream()).toList()));
     return Stream.concat(
             involved.stream().filter(listeners::contains),
             mentioned.stream().filter(listeners::contains).limit(MENTIONED_FOLLOWERS_MAX))

@@ -14,6 +14,7 @@ import holdfast.session.Login;
 import holdfast.session.NameCache;
 import holdfast.storage.Reads;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Resolves the names in requests to ids, and throws if a name is not in the local database. If
@@ -105,14 +106,14 @@ public final class NameResolver {
 
   private boolean hasWritten(Login login, ConversationId conversation, long seq) {
     return reads
-        .messageAt(conversation, seq)
+        .run(view -> view.messages().at(conversation, seq))
         .filter(m -> m.sender() == login.account())
         .isPresent();
   }
 
   /// Returns whether the room has taken the name of the one for which the request was written.
   private boolean isReplacement(long room) {
-    return room > since && reads.aboutRooms(rooms -> rooms.hasReplacedAnother(room, since));
+    return room > since && reads.run(view -> view.rooms().hasReplacedAnother(room, since));
   }
 
   public long account(String username) throws RequestRejectedException {
@@ -148,13 +149,13 @@ public final class NameResolver {
     if (text.startsWith("@") || (text.startsWith("#") && findRoom(text, login).isPresent())) {
       return text;
     }
+    // Normalizing a thousand titles takes too long for a virtual thread.
     List<String> matches =
-        reads.searchRoomTitles(
-            login.account(),
-            titles -> {
-              List<String> exact = RoomTitles.resolve(text, titles);
-              return exact.isEmpty() ? RoomTitles.containing(text, titles) : exact;
-            });
+        reads.run(view -> {
+          Map<String, String> titles = view.lists().roomTitlesOf(login.account());
+          List<String> exact = RoomTitles.resolve(text, titles);
+          return exact.isEmpty() ? RoomTitles.containing(text, titles) : exact;
+        });
     if (matches.size() > 1) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
@@ -184,13 +185,15 @@ public final class NameResolver {
     long id = room.map(Room::id).orElse(0L);
     boolean mayKnow =
         reads.member(id, login.account()).isPresent()
-            || reads.isInvited(id, login.account())
-            || reads.aboutRooms(rooms -> rooms.mayReturn(id, login.account()));
+            || reads.run(view -> view.rows().isInvited(id, login.account()))
+            || reads.run(view -> view.rooms().mayReturn(id, login.account()));
     return room.filter(_ -> mayKnow).map(Room::id);
   }
 
   public Message messageAt(ConversationId conversation, long seq) throws RequestRejectedException {
-    return reads.messageAt(conversation, seq).orElseThrow(() -> noSuchMessage(seq));
+    return reads
+        .run(view -> view.messages().at(conversation, seq))
+        .orElseThrow(() -> noSuchMessage(seq));
   }
 
   /// Returns the message `seq`. If it is a thread's root and has expired, the oldest remaining
@@ -198,8 +201,8 @@ public final class NameResolver {
   public Message messageInThread(ConversationId conversation, long seq)
       throws RequestRejectedException {
     return reads
-        .messageAt(conversation, seq)
-        .or(() -> reads.oldestReplyToExpired(conversation, seq))
+        .run(view -> view.messages().at(conversation, seq))
+        .or(() -> reads.run(view -> view.threads().oldestReplyToExpired(conversation, seq)))
         .orElseThrow(() -> noSuchMessage(seq));
   }
 

@@ -135,11 +135,12 @@ public final class FileLinks {
             .filter(account ->
                 claims.begin() == 0
                     || views.time() - claims.begin() <= account.tokenLifetimeMs(tokenLifetimeMs))
-            .filter(
-                account -> !reads.isTokenRevoked(account.id(), claims.session(), claims.begin()))
+            .filter(account ->
+                !reads.run(view ->
+                    view.rows().isTokenRevoked(account.id(), claims.session(), claims.begin())))
             .isPresent();
     return reads
-        .messageWithFile(claims.file())
+        .run(view -> view.messages().withFile(claims.file()))
         .filter(
             message -> isSignedIn && reads.isParticipant(claims.account(), message.conversation()))
         .flatMap(message ->

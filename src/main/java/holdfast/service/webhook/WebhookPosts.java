@@ -151,7 +151,7 @@ public final class WebhookPosts {
 
   private Webhook working(String secret) throws RequestRejectedException {
     return reads
-        .webhook(Webhook.digest(secret))
+        .run(view -> view.rows().webhook(Webhook.digest(secret)))
         .filter(reads::works)
         .orElseThrow(
             () -> new RequestRejectedException(ErrorCode.BAD_CREDENTIALS, Webhook.NOT_VALID));
@@ -214,8 +214,11 @@ public final class WebhookPosts {
     List<Message> found = new ArrayList<>();
     OptionalLong before = OptionalLong.empty();
     for (int i = 0; i < pagesMax; i++) {
+      OptionalLong end = before;
       var page =
-          reads.history(webhook.account(), room, before, OptionalLong.empty(), RECENT_MESSAGES);
+          reads.run(view ->
+              view.conversations()
+                  .history(webhook.account(), room, end, OptionalLong.empty(), RECENT_MESSAGES));
       List<Message> messages = page.items().reversed().stream().map(row -> row.message()).toList();
       messages.stream()
           .filter(message -> message.sender() == webhook.account() && message.time() >= since)

@@ -143,7 +143,7 @@ public final class WriteCommands {
       case ClientRequest.MarkSeen mark -> {
         ConversationId conversation =
             names.forWrite(key).conversationOfMessage(mark.conversation(), login);
-        long expired = reads.expiredSeq(conversation);
+        long expired = reads.run(view -> view.index().expired(conversation).seq());
         List<Long> seqs = mark.seqs().stream().filter(seq -> seq > expired).toList();
         yield new Command.MarkSeen(UNSTAMPED, key, conversation, ids(conversation, seqs));
       }
@@ -151,7 +151,7 @@ public final class WriteCommands {
         ConversationId conversation =
             names.forWrite(key).conversationOfMessage(mute.conversation(), login);
         Message message = names.messageInThread(conversation, mute.seq());
-        long root = reads.threadRoot(message).orElse(message).id();
+        long root = reads.run(view -> view.threads().root(message)).orElse(message).id();
         yield new Command.MuteThread(UNSTAMPED, key, conversation, root, mute.remove());
       }
     };
@@ -224,10 +224,10 @@ public final class WriteCommands {
       throws RequestRejectedException {
     ConversationId conversation = names.forWrite(key).conversation(mark.conversation(), login);
     // If the seq is beyond the last message, mark everything up to the last message as read.
-    long seq = Math.min(mark.seq(), reads.lastSeq(conversation));
-    Optional<Message> found = reads.messageAt(conversation, seq);
+    long seq = Math.min(mark.seq(), reads.run(view -> view.index().lastSeq(conversation)));
+    Optional<Message> found = reads.run(view -> view.messages().at(conversation, seq));
     // Expired messages count as read.
-    if (found.isEmpty() && seq > reads.expiredSeq(conversation)) {
+    if (found.isEmpty() && seq > reads.run(view -> view.index().expired(conversation).seq())) {
       throw NameResolver.noSuchMessage(seq);
     }
     long message = found.map(Message::id).orElse(0L);

@@ -23,6 +23,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -108,6 +109,10 @@ public final class ChatRows {
         .set(1, username)
         .first(ChatRows::readAccount)
         .filter(found -> requireName(found.username(), username));
+  }
+
+  public long accountCount() {
+    return main.query("SELECT count(*) FROM account").number();
   }
 
   public boolean isAdministrator(long account) {
@@ -201,7 +206,7 @@ public final class ChatRows {
     return true;
   }
 
-  public Optional<RoomMember> member(long roomId, long accountId) {
+  Optional<RoomMember> member(long roomId, long accountId) {
     return main.query(
             "SELECT " + MEMBER_COLUMNS + " FROM room_member WHERE room = ? AND account = ?")
         .with(roomId, accountId)
@@ -259,6 +264,53 @@ public final class ChatRows {
             .first(row -> row.getLong(1))
             .orElse(0L)
         : 0;
+  }
+
+  public List<Long> blocked(long account) {
+    return main.query("SELECT blocked FROM block WHERE account = ?")
+        .with(account)
+        .list(row -> row.getLong(1));
+  }
+
+  /// See `ChatState.isTokenRevoked`.
+  public boolean isTokenRevoked(long account, long session, long begin) {
+    return main.query("SELECT ended FROM login_session WHERE account = ? AND id = ?")
+        .with(account, session)
+        .first(row -> row.getBoolean(1))
+        .orElseGet(() -> begin < tokenFloor(account));
+  }
+
+  /// Returns the ids of the messages that `account` has saved, in descending order. Only ids below
+  /// `before` are included.
+  public List<Long> saved(long account, long before, int limit) {
+    return main.query(
+            "SELECT message FROM saved WHERE account = ? AND message < ? ORDER BY message DESC LIMIT ?")
+        .with(account, before, limit)
+        .list(row -> row.getLong(1));
+  }
+
+  /// Returns up to `limit` of the account's preferences whose names follow `after`, in order.
+  public List<Map.Entry<String, String>> preferences(long account, String after, int limit) {
+    return main.query(
+            "SELECT name, value FROM preference WHERE account = ? AND name > ? ORDER BY name LIMIT ?")
+        .set(1, account)
+        .set(2, after)
+        .set(3, limit)
+        .list(row -> Map.entry(row.getString(1), row.getString(2)));
+  }
+
+  public boolean isBanned(long room, long account) {
+    return main.query("SELECT count(*) FROM ban WHERE room = ? AND account = ?")
+            .with(room, account)
+            .number()
+        > 0;
+  }
+
+  public boolean isInvited(long room, long account) {
+    return main.query("SELECT count(*) FROM invitation WHERE room = ? AND account = ?")
+            .with(room, account)
+            .number()
+        > 0;
   }
 
   /// Returns whether `account` has blocked `blocked`.

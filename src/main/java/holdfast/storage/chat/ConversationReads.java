@@ -5,6 +5,7 @@ import holdfast.chat.model.Message;
 import holdfast.chat.model.Message.Reaction;
 import holdfast.storage.index.IndexRows;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.util.Check;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,8 +41,10 @@ public final class ConversationReads {
     messages = new VerifiedMessages(main, index);
   }
 
-  /// See `Reads.oldest`. Messages are purged in the order of their seqs, so a binary search finds
-  /// the first remaining one.
+  /// Returns the ids of the oldest messages of a conversation that have not been purged.
+  ///
+  /// Messages are purged in the order of their seqs, so a binary search finds the first remaining
+  /// one.
   public List<Long> oldest(ConversationId conversation, int limit) {
     long last = index.lastSeq(conversation);
     long purged = 0;
@@ -61,7 +64,9 @@ public final class ConversationReads {
     return index.ids(conversation, seq, seq).stream().anyMatch(id -> rows.message(id).isPresent());
   }
 
-  /// See `Reads.ended`.
+  /// Returns room closures and account deletions in chronological order. The list starts after the
+  /// item `after`, and ends before the time `before`. Each item lists the conversations that nobody
+  /// can read any more as a result of that closure or deletion.
   public List<Ended> ended(Ended after, long before, int limit) {
     List<Ended> ended = new ArrayList<>();
     main.query(
@@ -104,18 +109,33 @@ public final class ConversationReads {
     public static final Ended NONE = new Ended(0, 0, List.of());
   }
 
-  public Optional<Message> messageAt(ConversationId conversation, long seq) {
-    return messages.at(conversation, seq);
+  /// Returns up to `limit` other accounts with which `account` has a direct conversation.
+  public List<Long> directPartners(long account, int limit) {
+    Check.that(limit >= 1, "limit %d is below 1", limit);
+    return index.directs(account, limit).stream()
+        .map(direct -> direct.other(account))
+        .filter(other -> other != account)
+        .sorted()
+        .toList();
   }
 
-  /// See `Reads.history`. Seqs have no gaps, so the page's seqs can be computed directly, apart
-  /// from skipping the messages that the account has hidden.
+  /// Returns a page of a conversation's messages, in ascending order. Omits the messages that
+  /// `account` has hidden.
+  ///
+  /// If `before` is given, the page ends just below that seq. If `after` is given, it starts just
+  /// above that seq. Otherwise it holds the newest messages. With `after`, the `more` flag means
+  /// that newer messages exist; in the other cases, it means that older messages exist.
+  ///
+  /// Seqs have no gaps, so the page's seqs can be computed directly, apart from skipping the
+  /// messages that the account has hidden.
   public Page<ShownMessage> history(
       long account,
       ConversationId conversation,
       OptionalLong before,
       OptionalLong after,
       int limit) {
+    Check.that(before.isEmpty() || after.isEmpty(), "a page has both `before` and `after`");
+    Page.checkLimit(limit);
     long last = index.lastSeq(conversation);
     long expired = index.expired(conversation).seq();
     boolean forward = after.isPresent();
@@ -141,13 +161,17 @@ public final class ConversationReads {
         !found.isEmpty() && (seqs.more() || page.more()));
   }
 
-  /// See `Reads.mainView`.
+  /// Returns a page of messages like `history`. In a room, thread replies are omitted unless they
+  /// were also broadcast to the room. A call scans a limited number of messages, so a page may be
+  /// short or empty and still have `more`.
   public MainViewPage mainView(
       long account,
       ConversationId conversation,
       OptionalLong before,
       OptionalLong after,
       int limit) {
+    Check.that(before.isEmpty() || after.isEmpty(), "a page has both `before` and `after`");
+    Page.checkLimit(limit);
     long last = index.lastSeq(conversation);
     long expired = index.expired(conversation).seq();
     boolean forward = after.isPresent();
@@ -220,12 +244,19 @@ public final class ConversationReads {
     }
   }
 
-  /// See `Reads.conversations`.
-  public Page<ConversationRow> conversations(
+  /// Returns the conversations of `account`, most recent first. They are ordered by their last
+  /// message; a room without messages is ordered by when the account joined it. `after` is the last
+  /// conversation of the previous page. If that conversation is no longer in the list, the first
+  /// page is returned again.
+  ///
+  /// If `filter` is present, each row's last message and unread messages are taken from the
+  /// conversation's main view (see `MainViewReads`). The page may then be shorter than `limit`.
+  public Page<ConversationRow> page(
       long account,
       Optional<ConversationId> after,
       int limit,
       Optional<MainViewReads.Filter> filter) {
+    Page.checkLimit(limit);
     MainViewReads mainViews = new MainViewReads(main, index, account);
     List<Entry> entries = entries(account);
     entries.sort(Comparator.comparingLong(Entry::sortKey).reversed());
@@ -256,7 +287,7 @@ public final class ConversationReads {
     ConversationId conversation = entry.conversation();
     Optional<Message> last = Optional.empty();
     if (tail.isPresent()) {
-      last = messageAt(conversation, tail.get().last().orElse(0));
+      last = messages.at(conversation, tail.get().last().orElse(0));
     } else if (entry.lastSeq() > 0) {
       last =
           hides
@@ -270,7 +301,7 @@ public final class ConversationReads {
                   .items()
                   .stream()
                   .findFirst()
-                  .flatMap(seq -> messageAt(conversation, seq))
+                  .flatMap(seq -> messages.at(conversation, seq))
               : messages.indexed(conversation, entry.lastSeq(), entry.sortKey());
     }
     long mentions =
@@ -310,7 +341,6 @@ public final class ConversationReads {
     return 0;
   }
 
-  /// See `Reads.unread`.
   public Unread unread(long account) {
     long messages = 0;
     long conversations = 0;

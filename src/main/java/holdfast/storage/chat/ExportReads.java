@@ -31,8 +31,15 @@ public final class ExportReads {
     messages = new VerifiedMessages(main, index);
   }
 
-  /// See `Reads.exported`.
+  /// Returns the messages for the data export of `account`, in log order, starting after the id
+  /// `afterId`.
+  ///
+  /// The export contains the account's own messages, its direct conversations, and the messages in
+  /// its current rooms since it joined, or all of them if it was imported together with the room.
+  /// In rooms that the account has left, its messages come without other users' reactions. A call
+  /// scans a limited number of messages, so a page may be empty and still have `more`.
   public ExportPage exported(long account, long afterId, int limit) {
+    Page.checkLimit(limit);
     long end =
         main.query(
                 "SELECT coalesce(max(id), 0) FROM (SELECT id FROM message WHERE id > ? ORDER BY id LIMIT "

@@ -60,8 +60,12 @@ public final class ListReads {
         .formatted(condition, ChatRows.codeOf(RoomRole.OWNER));
   }
 
-  /// See `Reads.inviteCodes`.
+  /// Returns the valid invite codes of `room`, ordered by id. If `room` is absent, returns the
+  /// codes of all rooms.
+  ///
+  /// @param after the last id of the previous page
   public Page<InviteCodeRow> inviteCodes(OptionalLong room, Optional<String> after, int limit) {
+    Page.checkLimit(limit);
     PreparedQuery query = main.query(inviteCodes(room.isPresent() ? "c.room = ?3 AND" : ""));
     query.set(1, after.map(InviteCode::digestHighOf).orElse(Long.MIN_VALUE)).set(2, limit + 1);
     if (room.isPresent()) {
@@ -109,8 +113,9 @@ public final class ListReads {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  /// See `Reads.bans`.
+  /// Returns the accounts that are banned from a room, ordered by name.
   public Page<BanRow> bans(long room, Optional<String> afterUsername, int limit) {
+    Page.checkLimit(limit);
     List<BanRow> found =
         main.query(
                 "SELECT a.username, m.username, b.time FROM ban b CROSS JOIN account a ON a.id = b.account"
@@ -123,7 +128,7 @@ public final class ListReads {
     return Page.cut(found, limit);
   }
 
-  /// See `Reads.announcementsSince`.
+  /// Returns the newest `limit` announcements after `time`, oldest first.
   public List<ChatEvent.Announced> announcementsSince(long time, int limit) {
     return main.query(
             "SELECT id, time, text FROM announcement WHERE time > ? AND "
@@ -134,8 +139,10 @@ public final class ListReads {
         .reversed();
   }
 
-  /// See `Reads.users`.
+  /// Returns the existing accounts, ordered by name, whose usernames match `pattern` and whose real
+  /// names contain the text `folded` (see `Profile.folded`). A `*` in `pattern` matches any text.
   public Page<Account> users(String pattern, String folded, Optional<String> after, int limit) {
+    Page.checkLimit(limit);
     return accounts("disabled = 0 AND " + HAS_REAL_NAME, pattern, folded, after, limit);
   }
 
@@ -168,7 +175,8 @@ public final class ListReads {
     return Page.cut(users.list(ChatRows::readAccount), limit);
   }
 
-  /// See `Reads.profiles`.
+  /// Returns the profiles of the given accounts. Omits accounts that have no profile, are disabled,
+  /// or are blocked by `viewer`.
   public List<ProfileRow> profiles(long viewer, List<String> usernames, boolean withAvatars) {
     return usernames.stream()
         .flatMap(username ->
@@ -190,8 +198,10 @@ public final class ListReads {
         .toList();
   }
 
-  /// See `Reads.rooms`.
+  /// Returns the open rooms whose names (with `#`) match `pattern`, ordered by name. A private room
+  /// is included only if `account` is a member or is invited.
   public Page<RoomRow> rooms(long account, String pattern, Optional<String> after, int limit) {
+    Page.checkLimit(limit);
     if (matchesNothing(pattern)) {
       return new Page<>(List.of(), false);
     }
@@ -230,8 +240,9 @@ public final class ListReads {
     return Page.cut(rooms.set(6, viewer).list(ChatRows::readRoom), limit);
   }
 
-  /// See `Reads.members`.
+  /// Returns the members of a room, ordered by name.
   public Page<MemberRow> members(long room, Optional<String> afterUsername, int limit) {
+    Page.checkLimit(limit);
     // The join starts from the room's members, because a room has far fewer members than there are
     // accounts.
     List<MemberRow> found =

@@ -49,8 +49,10 @@ public final class MentionReads {
     threads = new ThreadReads(main, index);
   }
 
-  /// See `Reads.mentions`.
+  /// Returns the room messages of which `account` was notified, limited to ids below `before`. A
+  /// page may be short or empty even if more messages follow; the page's `next` is then present.
   public MentionPage page(boolean unseenOnly, long before, int limit) {
+    Page.checkLimit(limit);
     NavigableSet<Long> unseen = new TreeSet<>(messageRows.flagged(account, MessageFlag.UNSEEN));
     unseen.removeIf(id -> listed(id).isEmpty());
     NavigableSet<Long> ids = unseenOnly ? unseen.headSet(before, false) : newest(before, limit + 1);

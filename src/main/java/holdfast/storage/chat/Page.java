@@ -1,5 +1,6 @@
 package holdfast.storage.chat;
 
+import holdfast.util.Check;
 import java.util.List;
 
 /// A page of a list. `more` tells whether there are further items in the requested direction.
@@ -9,8 +10,15 @@ public record Page<T>(List<T> items, boolean more) {
   /// anyway.
   public static final int TEXTS_MAX = 256 << 10;
 
+  /// The maximum number of items on one page.
+  private static final int LIMIT_MAX = 1_000;
+
   public Page {
     items = List.copyOf(items);
+  }
+
+  public static void checkLimit(int limit) {
+    Check.that(limit >= 1 && limit <= LIMIT_MAX, "limit %d is not in 1..%d", limit, LIMIT_MAX);
   }
 
   /// Returns a page with the first `limit` items of `found`, which must have been queried with

@@ -63,7 +63,7 @@ public final class RoomReads {
 
   /// Returns whether an archived room was read-only before it was archived. Returns false until the
   /// schema has the index for that.
-  public static boolean wasReadOnly(Sqlite main, long room) {
+  public boolean wasReadOnly(long room) {
     return Schema.isAtLeast(main, Schema.VERSION_1_5)
         && main.query(
                 "SELECT detail = ?2 FROM room_event INDEXED BY posting_event"

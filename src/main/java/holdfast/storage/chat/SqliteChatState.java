@@ -841,8 +841,7 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public boolean isInvited(long room, long account) {
-    return count("SELECT count(*) FROM invitation WHERE room = ? AND account = ?", room, account)
-        > 0;
+    return rows.isInvited(room, account);
   }
 
   @Override
@@ -894,7 +893,7 @@ public final class SqliteChatState implements ChatState {
 
   @Override
   public boolean isBanned(long room, long account) {
-    return count("SELECT count(*) FROM ban WHERE room = ? AND account = ?", room, account) > 0;
+    return rows.isBanned(room, account);
   }
 
   @Override

@@ -255,7 +255,8 @@ public final class ThreadReads {
     return messageRows.hasFlag(account, MessageFlag.MUTED, root.id());
   }
 
-  /// See `Reads.thread`.
+  /// Returns a page of the thread that contains the message `seq`, or empty if there is no such
+  /// message. Replies are paged as in `history`.
   public Optional<ThreadPage> page(
       long account,
       ConversationId conversation,
@@ -263,6 +264,7 @@ public final class ThreadReads {
       OptionalLong before,
       OptionalLong after,
       int limit) {
+    Page.checkLimit(limit);
     return atOrExpiredRoot(conversation, seq)
         .flatMap(this::root)
         .map(root ->

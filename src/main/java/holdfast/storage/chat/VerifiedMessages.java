@@ -12,11 +12,13 @@ import java.util.Optional;
 /// so every read of a message goes through this class. On a mismatch, it reports corruption and
 /// omits the message.
 public final class VerifiedMessages {
+  private final Sqlite main;
   private final ChatRows rows;
   private final IndexRows index;
 
   /// Creates a reader. `main` and `index` must use the same read transaction.
   public VerifiedMessages(Sqlite main, IndexRows index) {
+    this.main = main;
     this.rows = new ChatRows(main);
     this.index = index;
   }
@@ -34,7 +36,7 @@ public final class VerifiedMessages {
 
   /// Returns the message `seq` of a conversation, or empty if it does not exist or fails
   /// verification.
-  Optional<Message> at(ConversationId conversation, long seq) {
+  public Optional<Message> at(ConversationId conversation, long seq) {
     if (seq < 1 || seq > index.lastSeq(conversation)) {
       return Optional.empty();
     }
@@ -45,6 +47,11 @@ public final class VerifiedMessages {
   /// Returns the message with this id, or empty if it has been purged or fails verification.
   public Optional<Message> withId(long id) {
     return rows.message(id).filter(this::isConfirmed);
+  }
+
+  /// Returns the message that the file `id` is attached to, or its tombstone if it was deleted.
+  public Optional<Message> withFile(String id) {
+    return new FileRows(main).message(id).filter(this::isConfirmed);
   }
 
   /// Returns whether the index confirms the row's conversation and seq.

@@ -2,5 +2,6 @@
 /// threads query them.
 ///
 /// Start with `SqliteChatState.addMessage`, which writes the row of a message. The queries are in
-/// the classes named `…Reads`, and [MissedEventsScan] finds the events that a client missed.
+/// the classes that [ReadView] offers, and [MissedEventsScan] finds the events that a client
+/// missed.
 package holdfast.storage.chat;

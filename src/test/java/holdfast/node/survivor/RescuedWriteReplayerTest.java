@@ -211,8 +211,10 @@ final class RescuedWriteReplayerTest {
     waits(0, 0);
     pass(System.nanoTime());
     assertEquals(expected, submittedRequests());
-    assertEquals(4, loser.store.reads().lastSeq(NOTES));
-    assertEquals("three", loser.store.reads().messageAt(NOTES, 4).orElseThrow().text());
+    assertEquals(4, (long) loser.store.reads().run(view -> view.index().lastSeq(NOTES)));
+    assertEquals(
+        "three",
+        loser.store.reads().run(view -> view.messages().at(NOTES, 4)).orElseThrow().text());
   }
 
   @Test
@@ -238,7 +240,7 @@ final class RescuedWriteReplayerTest {
     assertEquals(List.of(), submittedRequests());
     commit();
     waits(0, 0);
-    assertEquals(2, loser.store.reads().lastSeq(NOTES));
+    assertEquals(2, (long) loser.store.reads().run(view -> view.index().lastSeq(NOTES)));
   }
 
   // ---- temporary failures
@@ -390,7 +392,7 @@ final class RescuedWriteReplayerTest {
     commit(logged);
     waits(1, 0);
     assertEquals(List.of("one"), submittedRequests());
-    assertEquals(2, loser.store.reads().lastSeq(NOTES));
+    assertEquals(2, (long) loser.store.reads().run(view -> view.index().lastSeq(NOTES)));
   }
 
   // ---- deletion by operators

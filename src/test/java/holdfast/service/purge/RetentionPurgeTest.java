@@ -11,6 +11,7 @@ import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Retention;
 import holdfast.node.status.ClusterViews;
 import holdfast.storage.Reads;
+import holdfast.storage.chat.ReadView;
 import holdfast.storage.chat.RetentionReads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,8 +43,10 @@ final class RetentionPurgeTest {
           return Optional.of(now);
         });
     Reads reads = mock(Reads.class);
-    when(reads.retention(any()))
-        .thenAnswer(call -> call.<Function<RetentionReads, ?>>getArgument(0).apply(rows));
+    ReadView view = mock(ReadView.class);
+    when(view.retention()).thenReturn(rows);
+    when(reads.run(any()))
+        .thenAnswer(call -> call.<Function<ReadView, ?>>getArgument(0).apply(view));
     purge = new RetentionPurge(reads, views, ChatLimits.DAY_MS, _ -> {});
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -30,12 +31,14 @@ import holdfast.storage.Reads;
 import holdfast.storage.StoreFixture;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
 import holdfast.storage.chat.Page;
+import holdfast.storage.chat.ReadView;
 import holdfast.storage.chat.SearchReads.SearchPage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -117,8 +120,12 @@ final class QueriesTest {
         bench.write(TestCommands.send(2, key, talk, text, Optional.empty()));
       }
       OptionalLong none = OptionalLong.empty();
-      Page<ShownMessage> newest = bench.reads().history(2, talk, none, none, 200);
-      Page<ShownMessage> first = bench.reads().history(2, talk, none, OptionalLong.of(0), 200);
+      Page<ShownMessage> newest =
+          bench.reads().run(view -> view.conversations().history(2, talk, none, none, 200));
+      Page<ShownMessage> first =
+          bench
+              .reads()
+              .run(view -> view.conversations().history(2, talk, none, OptionalLong.of(0), 200));
       SearchPage found =
           bench.reads().search(2, SearchQuery.parse("é*").orElseThrow(), Optional.empty(), 99, 200);
       assertEquals(LongStream.rangeClosed(24, 40).boxed().toList(), seqs(newest.items()));
@@ -138,7 +145,10 @@ final class QueriesTest {
     NameCache nameCache = mock(NameCache.class);
     when(nameCache.cachedRoomId("#r")).thenReturn(Optional.of(3L));
     when(reads.member(3, BOB.account())).thenReturn(member);
-    when(reads.history(anyLong(), any(), any(), any(), anyInt()))
+    ReadView view = mock(ReadView.class, RETURNS_DEEP_STUBS);
+    when(reads.run(any()))
+        .thenAnswer(call -> call.<Function<ReadView, ?>>getArgument(0).apply(view));
+    when(view.conversations().history(anyLong(), any(), any(), any(), anyInt()))
         .thenAnswer(call -> {
           when(reads.member(3, BOB.account())).thenReturn(Optional.empty());
           return new Page<>(List.of(), false);

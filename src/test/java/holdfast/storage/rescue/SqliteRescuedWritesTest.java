@@ -104,7 +104,9 @@ final class SqliteRescuedWritesTest {
             .map(row -> ((Command.Send) row.command()).content().text())
             .toList());
     assertEquals(
-        StoreFixture.LIMITS.requestsKept() + 2, winner.store.reads().lastSeq(notes), "each once");
+        StoreFixture.LIMITS.requestsKept() + 2,
+        (long) winner.store.reads().run(view -> view.index().lastSeq(notes)),
+        "each once");
   }
 
   @Test
@@ -121,10 +123,10 @@ final class SqliteRescuedWritesTest {
     for (int i = 0; i < StoreFixture.LIMITS.requestsKept() - shared.length; i++) {
       winner.write(FIRST, send(ALICE, notes, "more"));
     }
-    long lastSeq = winner.store.reads().lastSeq(notes);
+    long lastSeq = winner.store.reads().run(view -> view.index().lastSeq(notes));
     loser.moveTo(winner);
     submitAll();
-    assertEquals(lastSeq, winner.store.reads().lastSeq(notes));
+    assertEquals(lastSeq, (long) winner.store.reads().run(view -> view.index().lastSeq(notes)));
   }
 
   @Test
@@ -158,15 +160,17 @@ final class SqliteRescuedWritesTest {
       long newHall = reads.roomNamed("#hall").orElseThrow().id();
       assertTrue(newBob > bob && newHall > hall, "ids of another timeline");
       ConversationId room = ConversationId.room(newHall);
-      assertEquals("hello", reads.messageAt(room, 1).orElseThrow().text());
-      assertEquals(newBob, reads.messageAt(room, 1).orElseThrow().sender());
-      assertEquals(Optional.of(1L), reads.messageAt(room, 2).orElseThrow().replyToSeq());
+      assertEquals("hello", reads.run(view -> view.messages().at(room, 1)).orElseThrow().text());
+      assertEquals(newBob, reads.run(view -> view.messages().at(room, 1)).orElseThrow().sender());
+      assertEquals(
+          Optional.of(1L),
+          reads.run(view -> view.messages().at(room, 2)).orElseThrow().replyToSeq());
       ConversationId newTalk = ConversationId.direct(ALICE, newBob);
-      assertEquals("type", reads.messageAt(newTalk, 1).orElseThrow().text());
-      assertEquals(1, reads.readSeq(newBob, newTalk));
+      assertEquals("type", reads.run(view -> view.messages().at(newTalk, 1)).orElseThrow().text());
+      assertEquals(1, (long) reads.run(view -> view.index().readSeq(newBob, newTalk)));
       assertEquals(RoomRole.OWNER, reads.member(newHall, ALICE).orElseThrow().role());
       assertEquals(Optional.empty(), reads.member(newHall, newBob));
-      assertEquals(List.of(ALICE), reads.blocked(newBob));
+      assertEquals(List.of(ALICE), reads.run(view -> view.rows().blocked(newBob)));
     }
   }
 
@@ -219,9 +223,11 @@ final class SqliteRescuedWritesTest {
     assertEquals(List.of(secret), loser.store.rescuedWrites().unreplayable(2, 1), "in pages");
     // The note comes after "here".
     Reads reads = loser.store.reads();
-    assertEquals(2, reads.lastSeq(ConversationId.direct(ALICE, ALICE)));
+    assertEquals(
+        2, (long) reads.run(view -> view.index().lastSeq(ConversationId.direct(ALICE, ALICE))));
     long theirs = reads.accountNamed("bob").orElseThrow().id();
-    assertEquals(0, reads.lastSeq(ConversationId.direct(ALICE, theirs)));
+    assertEquals(
+        0, (long) reads.run(view -> view.index().lastSeq(ConversationId.direct(ALICE, theirs))));
     // These rows are local to this server and are always kept.
     loser.reopen();
     assertEquals(4, unreplayable().size());
@@ -247,10 +253,16 @@ final class SqliteRescuedWritesTest {
     loser.moveTo(winner);
     submitAll();
     assertEquals(List.of(), unreplayable());
-    assertEquals(2, loser.store.reads().lastSeq(asked.conversation()));
+    assertEquals(
+        2, (long) loser.store.reads().run(view -> view.index().lastSeq(asked.conversation())));
     assertEquals(
         "once, edited",
-        loser.store.reads().messageAt(asked.conversation(), 2).orElseThrow().text());
+        loser
+            .store
+            .reads()
+            .run(view -> view.messages().at(asked.conversation(), 2))
+            .orElseThrow()
+            .text());
   }
 
   @Test
@@ -270,10 +282,17 @@ final class SqliteRescuedWritesTest {
     submitAll();
     Reads reads = winner.store.reads();
     assertEquals(
-        "theirs", reads.messageAt(ConversationId.direct(ALICE, ALICE), 1).orElseThrow().text());
+        "theirs",
+        reads
+            .run(view -> view.messages().at(ConversationId.direct(ALICE, ALICE), 1))
+            .orElseThrow()
+            .text());
     assertEquals(
         "mine, edited",
-        reads.messageAt(ConversationId.direct(ALICE, ALICE), 2).orElseThrow().text());
+        reads
+            .run(view -> view.messages().at(ConversationId.direct(ALICE, ALICE), 2))
+            .orElseThrow()
+            .text());
   }
 
   /// Otherwise a message would reach, or seem to come from, the wrong user.
@@ -286,7 +305,13 @@ final class SqliteRescuedWritesTest {
     winner.write(FIRST, ALONE);
     loser.moveTo(winner);
     submitAll();
-    assertEquals(0, winner.store.reads().lastSeq(ConversationId.direct(ALICE, bob)));
+    assertEquals(
+        0,
+        (long)
+            winner
+                .store
+                .reads()
+                .run(view -> view.index().lastSeq(ConversationId.direct(ALICE, bob))));
     assertEquals(1, unreplayable().size());
   }
 
@@ -340,11 +365,13 @@ final class SqliteRescuedWritesTest {
       assertEquals(List.of(), unreplayable());
       Reads reads = second.store.reads();
       ConversationId room = ConversationId.room(reads.roomNamed("#hall").orElseThrow().id());
-      assertEquals("one", reads.messageAt(room, 1).orElseThrow().text());
-      assertEquals("two", reads.messageAt(room, 2).orElseThrow().text());
-      assertEquals(2, reads.lastSeq(room));
+      assertEquals("one", reads.run(view -> view.messages().at(room, 1)).orElseThrow().text());
+      assertEquals("two", reads.run(view -> view.messages().at(room, 2)).orElseThrow().text());
+      assertEquals(2, (long) reads.run(view -> view.index().lastSeq(room)));
       assertEquals(
-          1, reads.lastSeq(ConversationId.direct(ALICE, ALICE)), "earlier messages remain");
+          1,
+          (long) reads.run(view -> view.index().lastSeq(ConversationId.direct(ALICE, ALICE))),
+          "earlier messages remain");
     }
   }
 }

@@ -114,12 +114,12 @@ final class MigrationTest {
 
   @Test
   void anIdentityMovesToItsColumnAndItsAccountStaysTheSame() {
-    Account before = fixture.reads().accountOf(ANNA).orElseThrow();
+    Account before = fixture.reads().run(view -> view.rows().accountOf(ANNA)).orElseThrow();
     fixture.write(MIGRATE);
 
     assertEquals(0, number("SELECT count(*) FROM account WHERE password_hash GLOB 'oidc*'"));
     assertEquals(1, number("SELECT count(*) FROM account WHERE identity <> ''"));
-    assertEquals(Optional.of(before), fixture.reads().accountOf(ANNA));
+    assertEquals(Optional.of(before), fixture.reads().run(view -> view.rows().accountOf(ANNA)));
     assertEquals(Optional.of(before), fixture.store.chat().accountOf(ANNA));
     assertTrue(before.isSso());
     assertFalse(before.isGuest());
@@ -137,13 +137,13 @@ final class MigrationTest {
     rejected(Command.DeleteAccount.ofGuestWhoLeft(anna));
     Digest verified = Digest.of(Digest.bytesOf("oidc https://id.example a b\0ü"));
     done(new Command.DeleteAccount(TIME, key(anna), verified));
-    assertEquals(Optional.empty(), fixture.reads().accountOf(ANNA));
+    assertEquals(Optional.empty(), fixture.reads().run(view -> view.rows().accountOf(ANNA)));
 
     long second = done(register("second", ANNA));
     done(new Command.ResetPassword(TIME, key(0), second, "hash"));
-    assertEquals(Optional.empty(), fixture.reads().accountOf(ANNA));
+    assertEquals(Optional.empty(), fixture.reads().run(view -> view.rows().accountOf(ANNA)));
     done(new Command.SsoLink(TIME, key(second), ANNA, Digest.of(Digest.bytesOf("hash"))));
-    Account linked = fixture.reads().accountOf(ANNA).orElseThrow();
+    Account linked = fixture.reads().run(view -> view.rows().accountOf(ANNA)).orElseThrow();
     assertEquals(second, linked.id());
     assertFalse(linked.isReset());
   }
@@ -151,16 +151,16 @@ final class MigrationTest {
   @Test
   void aStatementPreparedBeforeTheMigrationReadsOldAndNewRows() throws Exception {
     Message old = fixture.store.chat().messageAt(room, 1).orElseThrow();
-    assertEquals(Optional.of(old), fixture.reads().messageAt(room, 1));
+    assertEquals(Optional.of(old), fixture.reads().run(view -> view.messages().at(room, 1)));
     fixture.write(MIGRATE);
     fixture.write(newMessage());
 
     assertEquals(ORIGINAL_TIME, old.sentAt());
-    assertEquals(Optional.of(old), fixture.reads().messageAt(room, 1));
+    assertEquals(Optional.of(old), fixture.reads().run(view -> view.messages().at(room, 1)));
     Message added = fixture.store.chat().messageAt(room, seq).orElseThrow();
     assertEquals(ORIGINAL_TIME + 1, added.sentAt());
     assertTrue(added.isImported() && added.content().broadcast());
-    assertEquals(Optional.of(added), fixture.reads().messageAt(room, seq));
+    assertEquals(Optional.of(added), fixture.reads().run(view -> view.messages().at(room, seq)));
   }
 
   @Test
@@ -172,7 +172,7 @@ final class MigrationTest {
 
     fixture.write(List.of(MIGRATE, newMessage()));
     Schema.MAIN.checkDefinitions(fixture.store.main);
-    assertEquals(anna, fixture.reads().accountOf(ANNA).orElseThrow().id());
+    assertEquals(anna, fixture.reads().run(view -> view.rows().accountOf(ANNA)).orElseThrow().id());
   }
 
   @Test
@@ -260,7 +260,8 @@ final class MigrationTest {
     try (StoreFixture restored = new StoreFixture(directory)) {
       assertEquals(isMigrated ? 3 : 2, Schema.versionOf(restored.store.main));
       assertEquals(isMigrated ? 3 : 1, restored.store.chat().commandVersion());
-      assertEquals(anna, restored.reads().accountOf(ANNA).orElseThrow().id());
+      assertEquals(
+          anna, restored.reads().run(view -> view.rows().accountOf(ANNA)).orElseThrow().id());
     }
   }
 

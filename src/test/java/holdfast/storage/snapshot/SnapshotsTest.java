@@ -75,14 +75,22 @@ final class SnapshotsTest {
     for (ConversationId conversation : model.readable()) {
       assertEquals(
           model.history(1, conversation, none, none, 200),
-          store.reads().history(1, conversation, none, none, 200));
+          store
+              .reads()
+              .run(view -> view.conversations().history(1, conversation, none, none, 200)));
     }
     for (long account : model.readers()) {
-      assertEquals(model.unreadOf(account), store.reads().unread(account));
+      assertEquals(
+          model.unreadOf(account), store.reads().run(view -> view.conversations().unread(account)));
       assertEquals(
           model.conversationsOf(account),
-          store.reads().conversations(account, Optional.empty(), 200).items());
-      assertEquals(model.state().roomsOf(account), store.reads().roomsOf(account));
+          store
+              .reads()
+              .run(view ->
+                  view.conversations().page(account, Optional.empty(), 200, Optional.empty()))
+              .items());
+      assertEquals(
+          model.state().roomsOf(account), store.reads().run(view -> view.rows().roomsOf(account)));
     }
     List<DedupEntry> remembered = new ArrayList<>();
     store.chat().newestRequests(model.retentionStart(), 1_000, remembered::add);

@@ -87,7 +87,14 @@ final class TimelineMoveTest {
     return server
         .store
         .reads()
-        .history(2, ConversationId.direct(2, 2), OptionalLong.empty(), OptionalLong.empty(), 100)
+        .run(view ->
+            view.conversations()
+                .history(
+                    2,
+                    ConversationId.direct(2, 2),
+                    OptionalLong.empty(),
+                    OptionalLong.empty(),
+                    100))
         .items()
         .stream()
         .map(shown -> shown.message().text())

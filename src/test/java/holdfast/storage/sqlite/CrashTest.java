@@ -124,13 +124,15 @@ final class CrashTest {
     assertEquals(n, store.appliedId());
     assertEquals((byte) n, store.runningDigest()[0]);
     assertEquals(n, store.chat().time());
-    assertEquals(n, store.reads().lastSeq(Writer.TALK));
+    assertEquals(n, (long) store.reads().run(view -> view.index().lastSeq(Writer.TALK)));
     long seen = 0;
     while (seen < n) {
+      OptionalLong after = OptionalLong.of(seen);
       List<ShownMessage> page =
           store
               .reads()
-              .history(1, Writer.TALK, OptionalLong.empty(), OptionalLong.of(seen), 200)
+              .run(view ->
+                  view.conversations().history(1, Writer.TALK, OptionalLong.empty(), after, 200))
               .items();
       for (ShownMessage shown : page) {
         seen++;
@@ -271,13 +273,21 @@ final class CrashTest {
         OptionalLong none = OptionalLong.empty();
         assertEquals(
             model.history(1, conversation, none, none, 200),
-            store.reads().history(1, conversation, none, none, 200));
+            store
+                .reads()
+                .run(view -> view.conversations().history(1, conversation, none, none, 200)));
       }
       for (long account : model.readers()) {
-        assertEquals(model.unreadOf(account), store.reads().unread(account));
+        assertEquals(
+            model.unreadOf(account),
+            store.reads().run(view -> view.conversations().unread(account)));
         assertEquals(
             model.conversationsOf(account),
-            store.reads().conversations(account, Optional.empty(), 200).items());
+            store
+                .reads()
+                .run(view ->
+                    view.conversations().page(account, Optional.empty(), 200, Optional.empty()))
+                .items());
       }
     }
   }

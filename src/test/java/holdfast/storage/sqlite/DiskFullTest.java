@@ -84,7 +84,8 @@ final class DiskFullTest {
     assertEquals(model.lastId(), fixture.reads().appliedId());
     assertEquals(model.state().lastSeq(talk), fixture.store.chat().lastSeq(talk));
     assertEquals(
-        model.history(1, talk, NONE, NONE, 200), fixture.reads().history(1, talk, NONE, NONE, 200));
-    assertEquals(model.unreadOf(2), fixture.reads().unread(2));
+        model.history(1, talk, NONE, NONE, 200),
+        fixture.reads().run(view -> view.conversations().history(1, talk, NONE, NONE, 200)));
+    assertEquals(model.unreadOf(2), fixture.reads().run(view -> view.conversations().unread(2)));
   }
 }

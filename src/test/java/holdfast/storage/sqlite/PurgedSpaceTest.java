@@ -78,12 +78,14 @@ final class PurgedSpaceTest {
 
   private void purge() {
     time += StoreFixture.LIMITS.requestAgeMs() + 1;
-    for (Ended ended : fixture.reads().ended(Ended.NONE, time, 100)) {
+    for (Ended ended :
+        fixture.reads().run(view -> view.conversations().ended(Ended.NONE, time, 100))) {
       for (ConversationId conversation : ended.conversations()) {
-        List<Long> slice = fixture.reads().oldest(conversation, SLICE);
+        List<Long> slice =
+            fixture.reads().run(view -> view.conversations().oldest(conversation, SLICE));
         while (!slice.isEmpty()) {
           fixture.write(new Command.Purge(time, conversation, slice));
-          slice = fixture.reads().oldest(conversation, SLICE);
+          slice = fixture.reads().run(view -> view.conversations().oldest(conversation, SLICE));
         }
       }
     }
@@ -128,7 +130,9 @@ final class PurgedSpaceTest {
       ConversationIndex.build(main, () -> {});
     }
     fixture.reopen();
-    assertEquals(List.of(), fixture.reads().oldest(ConversationId.room(2), SLICE));
+    assertEquals(
+        List.of(),
+        fixture.reads().run(view -> view.conversations().oldest(ConversationId.room(2), SLICE)));
   }
 
   /// Whether a request was forgotten is derived from the rows, and all servers must agree on it.

@@ -91,7 +91,8 @@ final class ThreadIndexTest {
   private List<Long> thread(long seq) {
     return fixture
         .reads()
-        .thread(ALICE, ROOM, seq, OptionalLong.empty(), OptionalLong.empty(), 50)
+        .run(view ->
+            view.threads().page(ALICE, ROOM, seq, OptionalLong.empty(), OptionalLong.empty(), 50))
         .orElseThrow()
         .replies()
         .items()
