@@ -2,8 +2,6 @@ package holdfast.chat;
 
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
-import holdfast.chat.model.AdminAction.Kind;
-import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
@@ -58,44 +56,25 @@ final class AdministratorRules {
   /// Returns a rejection if the write is reserved for operators and administrators, and the account
   /// `actor` is not permitted to issue it.
   Optional<Outcome> checkPermission(ChatChange change, long actor, Command.Write write) {
-    if (!isAdministrative(write)) {
-      return Optional.empty();
-    }
-    if (!state.isAdministrator(actor)) {
+    WritePolicy policy = write.policy();
+    if (policy.issuer() != WritePolicy.Issuer.USER && !state.isAdministrator(actor)) {
       return forbidden(change, Account.NOT_ADMINISTRATOR);
     }
-    if (!(write instanceof Command.OperatorWrite delegated)) {
-      return Optional.empty();
-    }
-    return switch (delegated) {
-      case Command.ResetPassword reset ->
-          checkTarget(change, reset.account()).or(() -> checkReset(change, reset.account()));
-      case Command.DisableAccount disable -> checkTarget(change, disable.account());
-      case Command.EndAccountSession end -> checkTarget(change, end.account());
-      case Command.GiveRoom give -> checkRoom(change, actor, give.room());
-      case Command.RemoveRoom remove ->
-          checkRoom(change, actor, remove.room()).or(() -> checkPublic(change, remove.room()));
-      case Command.CreateAccount _,
-          Command.SetRegistration _,
-          Command.RemoveFiles _,
-          Command.Announce _ ->
-          Optional.empty();
-      case Command.CreateAdministrator _,
-          Command.SetAdministrator _,
-          Command.RemoveAccount _,
-          Command.RemoveMessages _,
-          Command.SetReadOnly _,
-          Command.SetRetention _,
-          Command.SsoPolicyWrite _ ->
-          forbidden(change, "only an operator can do that");
+    long account = policy.account();
+    long room = policy.room();
+    return switch (policy.issuer()) {
+      case USER -> Optional.empty();
+      case ADMINISTRATOR -> checkRoom(change, actor, room);
+      case ADMINISTRATOR_FOR_USER ->
+          checkRoom(change, actor, room).or(() -> checkTarget(change, account));
+      case ADMINISTRATOR_FOR_PASSWORD ->
+          checkRoom(change, actor, room)
+              .or(() -> checkTarget(change, account))
+              .or(() -> checkReset(change, account));
+      case ADMINISTRATOR_FOR_PUBLIC_ROOM ->
+          checkRoom(change, actor, room).or(() -> checkPublic(change, room));
+      case OPERATOR -> forbidden(change, "only an operator can do that");
     };
-  }
-
-  /// Returns whether only operators and administrators may make this write.
-  private static boolean isAdministrative(Command.Write write) {
-    return write instanceof Command.OperatorWrite
-        || (write instanceof Command.SetInviteCode set
-            && (set.room() == 0 || set.request().account() == 0));
   }
 
   private Optional<Outcome> checkTarget(ChatChange change, long account) {
@@ -172,90 +151,39 @@ final class AdministratorRules {
   }
 
   private boolean isAudited(Command.Write write) {
-    return switch (write) {
-      case Command.DeleteRoom _ -> true;
-      // The entry of `RemoveAccount` covers these commands, of which there may be thousands.
-      case Command.RemoveMessages _ -> false;
-      case Command.DeleteAccount c ->
-          state.commandVersion() >= Command.VERSION_1_5
-              && !state.account(c.request().account()).orElseThrow().isFormerGuest();
-      case Command.Write _ -> isAdministrative(write);
-    };
+    return write instanceof Command.DeleteAccount
+        ? state.commandVersion() >= Command.VERSION_1_5
+            && !state.account(write.request().account()).orElseThrow().isFormerGuest()
+        : write.policy().audit().isPresent();
   }
 
   private void add(ChatChange change, Command.Write write) {
-    Entry entry =
-        switch (write) {
-          case Command.SetInviteCode set -> entry(set);
-          case Command.DeleteRoom delete -> deletedRoom(delete.room());
-          case Command.DeleteAccount c -> new Entry(Kind.DELETE_ACCOUNT, c.request().account());
-          case Command.Write _ -> entry(change, (Command.OperatorWrite) write);
-        };
+    WritePolicy policy = completedPolicy(change, write);
     state.addAdminAction(
         new AdminAction(
             change.id(),
             change.time(),
             write.request().account(),
-            entry.kind,
-            entry.account,
-            entry.room,
-            entry.detail));
+            policy.audit().orElseThrow(),
+            policy.account(),
+            policy.room(),
+            excerpt(policy.detail())));
   }
 
-  /// The part of an `AdminAction` that depends on the type of the command.
-  private record Entry(Kind kind, long account, long room, String detail) {
-    Entry(Kind kind, long account) {
-      this(kind, account, 0, "");
-    }
-
-    Entry(Kind kind, String detail) {
-      this(kind, 0, 0, detail);
-    }
-  }
-
-  private static Entry entry(Command.SetInviteCode set) {
-    return set.uses() == 0
-        ? new Entry(Kind.END_INVITE_CODE, "")
-        : new Entry(Kind.ISSUE_INVITE_CODE, 0, set.room(), Long.toString(set.uses()));
-  }
-
-  private Entry entry(ChatChange change, Command.OperatorWrite write) {
+  /// Returns the write's policy, with the values that are known only once it has been applied.
+  private WritePolicy completedPolicy(ChatChange change, Command.Write write) {
+    WritePolicy policy = write.policy();
     return switch (write) {
-      case Command.CreateAccount _ -> new Entry(Kind.CREATE_ACCOUNT, change.id());
+      case Command.CreateAccount _ -> policy.withAccount(change.id());
       case Command.CreateAdministrator c ->
-          new Entry(
-              Kind.APPOINT_ADMINISTRATOR, state.accountNamed(c.username()).orElseThrow().id());
-      case Command.ResetPassword c -> new Entry(Kind.RESET_PASSWORD, c.account());
-      case Command.DisableAccount c ->
-          new Entry(c.disabled() ? Kind.DISABLE_ACCOUNT : Kind.ENABLE_ACCOUNT, c.account());
-      case Command.EndAccountSession c -> new Entry(Kind.END_SESSION, c.account());
-      case Command.SetAdministrator c ->
-          new Entry(
-              c.remove() ? Kind.DISMISS_ADMINISTRATOR : Kind.APPOINT_ADMINISTRATOR, c.account());
-      case Command.SetRegistration c -> new Entry(Kind.SET_REGISTRATION, c.registration().text());
-      case Command.GiveRoom c -> new Entry(Kind.GIVE_ROOM, c.account(), c.room(), "");
-      case Command.RemoveRoom c -> deletedRoom(c.room());
-      case Command.RemoveAccount c ->
-          new Entry(Kind.DELETE_ACCOUNT, c.account(), 0, c.messages() ? "with messages" : "");
-      case Command.RemoveMessages _ -> throw new IllegalArgumentException("not audited: " + write);
-      case Command.RemoveFiles c ->
-          new Entry(Kind.REMOVE_FILES, Integer.toString(filesRemoved(change, c)));
-      case Command.Announce c -> new Entry(Kind.ANNOUNCE, excerpt(c.text()));
-      case Command.SetSsoRequired c ->
-          new Entry(c.required() ? Kind.REQUIRE_SSO : Kind.LIFT_SSO, "");
-      case Command.SetSsoExempt c ->
-          new Entry(c.remove() ? Kind.END_SSO_EXEMPTION : Kind.EXEMPT_FROM_SSO, c.account());
-      case Command.SetRetention c ->
-          new Entry(Kind.SET_RETENTION, Long.toString(c.ageMs() / ChatLimits.DAY_MS));
-      case Command.SetReadOnly c ->
-          new Entry(c.readOnly() ? Kind.STOP_WRITES : Kind.RESUME_WRITES, "");
+          policy.withAccount(state.accountNamed(c.username()).orElseThrow().id());
+      case Command.DeleteRoom _, Command.RemoveRoom _ -> {
+        ConversationId room = ConversationId.room(policy.room());
+        yield policy.withDetail(state.lastSeq(room) - state.expired(room).seq());
+      }
+      case Command.RemoveFiles c -> policy.withDetail(filesRemoved(change, c));
+      case Command.Write _ -> policy;
     };
-  }
-
-  private Entry deletedRoom(long room) {
-    ConversationId conversation = ConversationId.room(room);
-    long messages = state.lastSeq(conversation) - state.expired(conversation).seq();
-    return new Entry(Kind.DELETE_ROOM, 0, room, Long.toString(messages));
   }
 
   /// Returns the number of removed files to record in the audit log. From command version 3 on,

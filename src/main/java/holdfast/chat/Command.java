@@ -2,18 +2,28 @@ package holdfast.chat;
 
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_DEFAULT;
 import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_EMPTY;
+import static holdfast.chat.WritePolicy.Issuer.ADMINISTRATOR;
+import static holdfast.chat.WritePolicy.Issuer.ADMINISTRATOR_FOR_PASSWORD;
+import static holdfast.chat.WritePolicy.Issuer.ADMINISTRATOR_FOR_PUBLIC_ROOM;
+import static holdfast.chat.WritePolicy.Issuer.ADMINISTRATOR_FOR_USER;
+import static holdfast.chat.WritePolicy.Issuer.OPERATOR;
+import static holdfast.chat.WritePolicy.Issuer.USER;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import holdfast.chat.model.AdminAction.Kind;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.Audience;
+import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
+import holdfast.chat.model.Id;
 import holdfast.chat.model.Identity;
 import holdfast.chat.model.LoginSession;
 import holdfast.chat.model.MessageContent;
+import holdfast.chat.model.Plain;
 import holdfast.chat.model.Registration;
 import holdfast.chat.model.RequestKey;
 import holdfast.chat.model.RoomOptions;
@@ -24,7 +34,7 @@ import java.util.Optional;
 
 /// A command in the log. It refers to accounts, rooms and messages by id: the server that accepted
 /// the request has already resolved all names and seqs. The rules are checked again when the
-/// command is applied.
+/// command is applied. A write marks its ids with [Id], and has a [WritePolicy].
 ///
 /// The names of the records and their components are stored in the log, and must not change. The
 /// component `time` is read when a command is decoded, but omitted when it is encoded, because the
@@ -114,6 +124,20 @@ public sealed interface Command {
 
     @JsonUnwrapped
     RequestKey request();
+
+    default WritePolicy policy() {
+      return WritePolicy.DEFAULT;
+    }
+  }
+
+  /// A write that would disturb the import of its conversation, and is rejected until that ends.
+  interface ChangesConversation {
+    ConversationId conversation();
+  }
+
+  /// Like [ChangesConversation], for a write that could add a message to its room or close it.
+  interface ChangesRoom {
+    long room();
   }
 
   /// Creates an account.
@@ -130,7 +154,7 @@ public sealed interface Command {
       RequestKey request,
       String passwordHash,
       Optional<Digest> inviteCode,
-      @JsonInclude(NON_DEFAULT) long guest,
+      @JsonInclude(NON_DEFAULT) @Id long guest,
       @JsonInclude(NON_DEFAULT) boolean general)
       implements Write {
     /// Returns the new account's name, which is part of the request key.
@@ -180,7 +204,8 @@ public sealed interface Command {
   /// requesting session.
   ///
   /// @param own the requesting session, or 0 if it is unknown
-  record EndSession(long time, RequestKey request, long session, @JsonInclude(NON_DEFAULT) long own)
+  record EndSession(
+      long time, RequestKey request, @Plain long session, @JsonInclude(NON_DEFAULT) @Plain long own)
       implements Write {}
 
   /// Redeems a one-time sign-in ticket by starting the login session `session`. The session's id
@@ -192,12 +217,18 @@ public sealed interface Command {
   record UseTicket(
       long time,
       RequestKey request,
-      long generation,
-      long session,
-      long asker,
-      long until,
+      @Plain long generation,
+      @Plain long session,
+      @Plain long asker,
+      @Plain long until,
       String client)
-      implements Write {}
+      implements Write {
+    /// A ticket will have expired before it could be replayed.
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.unaudited(USER, /* isReplayed= */ false);
+    }
+  }
 
   /// Changes the password, and revokes all tokens. Before proposing this command, a server checks
   /// the old password against the account's password hash. `verified` is the digest of that hash.
@@ -207,23 +238,46 @@ public sealed interface Command {
 
   /// A write by an operator or an administrator. The request key has account 0 for an operator, and
   /// the administrator's account otherwise (see `AdministratorRules`).
-  sealed interface OperatorWrite extends Write {}
+  sealed interface OperatorWrite extends Write {
+    @Override
+    WritePolicy policy();
+  }
 
   /// Sets a one-time password, and revokes all tokens.
   record ResetPassword(
-      long time, RequestKey request, @JsonProperty("whom") long account, String passwordHash)
-      implements OperatorWrite {}
+      long time, RequestKey request, @JsonProperty("whom") @Id long account, String passwordHash)
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(
+              ADMINISTRATOR_FOR_PASSWORD, Kind.RESET_PASSWORD, /* isReplayed= */ false)
+          .withAccount(account);
+    }
+  }
 
   /// Disables or enables an account, and revokes all its tokens.
   record DisableAccount(
-      long time, RequestKey request, @JsonProperty("whom") long account, boolean disabled)
-      implements OperatorWrite {}
+      long time, RequestKey request, @JsonProperty("whom") @Id long account, boolean disabled)
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      Kind kind = disabled ? Kind.DISABLE_ACCOUNT : Kind.ENABLE_ACCOUNT;
+      return WritePolicy.of(ADMINISTRATOR_FOR_USER, kind, /* isReplayed= */ disabled)
+          .withAccount(account);
+    }
+  }
 
   /// Ends a login session of `account`, and the sessions that signed in with a ticket from that
   /// session.
   record EndAccountSession(
-      long time, RequestKey request, @JsonProperty("whom") long account, long session)
-      implements OperatorWrite {}
+      long time, RequestKey request, @JsonProperty("whom") @Id long account, @Plain long session)
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(ADMINISTRATOR_FOR_USER, Kind.END_SESSION, /* isReplayed= */ true)
+          .withAccount(account);
+    }
+  }
 
   /// Creates an account with a one-time password. From command version 4 on, the account joins
   /// `#general`, unless it is a `bot`. From command version 5 on, a bot's password is permanent.
@@ -233,23 +287,45 @@ public sealed interface Command {
       String username,
       String passwordHash,
       @Since(VERSION_1_3) @JsonInclude(NON_DEFAULT) boolean bot)
-      implements OperatorWrite {}
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(ADMINISTRATOR, Kind.CREATE_ACCOUNT, /* isReplayed= */ true);
+    }
+  }
 
   /// Creates an administrator with a one-time password, who owns a new `#general` unless that room
   /// exists. An administrator who already has this name is used instead, and keeps their password.
   /// All this is one command, so that an interrupted `init` leaves nothing half done.
   @Since(VERSION_1_3)
   record CreateAdministrator(long time, RequestKey request, String username, String passwordHash)
-      implements OperatorWrite {}
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(OPERATOR, Kind.APPOINT_ADMINISTRATOR, /* isReplayed= */ false);
+    }
+  }
 
   /// Appoints an administrator, or dismisses one with `remove`.
   @Since(VERSION_1_1)
   record SetAdministrator(
-      long time, RequestKey request, @JsonProperty("whom") long account, boolean remove)
-      implements OperatorWrite {}
+      long time, RequestKey request, @JsonProperty("whom") @Id long account, boolean remove)
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      Kind kind = remove ? Kind.DISMISS_ADMINISTRATOR : Kind.APPOINT_ADMINISTRATOR;
+      return WritePolicy.of(OPERATOR, kind, /* isReplayed= */ remove).withAccount(account);
+    }
+  }
 
   record SetRegistration(long time, RequestKey request, Registration registration)
-      implements OperatorWrite {}
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(ADMINISTRATOR, Kind.SET_REGISTRATION, /* isReplayed= */ false)
+          .withDetail(registration.text());
+    }
+  }
 
   /// Turns read-only mode on or off. In read-only mode, the writes of clients and operators are
   /// rejected, so a database backup made during that time misses none of their writes.
@@ -257,33 +333,71 @@ public sealed interface Command {
     /// The name of the preference that exists while the cluster is read-only. It belongs to account
     /// 0, which represents the cluster.
     public static final String PREFERENCE = "read-only";
+
+    @Override
+    public WritePolicy policy() {
+      Kind kind = readOnly ? Kind.STOP_WRITES : Kind.RESUME_WRITES;
+      return WritePolicy.of(OPERATOR, kind, /* isReplayed= */ false);
+    }
   }
 
   /// Sets the age beyond which messages are deleted, or 0 to keep them. This also ends a pause.
   @Since(VERSION_1_5)
-  record SetRetention(long time, RequestKey request, long ageMs) implements OperatorWrite {}
+  record SetRetention(long time, RequestKey request, @Plain long ageMs) implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(OPERATOR, Kind.SET_RETENTION, /* isReplayed= */ ageMs == 0)
+          .withDetail(ageMs / ChatLimits.DAY_MS);
+    }
+  }
 
   /// A write that changes the `SsoPolicy`.
   sealed interface SsoPolicyWrite extends OperatorWrite {}
 
   /// Requires single sign-on, or lifts the requirement.
   @Since(VERSION_1_2)
-  record SetSsoRequired(long time, RequestKey request, boolean required)
-      implements SsoPolicyWrite {}
+  record SetSsoRequired(long time, RequestKey request, boolean required) implements SsoPolicyWrite {
+    @Override
+    public WritePolicy policy() {
+      Kind kind = required ? Kind.REQUIRE_SSO : Kind.LIFT_SSO;
+      return WritePolicy.of(OPERATOR, kind, /* isReplayed= */ required);
+    }
+  }
 
   /// Exempts an account from single sign-on, or ends its exemption with `remove`.
   @Since(VERSION_1_2)
   record SetSsoExempt(
-      long time, RequestKey request, @JsonProperty("whom") long account, boolean remove)
-      implements SsoPolicyWrite {}
+      long time, RequestKey request, @JsonProperty("whom") @Id long account, boolean remove)
+      implements SsoPolicyWrite {
+    @Override
+    public WritePolicy policy() {
+      Kind kind = remove ? Kind.END_SSO_EXEMPTION : Kind.EXEMPT_FROM_SSO;
+      return WritePolicy.of(OPERATOR, kind, /* isReplayed= */ remove).withAccount(account);
+    }
+  }
 
   /// Makes the account an owner of the room, and adds it as a member first if necessary.
-  record GiveRoom(long time, RequestKey request, long room, @JsonProperty("whom") long account)
-      implements OperatorWrite {}
+  record GiveRoom(
+      long time, RequestKey request, @Id long room, @JsonProperty("whom") @Id long account)
+      implements OperatorWrite, ChangesRoom {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(ADMINISTRATOR, Kind.GIVE_ROOM, /* isReplayed= */ true)
+          .withAccount(account)
+          .withRoom(room);
+    }
+  }
 
   /// Deletes any room, like [DeleteRoom].
   @Since(VERSION_1_5)
-  record RemoveRoom(long time, RequestKey request, long room) implements OperatorWrite {}
+  record RemoveRoom(long time, RequestKey request, @Id long room)
+      implements OperatorWrite, ChangesRoom {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(ADMINISTRATOR_FOR_PUBLIC_ROOM, Kind.DELETE_ROOM, /* isReplayed= */ true)
+          .withRoom(room);
+    }
+  }
 
   /// Deletes any account, like [DeleteAccount].
   ///
@@ -293,12 +407,19 @@ public sealed interface Command {
   record RemoveAccount(
       long time,
       RequestKey request,
-      @JsonProperty("whom") long account,
-      List<Long> rooms,
+      @JsonProperty("whom") @Id long account,
+      @Id(required = false) List<Long> rooms,
       boolean messages)
       implements OperatorWrite {
     public RemoveAccount {
       rooms = List.copyOf(rooms);
+    }
+
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(OPERATOR, Kind.DELETE_ACCOUNT, /* isReplayed= */ true)
+          .withAccount(account)
+          .withDetail(messages ? "with messages" : "");
     }
   }
 
@@ -307,12 +428,18 @@ public sealed interface Command {
   record RemoveMessages(
       long time,
       RequestKey request,
-      @JsonProperty("whom") long account,
+      @JsonProperty("whom") @Id long account,
       @JsonUnwrapped ConversationId conversation,
-      List<Long> messages)
-      implements OperatorWrite {
+      @Id(required = false) List<Long> messages)
+      implements OperatorWrite, ChangesConversation {
     public RemoveMessages {
       messages = List.copyOf(messages);
+    }
+
+    /// The audit entry of [RemoveAccount] covers these commands, of which there may be thousands.
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.unaudited(OPERATOR, /* isReplayed= */ true);
     }
   }
 
@@ -323,6 +450,11 @@ public sealed interface Command {
     public RemoveFiles {
       files = List.copyOf(files);
     }
+
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(ADMINISTRATOR, Kind.REMOVE_FILES, /* isReplayed= */ true);
+    }
   }
 
   /// Sends an announcement to all users.
@@ -330,8 +462,13 @@ public sealed interface Command {
   /// @param seconds how long the announcement is still shown to users who sign in later, or 0 to
   ///   show it for as long as is allowed
   record Announce(
-      long time, RequestKey request, String text, @JsonInclude(NON_DEFAULT) long seconds)
-      implements OperatorWrite {}
+      long time, RequestKey request, String text, @JsonInclude(NON_DEFAULT) @Plain long seconds)
+      implements OperatorWrite {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(ADMINISTRATOR, Kind.ANNOUNCE, /* isReplayed= */ false).withDetail(text);
+    }
+  }
 
   /// Deletes the account. `verified` is as in [SetPassword]. This command also deletes the account
   /// of a guest who leaves, which makes the guest's name available again. In that case it is issued
@@ -342,7 +479,7 @@ public sealed interface Command {
       long time,
       RequestKey request,
       Digest verified,
-      @Since(VERSION_1_5) @JsonInclude(NON_EMPTY) List<Long> rooms)
+      @Since(VERSION_1_5) @JsonInclude(NON_EMPTY) @Id(required = false) List<Long> rooms)
       implements Write {
     /// The request id of the commands created by [#ofGuestWhoLeft]. A guest leaves only once, so a
     /// fixed id is enough. Clients must not use this id: if a guest had already used it for another
@@ -365,6 +502,12 @@ public sealed interface Command {
 
     public boolean isOfGuestWhoLeft() {
       return request.requestId().equals(LEFT);
+    }
+
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(USER, Kind.DELETE_ACCOUNT, /* isReplayed= */ true)
+          .withAccount(request.account());
     }
   }
 
@@ -394,7 +537,10 @@ public sealed interface Command {
 
   /// Sets the push subscription of a login session, or removes it.
   record SetPush(
-      long time, RequestKey request, long session, Optional<LoginSession.Subscription> subscription)
+      long time,
+      RequestKey request,
+      @Plain long session,
+      Optional<LoginSession.Subscription> subscription)
       implements Write {}
 
   /// Removes a push subscription that the push service has reported as gone. The primary proposes
@@ -402,9 +548,9 @@ public sealed interface Command {
   record EndPush(long time, RequestKey request, String endpoint) implements Write {}
 
   /// Blocks further direct messages from the account `blocked`.
-  record Block(long time, RequestKey request, long blocked) implements Write {}
+  record Block(long time, RequestKey request, @Id long blocked) implements Write {}
 
-  record Unblock(long time, RequestKey request, long blocked) implements Write {}
+  record Unblock(long time, RequestKey request, @Id long blocked) implements Write {}
 
   /// Sends a message. A majority of the voters had its attachments on disk before the command was
   /// proposed.
@@ -419,10 +565,10 @@ public sealed interface Command {
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
       @JsonUnwrapped MessageContent content,
-      Optional<Long> replyTo,
+      @Id Optional<Long> replyTo,
       @Since(VERSION_1_1) Optional<Audience> audience,
-      @Since(VERSION_1_5) Optional<Long> seen)
-      implements Write {
+      @Since(VERSION_1_5) @Plain Optional<Long> seen)
+      implements Write, ChangesConversation {
     /// Creates a command without `seen`.
     public Send(
         long time,
@@ -440,7 +586,8 @@ public sealed interface Command {
   ///
   /// @param message the id of its message, if known. Otherwise the deduplication table must have it
   @Since(VERSION_1_5)
-  record Withdraw(long time, RequestKey request, Optional<Long> message) implements Write {}
+  record Withdraw(long time, RequestKey request, @Id(required = false) Optional<Long> message)
+      implements Write {}
 
   /// Changes the text of one of the account's own messages.
   ///
@@ -449,10 +596,10 @@ public sealed interface Command {
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
-      long message,
+      @Id long message,
       String text,
       @Since(VERSION_1_5) Optional<Digest> oldText)
-      implements Write {
+      implements Write, ChangesConversation {
     /// Creates a command that replaces any text.
     public Edit(
         long time, RequestKey request, ConversationId conversation, long message, String text) {
@@ -470,10 +617,10 @@ public sealed interface Command {
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
-      List<Long> messages,
+      @Id List<Long> messages,
       boolean forMe,
       Optional<String> reason)
-      implements Write {
+      implements Write, ChangesConversation {
     public Delete {
       messages = List.copyOf(messages);
     }
@@ -484,15 +631,15 @@ public sealed interface Command {
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
-      long message,
+      @Id long message,
       String emoji,
       boolean remove)
-      implements Write {}
+      implements Write, ChangesConversation {}
 
   /// Marks a conversation as read, up to and including the message with the id `message`. `message`
   /// is 0 if the conversation is empty.
   record MarkRead(
-      long time, RequestKey request, @JsonUnwrapped ConversationId conversation, long message)
+      long time, RequestKey request, @JsonUnwrapped ConversationId conversation, @Id long message)
       implements Write {}
 
   /// Removes the account's `UNSEEN` flags from the messages with these ids.
@@ -501,7 +648,7 @@ public sealed interface Command {
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
-      List<Long> messages)
+      @Id(required = false) List<Long> messages)
       implements Write {
     public MarkSeen {
       messages = List.copyOf(messages);
@@ -514,7 +661,7 @@ public sealed interface Command {
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
-      long root,
+      @Id long root,
       boolean remove)
       implements Write {}
 
@@ -528,7 +675,12 @@ public sealed interface Command {
 
   /// Creates a private room that has `accounts` as members from the start, besides its creator.
   @Since(VERSION_1_1)
-  record CreateGroup(long time, RequestKey request, String room, String title, List<Long> accounts)
+  record CreateGroup(
+      long time,
+      RequestKey request,
+      String room,
+      String title,
+      @Id(required = false) List<Long> accounts)
       implements Write {
     public CreateGroup {
       accounts = List.copyOf(accounts);
@@ -540,40 +692,46 @@ public sealed interface Command {
   record SetRoom(
       long time,
       RequestKey request,
-      long room,
+      @Id long room,
       Optional<String> title,
       Optional<RoomOptions.Posting> posting)
       implements Write {}
 
-  record JoinRoom(long time, RequestKey request, long room) implements Write {}
+  record JoinRoom(long time, RequestKey request, @Id long room) implements Write, ChangesRoom {}
 
-  record LeaveRoom(long time, RequestKey request, long room, Optional<String> reason)
-      implements Write {}
+  record LeaveRoom(long time, RequestKey request, @Id long room, Optional<String> reason)
+      implements Write, ChangesRoom {}
 
   /// Removes all members of a room that the account owns, and closes it. [Purge] later deletes its
   /// messages.
   @Since(VERSION_1_5)
-  record DeleteRoom(long time, RequestKey request, long room) implements Write {}
+  record DeleteRoom(long time, RequestKey request, @Id long room) implements Write, ChangesRoom {
+    @Override
+    public WritePolicy policy() {
+      return WritePolicy.of(USER, Kind.DELETE_ROOM, /* isReplayed= */ true).withRoom(room);
+    }
+  }
 
   /// Allows `account` to join the room.
-  record Invite(long time, RequestKey request, long room, @JsonProperty("whom") long account)
+  record Invite(
+      long time, RequestKey request, @Id long room, @JsonProperty("whom") @Id long account)
       implements Write {}
 
   /// Removes `account` from the room, or cancels its invitation.
   record Kick(
       long time,
       RequestKey request,
-      long room,
-      @JsonProperty("whom") long account,
+      @Id long room,
+      @JsonProperty("whom") @Id long account,
       Optional<String> reason)
       implements Write {}
 
   /// Removes `account` from the room like [Kick], and prevents it from joining or being invited
   /// again.
-  record Ban(long time, RequestKey request, long room, @JsonProperty("whom") long account)
+  record Ban(long time, RequestKey request, @Id long room, @JsonProperty("whom") @Id long account)
       implements Write {}
 
-  record Unban(long time, RequestKey request, long room, @JsonProperty("whom") long account)
+  record Unban(long time, RequestKey request, @Id long room, @JsonProperty("whom") @Id long account)
       implements Write {}
 
   /// A write that concerns an invite code.
@@ -586,17 +744,33 @@ public sealed interface Command {
       long time,
       RequestKey request,
       @JsonProperty("invite_code") Digest code,
-      long room,
-      long uses,
-      long days)
-      implements InviteWrite {}
+      @Id long room,
+      @Plain long uses,
+      @Plain long days)
+      implements InviteWrite, ChangesRoom {
+    @Override
+    public WritePolicy policy() {
+      if (room != 0 && request.account() != 0) {
+        return WritePolicy.DEFAULT;
+      }
+      return uses == 0
+          ? WritePolicy.of(ADMINISTRATOR, Kind.END_INVITE_CODE, /* isReplayed= */ true)
+          : WritePolicy.of(ADMINISTRATOR, Kind.ISSUE_INVITE_CODE, /* isReplayed= */ true)
+              .withRoom(room)
+              .withDetail(uses);
+    }
+  }
 
   /// Adds the requesting account to the room for which an invite code was issued.
   record UseInviteCode(long time, RequestKey request, @JsonProperty("invite_code") Digest code)
       implements InviteWrite {}
 
   record SetRole(
-      long time, RequestKey request, long room, @JsonProperty("whom") long account, RoomRole role)
+      long time,
+      RequestKey request,
+      @Id long room,
+      @JsonProperty("whom") @Id long account,
+      RoomRole role)
       implements Write {}
 
   /// Adds a message to the account's saved messages, or removes it from them.
@@ -604,26 +778,26 @@ public sealed interface Command {
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
-      long message,
+      @Id long message,
       boolean remove)
       implements Write {}
 
   /// Pins a message in the room, or unpins it with `remove`.
-  record Pin(long time, RequestKey request, long room, long message, boolean remove)
+  record Pin(long time, RequestKey request, @Id long room, @Id long message, boolean remove)
       implements Write {}
 
-  record SetTopic(long time, RequestKey request, long room, String topic) implements Write {}
+  record SetTopic(long time, RequestKey request, @Id long room, String topic) implements Write {}
 
   /// A write that concerns a webhook.
   sealed interface WebhookWrite extends Write {}
 
   /// Creates a webhook for the room. The webhook posts as the bot account `name[bot]`, which is
   /// created if it does not exist yet.
-  record CreateWebhook(long time, RequestKey request, long room, Digest secret, String name)
-      implements WebhookWrite {}
+  record CreateWebhook(long time, RequestKey request, @Id long room, Digest secret, String name)
+      implements WebhookWrite, ChangesRoom {}
 
   /// Deletes the webhook whose `Webhook.id` is `webhook`.
-  record EndWebhook(long time, RequestKey request, long room, String webhook)
+  record EndWebhook(long time, RequestKey request, @Id long room, String webhook)
       implements WebhookWrite {}
 
   /// Posts a notice through a webhook, to that webhook's room. The request key contains the id of
@@ -638,11 +812,12 @@ public sealed interface Command {
 
   /// Sets whether joining the room requires an invitation.
   record SetPrivate(
-      long time, RequestKey request, long room, @JsonProperty("private") boolean isPrivate)
+      long time, RequestKey request, @Id long room, @JsonProperty("private") boolean isPrivate)
       implements Write {}
 
   /// An operator's write that imports history from another chat system (see `ImportRules`).
-  /// `source` and `item` are as in [holdfast.chat.model.ImportItem].
+  /// `source` and `item` are as in [holdfast.chat.model.ImportItem]. It is replayed after a split,
+  /// because users' later writes may refer to the imported accounts and rooms.
   sealed interface ImportWrite extends Write {}
 
   /// Creates the account for an imported user or bot. If `existing` is set, no account is created,
@@ -652,8 +827,8 @@ public sealed interface Command {
   record ImportAccount(
       long time,
       RequestKey request,
-      long source,
-      long item,
+      @Plain long source,
+      @Plain long item,
       @JsonProperty("whom") String username,
       String name,
       String folded,
@@ -668,8 +843,8 @@ public sealed interface Command {
   record ImportRoom(
       long time,
       RequestKey request,
-      long source,
-      long item,
+      @Plain long source,
+      @Plain long item,
       String room,
       String topic,
       @JsonProperty("private") boolean isPrivate,
@@ -682,8 +857,8 @@ public sealed interface Command {
   record ImportDirect(
       long time,
       RequestKey request,
-      long source,
-      long item,
+      @Plain long source,
+      @Plain long item,
       @JsonUnwrapped ConversationId conversation)
       implements ImportWrite {}
 
@@ -696,20 +871,20 @@ public sealed interface Command {
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
-      long seq,
+      @Plain long seq,
       String text,
-      Optional<Long> replyTo,
-      @JsonInclude(NON_DEFAULT) long edited,
+      @Plain Optional<Long> replyTo,
+      @JsonInclude(NON_DEFAULT) @Plain long edited,
       @JsonInclude(NON_DEFAULT) boolean deleted,
       @JsonInclude(NON_DEFAULT) boolean notice,
-      @JsonInclude(NON_EMPTY) List<ImportedReaction> reactions,
+      @JsonInclude(NON_EMPTY) @Id(required = false) List<ImportedReaction> reactions,
       @JsonInclude(NON_EMPTY) List<Attachment> files,
-      @Since(VERSION_1_2) @JsonInclude(NON_DEFAULT) long originalTime,
+      @Since(VERSION_1_2) @JsonInclude(NON_DEFAULT) @Plain long originalTime,
       @Since(VERSION_1_2) @JsonInclude(NON_DEFAULT) boolean broadcast)
       implements ImportWrite {}
 
   /// A reaction in an `ImportMessage`.
-  record ImportedReaction(String emoji, long account) {}
+  record ImportedReaction(String emoji, @Id long account) {}
 
   /// Marks a conversation that is being imported as read by `account`. If the conversation is a
   /// room, the account also joins it.
@@ -718,21 +893,22 @@ public sealed interface Command {
       long time,
       RequestKey request,
       @JsonUnwrapped ConversationId conversation,
-      @JsonProperty("whom") long account,
+      @JsonProperty("whom") @Id long account,
       boolean owner)
       implements ImportWrite {}
 
   /// Ends the import of the conversation `item`: unlocks it, and pins the messages whose seqs are
   /// in `pins`.
   @Since(VERSION_1_1)
-  record EndImport(long time, RequestKey request, long item, List<Long> pins, boolean abandon)
+  record EndImport(
+      long time, RequestKey request, @Plain long item, @Plain List<Long> pins, boolean abandon)
       implements ImportWrite {}
 
   /// Issues a claim link for an imported account whose user has not chosen a password yet. The
   /// link's code becomes the account's one-time password (see `Account.claimHash`).
   @Since(VERSION_1_1)
   record IssueClaim(
-      long time, RequestKey request, @JsonProperty("whom") long account, String passwordHash)
+      long time, RequestKey request, @JsonProperty("whom") @Id long account, String passwordHash)
       implements ImportWrite {}
 
   /// Encodes and decodes clients' writes in the log. The storage layer does not know the format of

@@ -56,22 +56,11 @@ final class ImportRules {
   }
 
   /// Returns the conversation that the write would change, or empty if this kind of write cannot
-  /// disturb an import. The room writes that are not listed here neither add a message nor close
-  /// the room.
+  /// disturb an import.
   private Optional<ConversationId> target(Command.Write write) {
     return switch (write) {
-      case Command.Send c -> Optional.of(c.conversation());
-      case Command.Edit c -> Optional.of(c.conversation());
-      case Command.Delete c -> Optional.of(c.conversation());
-      case Command.React c -> Optional.of(c.conversation());
-      case Command.JoinRoom c -> room(c.room());
-      case Command.LeaveRoom c -> room(c.room());
-      case Command.GiveRoom c -> room(c.room());
-      case Command.DeleteRoom c -> room(c.room());
-      case Command.RemoveRoom c -> room(c.room());
-      case Command.RemoveMessages c -> Optional.of(c.conversation());
-      case Command.SetInviteCode c -> room(c.room());
-      case Command.CreateWebhook c -> room(c.room());
+      case Command.ChangesConversation c -> Optional.of(c.conversation());
+      case Command.ChangesRoom c -> room(c.room());
       case Command.PostWebhook c -> state.webhook(c.secret()).flatMap(hook -> room(hook.room()));
       case Command.Write _ -> Optional.empty();
     };

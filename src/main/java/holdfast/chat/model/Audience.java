@@ -16,10 +16,10 @@ import java.util.List;
 /// @param thread for a reply, the id of its thread's root; otherwise 0
 /// @param named for a reply, those of `accounts` that its text mentions, in ascending order
 public record Audience(
-    @JsonInclude(NON_EMPTY) List<Long> accounts,
+    @JsonInclude(NON_EMPTY) @Id(required = false) List<Long> accounts,
     @JsonInclude(NON_DEFAULT) boolean all,
-    @Since(3) @JsonInclude(NON_DEFAULT) long thread,
-    @Since(3) @JsonInclude(NON_EMPTY) List<Long> named) {
+    @Since(3) @JsonInclude(NON_DEFAULT) @Id(required = false) long thread,
+    @Since(3) @JsonInclude(NON_EMPTY) @Id(required = false) List<Long> named) {
   public Audience {
     accounts = accounts.stream().distinct().sorted().toList();
     named = named.stream().distinct().sorted().toList();
