@@ -13,6 +13,11 @@ import java.util.Optional;
 /// An event that a server pushes to a signed-in client. The content may differ from one receiver to
 /// another: for example, a direct conversation is named after the receiver's partner.
 public sealed interface ServerEvent {
+  /// An event with a cursor. A client that has missed it receives it when it resumes.
+  interface Resumable {
+    String cursor();
+  }
+
   /// A new message. A client that catches up receives the message in its current state, so it may
   /// already be `edited` or `deleted`.
   ///
@@ -43,7 +48,7 @@ public sealed interface ServerEvent {
       @JsonInclude(NON_EMPTY) List<String> notifies,
       @JsonInclude(NON_DEFAULT) boolean broadcast,
       String cursor)
-      implements ServerEvent {
+      implements ServerEvent, Resumable {
     public Message {
       text = deleted ? "" : text;
     }
@@ -110,28 +115,28 @@ public sealed interface ServerEvent {
   }
 
   record MessageEdited(String conversation, long seq, String text, long edited, String cursor)
-      implements ServerEvent {}
+      implements ServerEvent, Resumable {}
 
   /// An operator or administrator has removed files from a message. `files` lists their ids.
   record FilesRemoved(String conversation, long seq, List<String> files, String cursor)
-      implements ServerEvent {}
+      implements ServerEvent, Resumable {}
 
   /// Messages were deleted. `by` is the username of the account that deleted them.
   record MessageDeleted(
       String conversation, List<Long> seqs, String by, Optional<String> reason, String cursor)
-      implements ServerEvent {}
+      implements ServerEvent, Resumable {}
 
   /// Retention has deleted the conversation's messages up to `seq`.
-  record Expired(String conversation, long seq, String cursor) implements ServerEvent {}
+  record Expired(String conversation, long seq, String cursor) implements ServerEvent, Resumable {}
 
   record Reaction(
       String conversation, long seq, String username, String emoji, boolean removed, String cursor)
-      implements ServerEvent {}
+      implements ServerEvent, Resumable {}
 
   record Typing(String conversation, String username) implements ServerEvent {}
 
   record Read(String conversation, String username, long seq, String cursor)
-      implements ServerEvent {}
+      implements ServerEvent, Resumable {}
 
   /// A room or its membership has changed. If `change` is `role`, `topic`, `title` or `posting`,
   /// the component of that name holds the new value.
@@ -161,10 +166,10 @@ public sealed interface ServerEvent {
       Optional<String> reason,
       Optional<Long> time,
       String cursor)
-      implements ServerEvent {}
+      implements ServerEvent, Resumable {}
 
   /// An operator's announcement to all accounts.
-  record Announcement(String text, long time, String cursor) implements ServerEvent {}
+  record Announcement(String text, long time, String cursor) implements ServerEvent, Resumable {}
 
   /// Another user has come online or gone offline. This event has no cursor, so a client that
   /// misses it does not receive it later.

@@ -23,6 +23,25 @@ public sealed interface ChatEvent {
 
   int part();
 
+  /// Returns who receives the event: at most two parties, of which a room comes first. A room
+  /// stands for its members at this point in the log. Live delivery and catching up both follow it.
+  List<Party> audience();
+
+  /// An event in a conversation. An account that catches up gets it only while it takes part.
+  sealed interface InConversation extends ChatEvent {
+    ConversationId conversation();
+
+    @Override
+    default List<Party> audience() {
+      return Party.of(conversation());
+    }
+  }
+
+  /// An event about the message `seq`. It is not replayed once that message has expired.
+  sealed interface AboutMessage extends InConversation {
+    long seq();
+  }
+
   /// Returns the text of a message, edit or announcement, and otherwise an empty string.
   default String text() {
     return this instanceof MessageSent sent ? sent.content().text() : "";
@@ -35,10 +54,8 @@ public sealed interface ChatEvent {
     return text().length() + LINE_SIZE * (Math.max(1, text().lines().count()) + files);
   }
 
-  /// A new message. The event is sent to both accounts of a direct conversation, or to the accounts
-  /// that are members of the room at this point in the log. A client that catches up later receives
-  /// the message with all edits and deletions applied. See [Message] for the components that are
-  /// not described here.
+  /// A new message. A client that catches up later receives the message with all edits and
+  /// deletions applied. See [Message] for the components that are not described here.
   ///
   /// @param replyTo for a reply, the seq of its parent message
   /// @param root for a reply, the seq of the first message of its thread
@@ -59,7 +76,7 @@ public sealed interface ChatEvent {
       boolean toAll,
       Optional<Long> root,
       List<Long> notified)
-      implements ChatEvent {
+      implements AboutMessage {
     /// Creates the event of a plain message that notifies no one. If `replyTo` is given, that
     /// message is also taken as the root of the thread.
     public MessageSent(
@@ -143,9 +160,8 @@ public sealed interface ChatEvent {
     }
   }
 
-  /// A message was edited. `message` is its id, and `edited` is the time of the edit. The event is
-  /// sent to both accounts of a direct conversation, or to the room's members. A client that
-  /// catches up later receives the current text, or no event if the message has since been deleted.
+  /// A message was edited. `message` is its id, and `edited` is the time of the edit. A client that
+  /// catches up later receives the current text, or no event if the message has been deleted.
   record MessageEdited(
       long id,
       int part,
@@ -154,7 +170,7 @@ public sealed interface ChatEvent {
       long message,
       String text,
       long edited)
-      implements ChatEvent {
+      implements AboutMessage {
     /// Returns a copy of this event with the text and the time of a later edit.
     public MessageEdited withText(String newText, long time) {
       return new MessageEdited(id, part, conversation, seq, message, newText, time);
@@ -162,14 +178,12 @@ public sealed interface ChatEvent {
   }
 
   /// Files were removed from a message. `message` is the id of that message, and `files` holds the
-  /// ids of the removed files. The event is sent to both accounts of a direct conversation, or to
-  /// the room's members.
+  /// ids of the removed files.
   record FilesRemoved(
       long id, int part, ConversationId conversation, long seq, long message, List<String> files)
-      implements ChatEvent {}
+      implements AboutMessage {}
 
-  /// Messages were deleted or hidden by `account`. A deletion is sent to both accounts of a direct
-  /// conversation, or to the room's members.
+  /// Messages were deleted or hidden by `account`.
   ///
   /// @param seqs the seqs of the messages, in ascending order
   /// @param messages the ids of the messages, in ascending order
@@ -185,20 +199,30 @@ public sealed interface ChatEvent {
       long account,
       boolean hidden,
       String reason)
-      implements ChatEvent {
+      implements AboutMessage {
     public MessagesDeleted {
       seqs = List.copyOf(seqs);
       messages = List.copyOf(messages);
     }
+
+    /// Returns the newest message, which is the last to expire.
+    @Override
+    public long seq() {
+      return seqs.getLast();
+    }
+
+    @Override
+    public List<Party> audience() {
+      return hidden ? List.of(Party.account(account)) : Party.of(conversation);
+    }
   }
 
-  /// Retention has deleted the conversation's messages up to `seq`. The event is sent to both
-  /// accounts of a direct conversation, or to the room's members. A client that catches up later
+  /// Retention has deleted the conversation's messages up to `seq`. A client that catches up later
   /// receives only the last such event, and none about those messages.
-  record Expired(long id, int part, ConversationId conversation, long seq) implements ChatEvent {}
+  record Expired(long id, int part, ConversationId conversation, long seq)
+      implements InConversation {}
 
-  /// A reaction was added to a message, or removed from it. The event is sent to both accounts of a
-  /// direct conversation, or to the room's members.
+  /// A reaction was added to a message, or removed from it.
   record Reacted(
       long id,
       int part,
@@ -207,16 +231,20 @@ public sealed interface ChatEvent {
       long account,
       String emoji,
       boolean removed)
-      implements ChatEvent {}
+      implements AboutMessage {}
 
-  /// `account` has read the conversation up to the message `seq`. In a direct conversation, the
-  /// event is sent to both accounts. In a room, it is sent only to `account`.
+  /// `account` has read the conversation up to the message `seq`. An account that `account` has
+  /// blocked does not receive the event.
   record ReadMoved(long id, int part, ConversationId conversation, long account, long seq)
-      implements ChatEvent {}
+      implements InConversation {
+    @Override
+    public List<Party> audience() {
+      return conversation.isRoom() ? List.of(Party.account(account)) : Party.of(conversation);
+    }
+  }
 
   /// A room or its membership has changed. `by` made the change, and `account` is the affected
-  /// account. The event is sent to `account`, and to everyone who was a member before or after the
-  /// change. A client that catches up later receives no topic or title that has been replaced.
+  /// account. A client that catches up later receives no topic or title that has been replaced.
   record RoomChanged(
       long id,
       int part,
@@ -235,16 +263,34 @@ public sealed interface ChatEvent {
               : new RoomChangeDetail.NewTitle(options.title());
       return new RoomChanged(id, part, room, change, account, by, text, time);
     }
+
+    /// A deleted room has one event for each member, which the others do not need.
+    @Override
+    public List<Party> audience() {
+      return detail instanceof RoomChangeDetail.RoomDeleted
+          ? List.of(Party.account(account))
+          : List.of(Party.room(room), Party.account(account));
+    }
   }
 
   /// An account's tokens have been revoked: all tokens with a generation lower than `generation`
   /// are now invalid. The event is not sent to clients. Servers handle it by signing out the
   /// connections that use a revoked token.
   record TokensRevoked(long id, int part, long account, long generation, boolean deleted)
-      implements ChatEvent {}
+      implements ChatEvent {
+    @Override
+    public List<Party> audience() {
+      return List.of(Party.account(account));
+    }
+  }
 
   /// An announcement to all users.
-  record Announced(long id, int part, long time, String text) implements ChatEvent {}
+  record Announced(long id, int part, long time, String text) implements ChatEvent {
+    @Override
+    public List<Party> audience() {
+      return List.of(Party.ALL_ACCOUNTS);
+    }
+  }
 
   /// The kinds of room change. The names are stored in the database. The protocol uses them in
   /// lower case as the values of the field `change`.
@@ -274,6 +320,11 @@ public sealed interface ChatEvent {
     /// Returns whether the change makes the account a member.
     public boolean isArrival() {
       return this == CREATED || this == JOINED;
+    }
+
+    /// Returns whether the change ends the account's membership.
+    public boolean isDeparture() {
+      return this == LEFT || this == KICKED;
     }
   }
 }

@@ -21,25 +21,17 @@ public record EventFilter(long account, Map<Long, Long> joined) {
   }
 
   public boolean accepts(ChatEvent event) {
-    return switch (event) {
-      case ChatEvent.MessageSent m -> accepts(m.conversation(), m.id());
-      case ChatEvent.FilesRemoved e -> accepts(e.conversation(), e.id());
-      case ChatEvent.MessageEdited e -> accepts(e.conversation(), e.id());
-      case ChatEvent.MessagesDeleted d ->
-          (!d.hidden() || d.account() == account) && accepts(d.conversation(), d.id());
-      case ChatEvent.Expired e -> accepts(e.conversation(), e.id());
-      case ChatEvent.Reacted r -> accepts(r.conversation(), r.id());
-      // Joining a room also moves the account's read position, but no `ReadMoved` event should be
-      // sent for that. The filter therefore requires that the account was already a member before
-      // this command.
-      case ChatEvent.ReadMoved r ->
-          r.conversation().isRoom()
-              ? r.account() == account && isMember(r.conversation().roomId(), r.id() - 1)
-              : r.conversation().isDirectOf(account);
-      case ChatEvent.RoomChanged c -> c.account() == account || isMember(c.room(), c.id());
-      case ChatEvent.Announced _ -> true;
-      case ChatEvent.TokensRevoked t -> t.account() == account;
-    };
+    // Joining a room also moves the account's read position, but no `ReadMoved` event should be
+    // sent for that. The account must therefore have been a member before this command.
+    long id = event instanceof ChatEvent.ReadMoved ? event.id() - 1 : event.id();
+    return event.audience().stream().anyMatch(party -> belongsTo(party, id))
+        && (!(event instanceof ChatEvent.InConversation in) || accepts(in.conversation(), id));
+  }
+
+  private boolean belongsTo(Party party, long id) {
+    return party.isRoom()
+        ? party.equals(Party.ALL_ACCOUNTS) || isMember(party.id(), id)
+        : party.id() == account;
   }
 
   /// Returns whether the account may receive the events of the command `id` in the conversation.

@@ -59,22 +59,8 @@ final class EventDeduplicator {
         }
         yield fresh;
       }
-      case ServerEvent.FilesRemoved removed -> advance(removed.cursor());
-      case ServerEvent.Expired expired -> advance(expired.cursor());
-      case ServerEvent.MessageEdited edited -> advance(edited.cursor());
-      case ServerEvent.MessageDeleted deleted -> advance(deleted.cursor());
-      case ServerEvent.Reaction reaction -> advance(reaction.cursor());
-      case ServerEvent.Typing _ -> true;
-      case ServerEvent.Read read -> advance(read.cursor());
-      case ServerEvent.Room room -> advance(room.cursor());
-      case ServerEvent.Announcement announced -> advance(announced.cursor());
-      case ServerEvent.Presence _,
-          ServerEvent.Profile _,
-          ServerEvent.Seen _,
-          ServerEvent.CaughtUp _,
-          ServerEvent.Preference _,
-          ServerEvent.Cluster _ ->
-          true;
+      case ServerEvent.Resumable resumable -> advance(resumable.cursor());
+      case ServerEvent _ -> true;
     };
   }
 

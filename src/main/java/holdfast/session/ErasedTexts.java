@@ -44,35 +44,27 @@ final class ErasedTexts {
 
   /// Returns what remains of `event`. All later events must have been passed already.
   private Optional<ChatEvent> current(ChatEvent event) {
+    if (event instanceof ChatEvent.AboutMessage about
+        && about.seq() <= expired.getOrDefault(about.conversation(), 0L)) {
+      return Optional.empty();
+    }
     return switch (event) {
-      case ChatEvent.MessageSent m -> keptIf(exists(m.conversation(), m.seq()), m);
       case ChatEvent.MessageEdited e -> {
         ChatEvent.MessageEdited last = lastEdits.computeIfAbsent(e.message(), _ -> e);
-        yield keptIf(
-            exists(e.conversation(), e.seq()) && !deleted.contains(e.message()),
-            e.withText(last.text(), last.edited()));
+        yield keptIf(!deleted.contains(e.message()), e.withText(last.text(), last.edited()));
       }
-      case ChatEvent.MessagesDeleted d -> {
-        if (!d.hidden()) {
-          deleted.addAll(d.messages());
-        }
-        yield keptIf(exists(d.conversation(), d.seqs().getLast()), d);
+      case ChatEvent.MessagesDeleted d when !d.hidden() -> {
+        deleted.addAll(d.messages());
+        yield Optional.of(d);
       }
-      case ChatEvent.FilesRemoved f -> keptIf(exists(f.conversation(), f.seq()), f);
-      case ChatEvent.Reacted r -> keptIf(exists(r.conversation(), r.seq()), r);
       case ChatEvent.Expired e -> keptIf(expired.putIfAbsent(e.conversation(), e.seq()) == null, e);
       case ChatEvent.RoomChanged c -> keptIf(!c.change().replacesText() || isCurrent(c), c);
-      case ChatEvent.ReadMoved _, ChatEvent.Announced _, ChatEvent.TokensRevoked _ ->
-          Optional.of(event);
+      case ChatEvent _ -> Optional.of(event);
     };
   }
 
   private static Optional<ChatEvent> keptIf(boolean isKept, ChatEvent event) {
     return isKept ? Optional.of(event) : Optional.empty();
-  }
-
-  private boolean exists(ConversationId conversation, long seq) {
-    return seq > expired.getOrDefault(conversation, 0L);
   }
 
   /// Returns whether the event has set the room's current topic or title. The state is consulted

@@ -1,8 +1,6 @@
 package holdfast.session;
 
-import holdfast.chat.ChatEvent;
-import holdfast.chat.model.ConversationId;
-import holdfast.session.EventIndex.Party;
+import holdfast.chat.Party;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -13,21 +11,6 @@ import java.util.Map;
 final class EventIndex {
   private static final int CHAINS_PER_EVENT = 2;
   private static final long NONE = -1;
-
-  /// The subject of an event: an account, or the members of a room.
-  record Party(boolean isRoom, long id) {
-    /// A pseudo-room that contains all accounts. It is the subject of events that concern every
-    /// user.
-    static final Party ALL_ACCOUNTS = room(0);
-
-    static Party account(long id) {
-      return new Party(false, id);
-    }
-
-    static Party room(long id) {
-      return new Party(true, id);
-    }
-  }
 
   private final int eventsMax;
 
@@ -84,36 +67,5 @@ final class EventIndex {
 
   private int slot(long number) {
     return CHAINS_PER_EVENT * (int) (number % eventsMax);
-  }
-
-  /// Returns the one or two parties affected by an event.
-  static List<Party> parties(ChatEvent event) {
-    return switch (event) {
-      case ChatEvent.MessageSent m -> parties(m.conversation());
-      case ChatEvent.FilesRemoved e -> parties(e.conversation());
-      case ChatEvent.MessageEdited e -> parties(e.conversation());
-      case ChatEvent.MessagesDeleted d ->
-          d.hidden() ? List.of(Party.account(d.account())) : parties(d.conversation());
-      case ChatEvent.Expired e -> parties(e.conversation());
-      case ChatEvent.Reacted r -> parties(r.conversation());
-      case ChatEvent.ReadMoved r ->
-          r.conversation().isRoom()
-              ? List.of(Party.account(r.account()))
-              : parties(r.conversation());
-      case ChatEvent.RoomChanged c -> List.of(Party.room(c.room()), Party.account(c.account()));
-      case ChatEvent.Announced a -> List.of(Party.ALL_ACCOUNTS);
-      case ChatEvent.TokensRevoked t -> List.of(Party.account(t.account()));
-    };
-  }
-
-  /// Returns the parties affected by an event in `conversation`.
-  static List<Party> parties(ConversationId conversation) {
-    if (conversation.isRoom()) {
-      return List.of(Party.room(conversation.roomId()));
-    }
-    Party low = Party.account(conversation.low());
-    return conversation.low() == conversation.high()
-        ? List.of(low)
-        : List.of(low, Party.account(conversation.high()));
   }
 }

@@ -6,7 +6,7 @@ import holdfast.api.service.SharedEvent;
 import holdfast.chat.ChatEvent;
 import holdfast.chat.ChatState;
 import holdfast.chat.EventFilter;
-import holdfast.chat.RoomChangeDetail;
+import holdfast.chat.Party;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Preferences;
@@ -128,7 +128,7 @@ final class EventPublisher {
   /// then tells where catch-up must continue.
   boolean goLive(LocalClient client, Login login) {
     List<Long> rooms = state.roomsOf(login.account());
-    Set<EventIndex.Party> parties = parties(login.account(), rooms);
+    Set<Party> parties = parties(login.account(), rooms);
     if (!recent.coversAfter(client.position(), parties)) {
       return false;
     }
@@ -201,11 +201,11 @@ final class EventPublisher {
     return behind;
   }
 
-  private static Set<EventIndex.Party> parties(long account, List<Long> rooms) {
-    Set<EventIndex.Party> parties = new HashSet<>();
-    parties.add(EventIndex.Party.ALL_ACCOUNTS);
-    parties.add(EventIndex.Party.account(account));
-    rooms.forEach(room -> parties.add(EventIndex.Party.room(room)));
+  private static Set<Party> parties(long account, List<Long> rooms) {
+    Set<Party> parties = new HashSet<>();
+    parties.add(Party.ALL_ACCOUNTS);
+    parties.add(Party.account(account));
+    rooms.forEach(room -> parties.add(Party.room(room)));
     return parties;
   }
 
@@ -240,43 +240,45 @@ final class EventPublisher {
   void deliver(List<ChatEvent> events) {
     for (ChatEvent event : events) {
       recent.add(event);
-      switch (event) {
-        case ChatEvent.MessageSent m -> toParties(event, m.conversation(), m.sender());
-        case ChatEvent.MessageEdited e -> {
+      beforePush(event);
+      pushToAudience(event);
+      if (event instanceof ChatEvent.RoomChanged changed) {
+        afterPush(changed);
+      }
+    }
+  }
+
+  /// Updates the earlier events in memory, the cached names and the subscriptions.
+  private void beforePush(ChatEvent event) {
+    switch (event) {
+      case ChatEvent.MessageEdited e ->
           recent.revise(e.message(), sent -> sent.withText(e.text(), e.edited()));
-          toParties(event, e.conversation(), ANY_RECEIVER);
-        }
-        case ChatEvent.MessagesDeleted d -> {
-          if (d.hidden()) {
-            toAccount(event, d.account());
-          } else {
-            d.messages().forEach(id -> recent.revise(id, ChatEvent.MessageSent::asTombstone));
-            toParties(event, d.conversation(), ANY_RECEIVER);
-          }
-        }
-        case ChatEvent.FilesRemoved e -> {
+      case ChatEvent.MessagesDeleted d when !d.hidden() ->
+          d.messages().forEach(id -> recent.revise(id, ChatEvent.MessageSent::asTombstone));
+      case ChatEvent.FilesRemoved e ->
           recent.revise(e.message(), sent -> sent.withFilesRemoved(e.files()));
-          toParties(event, e.conversation(), ANY_RECEIVER);
+      case ChatEvent.RoomChanged c -> {
+        if (!c.change().isDeparture()) {
+          cacheRoom(c.room());
         }
-        case ChatEvent.Expired e -> toParties(event, e.conversation(), ANY_RECEIVER);
-        case ChatEvent.Reacted r -> toParties(event, r.conversation(), ANY_RECEIVER);
-        case ChatEvent.ReadMoved r -> {
-          if (r.conversation().isRoom() || isFromBlocker(r, r.conversation().other(r.account()))) {
-            toAccount(event, r.account());
-          } else {
-            toParties(event, r.conversation(), r.account());
-          }
-        }
-        case ChatEvent.RoomChanged c -> onRoomChanged(c);
-        case ChatEvent.Announced a -> toAllAccounts(a);
-        case ChatEvent.TokensRevoked t -> {
-          if (t.deleted()) {
-            nameCache.markDeleted(t.account());
-            nameCache.removeGuest(t.account());
-            state.account(t.account()).ifPresent(nameCache::onRenamed);
-          }
+        if (c.change().isArrival() && byAccount.containsKey(c.account())) {
+          subscribers.enter(byAccount.get(c.account()), c.room());
         }
       }
+      case ChatEvent.TokensRevoked t when t.deleted() -> {
+        nameCache.markDeleted(t.account());
+        nameCache.removeGuest(t.account());
+        state.account(t.account()).ifPresent(nameCache::onRenamed);
+      }
+      case ChatEvent _ -> {}
+    }
+  }
+
+  private void afterPush(ChatEvent.RoomChanged changed) {
+    if (changed.change().isDeparture() && byAccount.containsKey(changed.account())) {
+      subscribers.leave(byAccount.get(changed.account()), changed.room());
+    } else if (changed.change() == ChatEvent.RoomChange.CLOSED) {
+      nameCache.evictRoomName(changed.room());
     }
   }
 
@@ -380,14 +382,21 @@ final class EventPublisher {
     forEach(clients, client -> client.connection().offer(event));
   }
 
-  private void toParties(ChatEvent event, ConversationId conversation, long actor) {
-    if (conversation.isRoom()) {
-      toRoom(event, conversation.roomId(), actor);
-      return;
-    }
-    toAccount(event, conversation.low());
-    if (conversation.high() != conversation.low()) {
-      toAccount(event, conversation.high());
+  /// Pushes an event to its audience, and only once to an account that is also in its room.
+  private void pushToAudience(ChatEvent event) {
+    Collection<OnlineAccount> reached = Set.of();
+    for (Party party : event.audience()) {
+      if (party.equals(Party.ALL_ACCOUNTS)) {
+        toAllAccounts(event);
+      } else if (party.isRoom()) {
+        reached = subscribers.in(party.id());
+        toMembers(event, reached);
+      } else {
+        OnlineAccount online = byAccount.get(party.id());
+        if (online != null && !reached.contains(online) && !isFromBlocker(event, party.id())) {
+          push(online, Optional.empty(), () -> encoder.event(event, party.id()));
+        }
+      }
     }
   }
 
@@ -400,18 +409,12 @@ final class EventPublisher {
     }
   }
 
-  private void toAccount(ChatEvent event, long account) {
-    OnlineAccount online = byAccount.get(account);
-    if (online != null) {
-      push(online, Optional.empty(), () -> encoder.event(event, account));
-    }
-  }
-
-  /// Pushes an event to a room's live connections. The event is encoded once for `actor`, the
-  /// account that caused it, and once for all other accounts.
-  private void toRoom(ChatEvent event, long room, long actor) {
+  /// Pushes an event to a room's live connections. The event is encoded once for the sender of a
+  /// message, and once for all other accounts.
+  private void toMembers(ChatEvent event, Collection<OnlineAccount> members) {
+    long actor = event instanceof ChatEvent.MessageSent sent ? sent.sender() : ANY_RECEIVER;
     Optional<SharedEvent> others = Optional.empty();
-    for (OnlineAccount account : subscribers.in(room)) {
+    for (OnlineAccount account : members) {
       if (account.id() == actor) {
         push(account, Optional.empty(), () -> encoder.event(event, actor));
       } else {
@@ -449,42 +452,6 @@ final class EventPublisher {
 
   private boolean isOverloaded() {
     return crowdedTime.waitMs(System.nanoTime()) > 0;
-  }
-
-  private void onRoomChanged(ChatEvent.RoomChanged changed) {
-    long room = changed.room();
-    switch (changed.change()) {
-      case CREATED, JOINED -> {
-        cacheRoom(room);
-        Optional.ofNullable(byAccount.get(changed.account()))
-            .ifPresent(account -> subscribers.enter(account, room));
-        toRoom(changed, room, changed.account());
-      }
-      case LEFT, KICKED -> {
-        if (changed.detail() instanceof RoomChangeDetail.RoomDeleted) {
-          toAccount(changed, changed.account());
-        } else {
-          toRoom(changed, room, changed.account());
-        }
-        Optional.ofNullable(byAccount.get(changed.account()))
-            .ifPresent(account -> subscribers.leave(account, room));
-      }
-      case ROLE, TOPIC, TITLE, POSTING, PINNED, UNPINNED ->
-          toRoom(changed, room, changed.account());
-      case PRIVATE, PUBLIC -> {
-        cacheRoom(room);
-        toRoom(changed, room, changed.account());
-      }
-      case INVITED, UNINVITED -> {
-        cacheRoom(room);
-        toRoom(changed, room, changed.account());
-        toAccount(changed, changed.account());
-      }
-      case CLOSED -> {
-        toAccount(changed, changed.account());
-        nameCache.evictRoomName(room);
-      }
-    }
   }
 
   /// Records whether an account is a guest. An account stops being a guest when its user chooses a

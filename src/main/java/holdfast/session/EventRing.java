@@ -2,8 +2,8 @@ package holdfast.session;
 
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
+import holdfast.chat.Party;
 import holdfast.chat.model.ConversationId;
-import holdfast.session.EventIndex.Party;
 import java.util.List;
 import java.util.Optional;
 
@@ -108,9 +108,7 @@ final class EventRing {
   /// Returns the parties affected by event `number`.
   List<Party> parties(long number) {
     int slot = slot(number);
-    return objects[slot] == null
-        ? EventIndex.parties(conversation(slot))
-        : EventIndex.parties(objects[slot]);
+    return objects[slot] == null ? Party.of(conversation(slot)) : objects[slot].audience();
   }
 
   ChatEvent at(long number) {

@@ -2,7 +2,7 @@ package holdfast.session;
 
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
-import holdfast.session.EventIndex.Party;
+import holdfast.chat.Party;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -32,7 +32,7 @@ final class LastEventIndex {
   }
 
   void add(ChatEvent event) {
-    for (Party party : EventIndex.parties(event)) {
+    for (Party party : event.audience()) {
       if (lastEvents.size() == PARTIES_MAX && !lastEvents.containsKey(party)) {
         lastEvents.clear();
         floor = new EventCursor.Position(event.id(), event.part());

@@ -2,6 +2,7 @@ package holdfast.session;
 
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
+import holdfast.chat.Party;
 import holdfast.storage.chat.MissedEvents;
 import java.util.Collection;
 import java.util.List;
@@ -42,17 +43,17 @@ final class RecentEvents {
 
   /// Returns true if memory holds every event after `position` that concerns any of the accounts
   /// and rooms in `parties`. Also returns true if it is known that there is no such event.
-  boolean coversAfter(EventCursor.Position position, Collection<EventIndex.Party> parties) {
+  boolean coversAfter(EventCursor.Position position, Collection<Party> parties) {
     return position.compareTo(events.floor()) >= 0
         || parties.stream().allMatch(party -> newest.hasNoneAfter(position, party));
   }
 
   /// Returns the events after `position` that concern any of `parties`, oldest first.
-  List<ChatEvent> after(EventCursor.Position position, Collection<EventIndex.Party> parties) {
+  List<ChatEvent> after(EventCursor.Position position, Collection<Party> parties) {
     long from = numberAfter(position.id(), position.part());
     updateIndex();
     SortedSet<Long> numbers = new TreeSet<>();
-    for (EventIndex.Party party : parties) {
+    for (Party party : parties) {
       for (long n = eventIndex.newest(party); n >= from; n = eventIndex.before(n, party)) {
         numbers.add(n);
       }

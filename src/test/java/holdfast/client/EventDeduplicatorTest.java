@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.ServerEvent;
 import holdfast.api.TestPayloads;
+import holdfast.util.RecordShape;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -91,5 +92,15 @@ class EventDeduplicatorTest {
     }
     assertTrue(
         deduplicator.admit(message("#first", 1, "z")), "nothing was dropped beyond the limit");
+  }
+
+  @Test
+  void everyEventWithACursorIsResumable() {
+    for (Class<?> type : RecordShape.records(ServerEvent.class)) {
+      assertEquals(
+          RecordShape.of(type).components().stream().anyMatch(c -> c.name().equals("cursor")),
+          ServerEvent.Resumable.class.isAssignableFrom(type),
+          type.getSimpleName());
+    }
   }
 }

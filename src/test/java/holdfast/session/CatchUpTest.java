@@ -50,7 +50,7 @@ final class CatchUpTest {
   private EventCursor.Position cursor;
 
   /// The network: records what the client receives.
-  private static final class FakeChannel implements ClientChannel {
+  static final class FakeChannel implements ClientChannel {
     private final ConnectionBudget.Reservation memory =
         new ConnectionBudget(1 << 20, 1 << 20).open("");
     private final List<String> texts = new CopyOnWriteArrayList<>();

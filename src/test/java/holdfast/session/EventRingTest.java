@@ -79,7 +79,7 @@ final class EventRingTest {
       ChatEvent event = all.get((int) n);
       assertEquals(event, ring.at(n));
       assertEquals(new EventCursor.Position(event.id(), event.part()), ring.position(n));
-      assertEquals(EventIndex.parties(event), ring.parties(n));
+      assertEquals(event.audience(), ring.parties(n));
     }
     if (ring.first() > 0) {
       ChatEvent gone = all.get((int) ring.first() - 1);

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
+import holdfast.chat.Party;
 import holdfast.chat.model.ConversationId;
-import holdfast.session.EventIndex.Party;
 import holdfast.storage.chat.MissedEvents;
 import java.util.HashMap;
 import java.util.Map;

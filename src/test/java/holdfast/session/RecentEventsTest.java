@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.api.EventCursor;
 import holdfast.chat.ChatEvent;
+import holdfast.chat.Party;
 import holdfast.chat.RoomEvents;
 import holdfast.chat.model.ConversationId;
-import holdfast.session.EventIndex.Party;
 import holdfast.storage.chat.MissedEvents;
 import java.util.ArrayList;
 import java.util.List;
