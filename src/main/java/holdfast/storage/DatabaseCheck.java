@@ -7,12 +7,14 @@ import holdfast.storage.index.IndexCorruption;
 import holdfast.storage.index.SearchCheck;
 import holdfast.storage.index.SearchFile;
 import holdfast.storage.log.LogFiles;
-import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.LongRead;
 import holdfast.storage.sqlite.Pacer;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.Tables;
+import holdfast.storage.sqlite.Tables.Kind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,7 +77,7 @@ public final class DatabaseCheck {
       Pacer pacer = new Pacer(sqlite, PAUSE_FACTOR);
       checkIntegrity(sqlite, longRead, pacer);
       digestAppendOnlyTable(sqlite, "message", logIndex, pacer);
-      for (String table : SnapshotTables.APPEND_ONLY) {
+      for (String table : Tables.names(Schema.versionOf(sqlite), Kind.APPEND_ONLY)) {
         digestAppendOnlyTable(sqlite, table, logIndex, pacer);
       }
       runAbortable(longRead, main + ", accounts and rooms", () -> digestMutableTables(sqlite));
@@ -178,7 +180,7 @@ public final class DatabaseCheck {
                   table, from, TableDigests.SLICE_BYTES, id -> EntryId.indexOf(id) > logIndex));
       pacer.afterStep(startNanos);
     }
-    boolean changes = SnapshotTables.OF_MESSAGES.contains(table);
+    boolean changes = table.equals("message");
     long asOf = changes ? Math.max(logIndex, lastChange(sqlite)) : logIndex;
     tables.add(new Table(table, asOf, all.rows(), all.digest()));
   }
@@ -194,9 +196,10 @@ public final class DatabaseCheck {
   private void digestMutableTables(Sqlite sqlite) {
     TableDigests digests = new TableDigests(sqlite);
     long applied = digests.begin();
-    List<String> names = new ArrayList<>(SnapshotTables.MUTABLE);
-    names.addAll(List.of("reaction", "expired_reply"));
-    names.removeIf(table -> !digests.has(table));
+    int schema = Schema.versionOf(sqlite);
+    List<String> names = new ArrayList<>(Tables.names(schema, Kind.MUTABLE));
+    names.addAll(Tables.names(schema, Kind.BY_MESSAGE));
+    names.remove("message");
     for (String table : names) {
       Slice all = digests.read(table, Long.MIN_VALUE, Long.MAX_VALUE, _ -> false);
       tables.add(new Table(table, applied, all.rows(), all.digest()));

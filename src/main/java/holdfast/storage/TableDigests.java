@@ -1,10 +1,10 @@
 package holdfast.storage;
 
 import holdfast.chat.model.Digest;
-import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.RawRow;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.Tables;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -107,7 +107,7 @@ public final class TableDigests implements AutoCloseable {
 
   /// Returns whether the schema has the table. One that a migration has yet to add counts as empty.
   boolean has(String table) {
-    return SnapshotTables.exists(table, Schema.versionOf(sqlite));
+    return Tables.replicated(Schema.versionOf(sqlite)).contains(table);
   }
 
   Sqlite sqlite() {

@@ -12,9 +12,9 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.rescue.RescuedWrites;
 import holdfast.storage.snapshot.SnapshotStore;
-import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.storage.sqlite.Tables;
 import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -243,7 +243,7 @@ final class FileDisk extends Disk {
   @Override
   List<Object> contents() {
     List<Object> contents = new ArrayList<>();
-    for (String table : SnapshotTables.existing(SnapshotTables.ALL, Schema.versionOf(store.main))) {
+    for (String table : Tables.replicated(Schema.versionOf(store.main))) {
       if (!table.equals("state")) {
         contents.add(store.main.query("SELECT * FROM " + table).list(FileDisk::valuesOf));
       }

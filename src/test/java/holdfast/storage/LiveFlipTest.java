@@ -12,12 +12,12 @@ import holdfast.chat.TestCommands;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.EntryId;
 import holdfast.storage.chat.ChatModel;
-import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.PageFaults;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.Tables;
 import holdfast.util.Cases;
 import holdfast.util.Directories;
 import holdfast.wire.CommandCodec;
@@ -182,7 +182,7 @@ final class LiveFlipTest {
 
   private static Object allRows(SqliteStore store) {
     try (TableDigests digests = store.check().digests()) {
-      return SnapshotTables.ALL.stream()
+      return Tables.REPLICATED.stream()
           .map(table -> digests.read(table, Long.MIN_VALUE, Long.MAX_VALUE, _ -> false))
           .toList();
     }

@@ -12,9 +12,9 @@ import holdfast.replication.log.ServerId;
 import holdfast.replication.log.Timeline;
 import holdfast.storage.TableDigests;
 import holdfast.storage.snapshot.DatabaseTrust;
-import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
+import holdfast.storage.sqlite.Tables;
 import holdfast.util.Durations;
 import holdfast.wire.peer.PeerFrame;
 import holdfast.wire.peer.PeerFrame.ScrubAsk;
@@ -179,7 +179,7 @@ public final class Scrubber {
   private void respond(SliceRequest sliceRequest) {
     ScrubAsk ask = sliceRequest.ask();
     lastHandled = Optional.of(ask);
-    if (ask.table().equals(SnapshotTables.ALL.getFirst())
+    if (ask.table().equals(Tables.REPLICATED.getFirst())
         && Long.parseLong(ask.from()) == Long.MIN_VALUE) {
       coveredRequest = trust().pendingRequest();
     }
@@ -199,7 +199,7 @@ public final class Scrubber {
       case ScrubAsk ask -> {
         if (ask.term() == replica.term()
             && ask.version().equals(statusTable.version())
-            && SnapshotTables.ALL.contains(ask.table())) {
+            && Tables.REPLICATED.contains(ask.table())) {
           waiting = Optional.of(new SliceRequest(from, ask));
           applier.stopAt(ask.index());
         }
@@ -373,7 +373,7 @@ public final class Scrubber {
     /// How many different databases this round has found so far, not counting corrupt ones.
     private int distinctDatabases = 1;
 
-    /// The current slice: the table's position in `SnapshotTables.ALL`, and the first key.
+    /// The current slice: the table's position in `Tables.REPLICATED`, and the first key.
     private int table;
 
     private long from = Long.MIN_VALUE;
@@ -413,7 +413,7 @@ public final class Scrubber {
         List<ScrubReply> responses = groups.keySet().stream().map(replies::get).toList();
         split();
         nextSlice(responses);
-        if (table == SnapshotTables.ALL.size()) {
+        if (table == Tables.REPLICATED.size()) {
           finish(nowNanos);
           return false;
         }
@@ -448,7 +448,7 @@ public final class Scrubber {
               number,
               statusTable.version(),
               replica.last().index(),
-              SnapshotTables.ALL.get(table),
+              Tables.REPLICATED.get(table),
               Long.toString(from));
       groups.keySet().forEach(server -> send(server, ask));
     }
@@ -471,7 +471,7 @@ public final class Scrubber {
         distinctDatabases = kinds.size();
         log.warn(
             "scrub: the rows of table {} differ between servers; comparing the remaining rows before any repair",
-            SnapshotTables.ALL.get(table));
+            Tables.REPLICATED.get(table));
       }
     }
 

@@ -9,7 +9,7 @@ import holdfast.replication.log.ServerId;
 import holdfast.storage.SqliteStore;
 import holdfast.storage.TableDigests;
 import holdfast.storage.TableRows;
-import holdfast.storage.snapshot.SnapshotTables;
+import holdfast.storage.sqlite.Tables;
 import holdfast.util.FileOwner;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,9 +34,9 @@ final class DifferenceRequests {
 
   OkPayload slice(ServerAdmin.ReadSlice request)
       throws RequestRejectedException, InterruptedException {
-    if (!SnapshotTables.ALL.contains(request.table())) {
+    if (!Tables.REPLICATED.contains(request.table())) {
       throw new RequestRejectedException(
-          ErrorCode.BAD_REQUEST, "`table` must be one of " + String.join(", ", SnapshotTables.ALL));
+          ErrorCode.BAD_REQUEST, "`table` must be one of " + String.join(", ", Tables.REPLICATED));
     }
     node.consistency().awaitIndex(request.logIndex(), APPLY_TIMEOUT);
     return operatorThread.run(() -> read(request));

@@ -39,6 +39,8 @@ import holdfast.storage.sqlite.FilesColumn;
 import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.Tables;
+import holdfast.storage.sqlite.Tables.Role;
 import holdfast.util.Check;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -512,7 +514,7 @@ public final class SqliteChatState implements ChatState {
   public void deleteAccount(long account, long time) {
     setPassword(account, "", time, 0);
     blockers.invalidate(account);
-    removeAllOf(account);
+    Tables.deleteRows(main, Role.OF_ACCOUNT, account);
   }
 
   private void setPassword(long account, String passwordHash, long deleted, long reset) {
@@ -522,19 +524,6 @@ public final class SqliteChatState implements ChatState {
             .set(2, passwordHash)
             .set(3, deleted)
             .set(4, reset));
-  }
-
-  /// Removes the rows that belong to a deleted account. Other accounts' blocks against it remain.
-  private void removeAllOf(long account) {
-    setAdministrator(account, false);
-    removeInviteCodesOf(account);
-    main.query("DELETE FROM block WHERE account = ?").with(account).update();
-    main.query("DELETE FROM profile WHERE account = ?").with(account).update();
-    main.query("DELETE FROM message_flag WHERE account = ?").with(account).update();
-    main.query("DELETE FROM saved WHERE account = ?").with(account).update();
-    main.query("DELETE FROM preference WHERE account = ?").with(account).update();
-    main.query("DELETE FROM invitation WHERE account = ?").with(account).update();
-    main.query("DELETE FROM ban WHERE account = ?").with(account).update();
   }
 
   // ---- blocks, saved messages, flags, preferences and profiles
@@ -745,15 +734,7 @@ public final class SqliteChatState implements ChatState {
   @Override
   public void closeRoom(long room, long time) {
     updateOneRow(updateRoom(room, "closed = ?2").set(2, time));
-    removeAllFrom(room);
-  }
-
-  /// Removes the invitations, invite codes, webhooks and bans of a closed room.
-  private void removeAllFrom(long room) {
-    main.query("DELETE FROM invite_code WHERE room = ?").with(room).update();
-    main.query("DELETE FROM webhook WHERE room = ?").with(room).update();
-    main.query("DELETE FROM invitation WHERE room = ?").with(room).update();
-    main.query("DELETE FROM ban WHERE room = ?").with(room).update();
+    Tables.deleteRows(main, Role.OF_ROOM, room);
   }
 
   @Override
@@ -1270,7 +1251,7 @@ public final class SqliteChatState implements ChatState {
     updateOneRow(
         main.query("UPDATE message SET text = '', files = '', edited = 0, deleted = 1 WHERE id = ?")
             .with(message));
-    main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
+    Tables.deleteRows(main, Role.OF_MESSAGE, message);
   }
 
   /// Deletes the message's row. The caller must also append a `message_change` row of the kind
@@ -1287,7 +1268,7 @@ public final class SqliteChatState implements ChatState {
 
   private void deleteRows(long message) {
     updateOneRow(main.query("DELETE FROM message WHERE id = ?").with(message));
-    main.query("DELETE FROM reaction WHERE message = ?").with(message).update();
+    Tables.deleteRows(main, Role.OF_MESSAGE, message);
   }
 
   @Override

@@ -7,6 +7,7 @@ import holdfast.storage.index.Memtable.Run;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.Tables;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +32,6 @@ import org.slf4j.LoggerFactory;
 /// Only the writer thread may call the methods of this class, except for `read` and `corruption`.
 public final class ConversationIndex {
   private static final Logger log = LoggerFactory.getLogger(ConversationIndex.class);
-
-  /// The tables of the index. They are local to a server.
-  public static final List<String> TABLES =
-      List.of("message_index", "read_position", "account_conversation", "reply", "merge_point");
 
   /// The rate at which the full memtable is merged, relative to the rate at which the next memtable
   /// fills. With a value of 2, merging is complete when the next memtable is half full.
@@ -103,7 +100,8 @@ public final class ConversationIndex {
   /// @param beforeStep called regularly; it may throw an exception to abort the build
   public static void build(Sqlite copy, Runnable beforeStep) {
     copy.inTransaction(() -> {
-      TABLES.forEach(table -> copy.run("DELETE FROM " + table));
+      Tables.names(Schema.versionOf(copy), Tables.Kind.LOCAL)
+          .forEach(table -> copy.run("DELETE FROM " + table));
       copy.run("INSERT INTO merge_point VALUES (1, 0)");
     });
     new ConversationIndex(copy, BUILD_WEIGHT_MAX).load(beforeStep);

@@ -15,6 +15,8 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.storage.sqlite.Tables;
+import holdfast.storage.sqlite.Tables.Role;
 import holdfast.util.DurableFiles;
 import holdfast.util.OwnerOnly;
 import java.io.IOException;
@@ -33,31 +35,6 @@ import java.util.List;
 /// so the configured membership applies until the first primary logs it.
 public final class DirectorySeeder {
   private static final int CACHE_KIB = 8 * 1024;
-
-  /// The columns that store the time at which a command was issued. No value in these columns is
-  /// later than the time of the last applied command.
-  private static final List<String> TIMES =
-      List.of(
-          "account.created",
-          "account.last_seen",
-          "account.deleted",
-          "account.disabled",
-          "account.reset",
-          "announcement.time",
-          "ban.time",
-          "message.time",
-          "message.edited",
-          "profile.since",
-          "request.time",
-          "room.closed",
-          "state.time",
-          "state.held_since",
-          "state.held_until",
-          "webhook.used");
-
-  /// Columns that hold an expiry time.
-  private static final List<String> EXPIRY_TIMES =
-      List.of("announcement.until", "invite_code.until");
 
   private DirectorySeeder() {}
 
@@ -197,24 +174,14 @@ public final class DirectorySeeder {
     if (aheadMs <= 0) {
       return;
     }
-    for (String column : TIMES) {
-      correct(sqlite, column, "?1", now, now);
-    }
-    for (String column : EXPIRY_TIMES) {
-      correct(sqlite, column, "max(1, %s - ?1)", aheadMs, 0);
-    }
+    correct(sqlite, Role.TIME, "UPDATE %s SET %s = ?1 WHERE %2$s > ?1", now);
+    correct(sqlite, Role.EXPIRY, "UPDATE %s SET %s = max(1, %2$s - ?1) WHERE %2$s > 0", aheadMs);
   }
 
-  /// Sets `column` to the SQL expression `value` wherever it is greater than `min`.
-  private static void correct(
-      Sqlite sqlite, String column, String value, long parameter, long min) {
-    String[] names = column.split("\\.", -1);
-    sqlite
-        .prepare(
-            "UPDATE %s SET %s = %s WHERE %2$s > ?2"
-                .formatted(names[0], names[1], value.formatted(names[1])))
-        .set(1, parameter)
-        .set(2, min)
-        .update();
+  /// Runs `update`, a format of a table and a column, on each column that has `role`.
+  private static void correct(Sqlite sqlite, Role role, String update, long parameter) {
+    for (Tables.Column column : Tables.columns(sqlite, role)) {
+      sqlite.prepare(update.formatted(column.table(), column.name())).with(parameter).update();
+    }
   }
 }

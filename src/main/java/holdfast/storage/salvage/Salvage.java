@@ -8,7 +8,6 @@ import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.index.IndexCheck;
-import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.CorruptionMarker;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -20,6 +19,7 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.storage.sqlite.Tables;
 import holdfast.util.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -197,7 +197,7 @@ public final class Salvage {
     if (source.hasChecksums() && !source.isVerifiable()) {
       losses.add("the checksums of the header or the schema fail, so all rows are unverified");
     }
-    SnapshotTables.ALL.stream().filter(known::contains).forEach(this::copyTable);
+    Tables.REPLICATED.stream().filter(known::contains).forEach(this::copyTable);
     MessageSalvage messages = new MessageSalvage(source, target);
     unverified.forEach(rows -> losses.addAll(rows.describe(messages::nameOf)));
     repairState();
@@ -298,7 +298,8 @@ public final class Salvage {
     long id =
         target.number(
             Stream.concat(
-                    SnapshotTables.APPEND_ONLY.stream(), Stream.of("message", "account", "room"))
+                    Tables.names(Schema.versionOf(target), Tables.Kind.APPEND_ONLY).stream(),
+                    Stream.of("message", "account", "room"))
                 .map(table -> "SELECT max(id) AS id FROM " + table)
                 .collect(Collectors.joining(" UNION ALL ", "SELECT max(id) FROM (", ")")));
     target

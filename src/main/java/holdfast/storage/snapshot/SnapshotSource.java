@@ -15,6 +15,7 @@ import holdfast.storage.sqlite.PreparedQuery;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.Tables;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// Reads the applied state of a running server in parts. Each part has its own short read
 /// transaction, so that the write-ahead log does not grow. Nothing is written to disk, except for a
@@ -154,18 +154,14 @@ final class SnapshotSource implements SnapshotStore.Source {
     bytes = pages * Schema.PAGE_BYTES + (withLog ? log.bytes() : 0);
   }
 
-  /// Returns those of `tables` that the open transaction sees. A migration may add some.
-  private List<String> existing(List<String> tables) {
-    return SnapshotTables.existing(tables, Schema.versionOf(sqlite));
+  /// Returns the tables that the open transaction sees. A migration may add some.
+  private List<String> tables(Tables.Kind... kinds) {
+    return Tables.names(Schema.versionOf(sqlite), kinds);
   }
 
   private static String rowsOf(String table) {
     return "SELECT * FROM %1$s WHERE %2$s > ? AND %2$s <= ? ORDER BY %2$s"
-        .formatted(table, keyOf(table));
-  }
-
-  private static String keyOf(String table) {
-    return table.equals("reaction") ? "message" : "id";
+        .formatted(table, Tables.keyOf(table));
   }
 
   @Override
@@ -227,10 +223,7 @@ final class SnapshotSource implements SnapshotStore.Source {
     RowBatch rows = new RowBatch();
     // Make the receiver delete its rows after the cursor. It has such rows if an earlier transfer
     // of the tail was interrupted.
-    List<String> appended =
-        existing(
-            Stream.concat(SnapshotTables.OF_MESSAGES.stream(), SnapshotTables.APPEND_ONLY.stream())
-                .toList());
+    List<String> appended = tables(Tables.Kind.BY_MESSAGE, Tables.Kind.APPEND_ONLY);
     appended.forEach(table -> rows.deleteAfter(table, cursor.id()));
     rows.deleteAfter("copied_log", copied);
     long upTo = now.id();
@@ -353,11 +346,11 @@ final class SnapshotSource implements SnapshotStore.Source {
   }
 
   private void resend(RowBatch rows, IndexRows indexed, long change, long id) {
-    List<String> tables = existing(SnapshotTables.OF_MESSAGES);
+    List<String> tables = tables(Tables.Kind.BY_MESSAGE);
     tables.forEach(table -> rows.delete(table, change, id));
     for (String table : tables) {
       sqlite
-          .query("SELECT * FROM " + table + " WHERE " + keyOf(table) + " = ?")
+          .query("SELECT * FROM " + table + " WHERE " + Tables.keyOf(table) + " = ?")
           .with(id)
           .visit(row -> {
             add(rows, indexed, table, change, row);
@@ -370,7 +363,7 @@ final class SnapshotSource implements SnapshotStore.Source {
   /// copied as a whole, and finally the log summary.
   private void addSmallTables(SnapshotTail chunks, RowBatch first, LogSummary summary) {
     RowBatch[] rows = {first};
-    existing(SnapshotTables.MUTABLE)
+    tables(Tables.Kind.MUTABLE)
         .forEach(table -> {
           rows[0].deleteAfter(table, NO_KEY);
           sqlite

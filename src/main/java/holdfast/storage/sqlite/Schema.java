@@ -139,6 +139,14 @@ public final class Schema {
         .findFirst();
   }
 
+  /// Returns whether a migration after the schema version `version` adds the column.
+  boolean addsAfter(int version, String table, String column) {
+    return IntStream.rangeClosed(Math.max(version, baseVersion()) + 1, version())
+        .mapToObj(this::migrationTo)
+        .flatMap(migration -> migration.columns().stream())
+        .anyMatch(added -> added.table().equals(table) && added.name().equals(column));
+  }
+
   /// Creates the tables of the given schema version in the open transaction. Used for a copy, which
   /// must have the same schema as its source.
   ///

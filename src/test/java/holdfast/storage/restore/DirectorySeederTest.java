@@ -21,9 +21,9 @@ import holdfast.storage.SqliteStore;
 import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.chat.ChatModel;
-import holdfast.storage.snapshot.SnapshotTables;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.storage.sqlite.Tables;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -220,11 +220,7 @@ final class DirectorySeederTest {
     try (StoreFixture source = source()) {
       DatabaseCheck.Result all = source.store.check().run(COMMANDS);
       assertEquals(List.of(), all.faults());
-      assertEquals(
-          SnapshotTables.OF_MESSAGES.size()
-              + SnapshotTables.APPEND_ONLY.size()
-              + SnapshotTables.MUTABLE.size(),
-          all.tables().size());
+      assertEquals(Tables.REPLICATED.size(), all.tables().size());
       DatabaseCheck.Result half = source.store.check().run(COMMANDS / 2);
       assertNotEquals(message(all), message(half));
       backup(source);

@@ -28,6 +28,7 @@ import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.PageFaults;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
+import holdfast.storage.sqlite.Tables;
 import holdfast.wire.CommandCodec;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -321,7 +322,7 @@ final class MigrationTest {
   private static List<String> digests(TableDigests tables) {
     tables.begin();
     try {
-      return SnapshotTables.ALL.stream()
+      return Tables.REPLICATED.stream()
           .map(table -> table + " " + tables.read(table, Long.MIN_VALUE).digest())
           .toList();
     } finally {

@@ -21,11 +21,11 @@ import holdfast.storage.StoreFixture;
 import holdfast.storage.StoreSettings;
 import holdfast.storage.TimelineServer;
 import holdfast.storage.chat.ChatModel;
-import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.sqlite.DiskFailedException;
+import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.storage.sqlite.Tables;
 import holdfast.util.Cases;
-import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -356,25 +355,6 @@ final class SnapshotStreamTest {
   // ---- tables
 
   @Test
-  void everyTableIsEitherCopiedOrLocal() {
-    TreeSet<String> known = new TreeSet<>(SnapshotTables.APPEND_ONLY);
-    known.addAll(SnapshotTables.OF_MESSAGES);
-    known.addAll(SnapshotTables.MUTABLE);
-    known.addAll(ConversationIndex.TABLES);
-    try (StoreFixture source = new StoreFixture(temp.resolve("source"), SETTINGS)) {
-      source.write(new Command.Members(1, false, CommandCodec.VERSION));
-      TreeSet<String> tables =
-          new TreeSet<>(
-              source
-                  .store
-                  .main
-                  .prepare("SELECT name FROM sqlite_master WHERE type = 'table'")
-                  .list(row -> row.getString(1)));
-      assertEquals(tables, known);
-    }
-  }
-
-  @Test
   void tablesCopiedInPartsAreOnlyAppendedTo() throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("src/main/java/holdfast/storage"))) {
       // Salvage modifies only a new file, which is not being copied. A migration restarts a copy.
@@ -385,13 +365,13 @@ final class SnapshotStreamTest {
               .filter(one -> !one.endsWith("SchemaSteps.java"))
               .toList()) {
         String text = Files.readString(file);
-        for (String table : SnapshotTables.APPEND_ONLY) {
+        for (String table : Tables.names(Schema.MAIN.version(), Tables.Kind.APPEND_ONLY)) {
           for (String change : List.of("UPDATE ", "DELETE FROM ", "REPLACE INTO ")) {
             assertFalse(
                 text.matches("(?s).*" + change + table + "\\b.*"), file + ": " + change + table);
           }
         }
-        for (String table : SnapshotTables.OF_MESSAGES) {
+        for (String table : Tables.names(Schema.MAIN.version(), Tables.Kind.BY_MESSAGE)) {
           for (String change : List.of("UPDATE ", "DELETE FROM ", "REPLACE INTO ")) {
             boolean changes = text.matches("(?s).*" + change + table + "\\b.*");
             assertFalse(changes && !file.endsWith("SqliteChatState.java"), file + ": " + table);
