@@ -46,9 +46,9 @@ public final class Tables {
 
   record Table(String name, Kind kind, int since, String bound, List<Column> columns) {}
 
-  /// A table's first line has its name, its [Kind], the schema version that adds it, and what bounds
-  /// it or with what it grows. The indented lines list its columns, each with its [Role]. Servers
-  /// copy and compare the tables in this order, so keep the order of the released ones.
+  /// A table's first line has its name, its [Kind], the schema version that adds it, and what
+  /// bounds it or with what it grows. The indented lines list its columns, each with its [Role].
+  /// Servers copy and compare the tables in this order, so keep the order of the released ones.
   private static final String CATALOGUE =
       """
       message | BY_MESSAGE | 1 | grows with messages, until they expire or are purged
@@ -71,7 +71,7 @@ public final class Tables {
       announcement | APPEND_ONLY | 1 | grows with announcements
         id time:time text until:expiry
       file | APPEND_ONLY | 1 | grows with attachments
-        id part file account:kept size time
+        id part file account:kept size time:time
       account | MUTABLE | 1 | grows with accounts, including deleted ones
         id username password_hash generation created:time last_seen:time deleted:time
         disabled:time reset:time uninvited identity creator:kept token_floor
@@ -102,7 +102,7 @@ public final class Tables {
       administrator | MUTABLE | 2 | one per account
         account:of_account
       admin_action | MUTABLE | 2 | grows with audited actions, until they expire; see AdminAction
-        id time by:kept kind account:kept room:kept detail
+        id time:time by:kept kind account:kept room:kept detail
       room_option | MUTABLE | 2 | one per room
         room:kept title posting is_group
       webhook | MUTABLE | 1 | WebhookRules.WEBHOOKS_MAX per room
@@ -128,7 +128,8 @@ public final class Tables {
         one id
       """;
 
-  static final List<Table> ALL = Stream.of(CATALOGUE.split("\n(?=\\w)", -1)).map(Tables::parse).toList();
+  static final List<Table> ALL =
+      Stream.of(CATALOGUE.split("\n(?=\\w)", -1)).map(Tables::parse).toList();
 
   /// The tables that all servers have alike, at the newest schema version.
   public static final List<String> REPLICATED = replicated(Schema.MAIN.version());
@@ -146,7 +147,8 @@ public final class Tables {
             .map(word -> (word + ":plain").split(":", -1))
             .map(word -> new Column(name, word[0], Role.valueOf(word[1].toUpperCase(Locale.ROOT))))
             .toList();
-    return new Table(name, Kind.valueOf(fields[1]), Integer.parseInt(fields[2]), fields[3], columns);
+    return new Table(
+        name, Kind.valueOf(fields[1]), Integer.parseInt(fields[2]), fields[3], columns);
   }
 
   /// Returns the tables of the given kinds that exist at a schema version.

@@ -112,6 +112,9 @@ final class DirectorySeederTest {
   @Test
   void futureTimesAreSetBackToTheStartOfTheNewCluster() throws Exception {
     try (StoreFixture source = source()) {
+      source.store.main.run("INSERT INTO file SELECT applied_id, 0, 'a', 1, 1, time FROM state");
+      source.store.main.run(
+          "INSERT OR REPLACE INTO admin_action SELECT applied_id, time, 0, 'ANNOUNCE', 0, 0, '' FROM state");
       StateFile stateFile = backup(source);
       long middle = stateFile.time() / 2;
       DirectorySeeder.seed(
@@ -132,6 +135,8 @@ final class DirectorySeederTest {
     List<Long> times =
         new ArrayList<>(RawSql.longs(database, "SELECT time FROM message ORDER BY id"));
     times.addAll(RawSql.longs(database, "SELECT created FROM account ORDER BY id"));
+    times.addAll(RawSql.longs(database, "SELECT time FROM file ORDER BY id, part"));
+    times.addAll(RawSql.longs(database, "SELECT time FROM admin_action ORDER BY id"));
     return times;
   }
 

@@ -30,8 +30,7 @@ class TablesTest {
       "(.*_)?(time|at|since|until|expires|account|by|sender|creator|owner|room|message)";
 
   /// Columns with such a name that are neither: a time from another system, and an error's text.
-  private static final Set<String> PLAIN =
-      Set.of("message.original_time", "request.message", "file.time", "admin_action.time");
+  private static final Set<String> PLAIN = Set.of("message.original_time", "request.message");
 
   @TempDir Path temp;
 
