@@ -454,10 +454,16 @@ final class AccountRules {
     state.setDisabled(disable.account(), disable.disabled() ? change.time() : 0);
     revokeTokens(change, disable.account(), change.id(), false);
     if (disable.disabled()) {
-      rooms.addOwners(change, disable.account());
-      credentials.onDisabled(change, disable.account());
+      onDisabled(change, disable.account());
     }
     return change.done();
+  }
+
+  /// Hands over the rooms of an account that has been disabled, and revokes what it has issued.
+  /// `restore` does this, too.
+  void onDisabled(ChatChange change, long account) {
+    rooms.addOwners(change, account);
+    credentials.onDisabled(change, account);
   }
 
   Outcome deleteAccount(ChatChange change, long account, Command.DeleteAccount delete) {

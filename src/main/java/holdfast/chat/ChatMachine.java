@@ -51,6 +51,13 @@ public final class ChatMachine {
     requests.fill(into -> state.newestRequests(since, limits.requestsKept(), into));
   }
 
+  /// Disables an account in a restored state, which has no log and no valid login tokens yet.
+  ///
+  /// @param id an id after the last applied one. The caller must delete the events stored under it
+  public static void disableOffline(ChatState state, long id, long account, long time) {
+    new ChatRules(state, ChatLimits.defaults()).disableOffline(new ChatChange(id, time), account);
+  }
+
   /// Applies the next command of the log.
   public ApplyResult apply(long id, Command command) {
     Check.that(id > 0, "command id %d is not positive", id);

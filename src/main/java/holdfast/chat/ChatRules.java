@@ -67,6 +67,12 @@ final class ChatRules {
     return isReadOnly;
   }
 
+  /// See `ChatMachine.disableOffline`.
+  void disableOffline(ChatChange change, long account) {
+    state.setDisabled(account, change.time());
+    accounts.onDisabled(change, account);
+  }
+
   /// Updates the state to satisfy the rules of the new command version.
   void onVersionRaised() {
     credentials.onVersionRaised();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.InviteCode;
 import holdfast.command.HoldfastCommand;
+import holdfast.protocol.TestServers.TestUser;
 import holdfast.util.Facts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -111,6 +112,30 @@ final class RestoredAccessTest {
       client.error("BAD_CREDENTIALS", "POST_WEBHOOK", POST);
       client.error("INVITE_CODE_NEEDED", "INVITATION", "{'invite_code':'%s'}".formatted(CODE));
     }
+  }
+
+  @Test
+  void aLeaversRoomGetsAnotherOwnerAndItsInvitationsEnd() throws Exception {
+    TestUser heir = servers.register("heir");
+    TestUser invitee = servers.register("invitee");
+    try (RawClient leaver = owner("leaver");
+        RawClient member = servers.as(heir, 1)) {
+      member.ok("USE_INVITE_CODE", "{'invite_code':'%s'}".formatted(CODE));
+      leaver.ok("INVITE", "{'room':'#ops','username':'invitee'}");
+    }
+    String backup = backUp("monday");
+    run("user", "disable", "leaver");
+
+    restore(backup);
+
+    try (RawClient member = servers.client(1);
+        RawClient outsider = servers.client(1)) {
+      member.ok("LOGIN", credentials(heir.name()));
+      member.ok("WEBHOOKS", "{'room':'#ops'}");
+      outsider.ok("LOGIN", credentials(invitee.name()));
+      outsider.error("NO_SUCH_ROOM", "JOIN_ROOM", "{'room':'#ops'}");
+    }
+    run("check");
   }
 
   @Test

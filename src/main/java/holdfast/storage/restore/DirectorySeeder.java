@@ -1,11 +1,18 @@
 package holdfast.storage.restore;
 
+import static java.util.Comparator.comparingLong;
+
+import holdfast.chat.ChatMachine;
+import holdfast.chat.ChatState;
 import holdfast.chat.Command;
-import holdfast.chat.model.Account;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Retention;
+import holdfast.storage.chat.AppliedState;
 import holdfast.storage.chat.ChatRows;
+import holdfast.storage.chat.SqliteChatState;
+import holdfast.storage.index.ConversationIndex;
 import holdfast.storage.log.LogFiles;
+import holdfast.storage.restore.AccessChanges.Lockout;
 import holdfast.storage.snapshot.SnapshotFiles;
 import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
@@ -35,6 +42,7 @@ import java.util.List;
 /// so the configured membership applies until the first primary logs it.
 public final class DirectorySeeder {
   private static final int CACHE_KIB = 8 * 1024;
+  private static final int INDEX_WEIGHT_MAX = 65_536;
 
   private DirectorySeeder() {}
 
@@ -89,6 +97,7 @@ public final class DirectorySeeder {
       String keySalt;
       try (Sqlite sqlite = Sqlite.open(database, CACHE_KIB, "journal_mode=DELETE")) {
         Schema.MAIN.upgrade(sqlite, database);
+        disable(sqlite, cluster.replaced().disabled());
         sqlite.inTransaction(() -> assignCluster(sqlite, stateFile.time(), cluster));
         keySalt = SnapshotState.of(sqlite).keySalt();
       }
@@ -112,7 +121,7 @@ public final class DirectorySeeder {
     replaced.addAll(cluster.replaced().clusters());
     replaced.addAll(Predecessors.of(sqlite).ids());
     new Predecessors(replaced).storeIn(sqlite);
-    cluster.replaced().disabled().forEach(lockout -> disable(sqlite, lockout));
+
     sqlite
         .prepare("UPDATE state SET cluster_id = ?, token_key = ?")
         .set(1, cluster.clusterId())
@@ -134,23 +143,25 @@ public final class DirectorySeeder {
     correctTimes(sqlite, time - cluster.createdAt(), cluster.createdAt());
   }
 
-  /// Disables an account, and revokes the credentials that it has issued, as `CredentialRules`
-  /// would. That is no command, because users can sign in before the new cluster has a primary.
-  private static void disable(Sqlite sqlite, AccessChanges.Lockout lockout) {
-    long account = lockout.account();
-    sqlite
-        .query("UPDATE account SET disabled = ? WHERE id = ?")
-        .with(lockout.time(), account)
-        .update();
-    sqlite.query("DELETE FROM invite_code WHERE by = ?").with(account).update();
-    sqlite.query("UPDATE webhook SET low = 0 WHERE by = ?").with(account).update();
-    sqlite
-        .query(
-            "UPDATE account SET reset = ?1 WHERE reset > 0 AND ?2 IN (id, (SELECT by"
-                + " FROM admin_action a WHERE a.account = account.id"
-                + " AND kind IN ('CREATE_ACCOUNT', 'RESET_PASSWORD') ORDER BY a.id DESC LIMIT 1))")
-        .with(Account.RESET_REVOKED, account)
-        .update();
+  /// Disables accounts by the state machine's rule, in their original order. That is no command,
+  /// because users can sign in before the new cluster has a primary.
+  private static void disable(Sqlite sqlite, List<Lockout> lockouts) {
+    if (lockouts.isEmpty()) {
+      return;
+    }
+    AppliedState applied = new AppliedState(sqlite);
+    ChatState chat =
+        new SqliteChatState(sqlite, applied, ConversationIndex.open(sqlite, INDEX_WEIGHT_MAX));
+    sqlite.inTransaction(() -> {
+      long id = applied.appliedId();
+      for (Lockout one : lockouts.stream().sorted(comparingLong(Lockout::time)).toList()) {
+        ChatMachine.disableOffline(chat, ++id, one.account(), one.time());
+      }
+      // These events belong to no log entry, and no client has a cursor from which to miss them.
+      for (String table : Tables.names(Schema.versionOf(sqlite), Tables.Kind.APPEND_ONLY)) {
+        sqlite.query("DELETE FROM " + table + " WHERE id > ?").with(applied.appliedId()).update();
+      }
+    });
   }
 
   /// Pauses retention, because the backup may have been restored for the sake of its old messages.

@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
 import holdfast.chat.TestCommands;
+import holdfast.chat.model.Digest;
 import holdfast.chat.model.EntryId;
+import holdfast.chat.model.RequestKey;
 import holdfast.replication.log.HardState;
 import holdfast.replication.log.LogPosition;
 import holdfast.replication.log.ServerId;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -129,6 +132,51 @@ final class DirectorySeederTest {
       assertTrue(before.contains(middle), "some are later");
       assertEquals(before, after);
     }
+  }
+
+  @Test
+  void aRestoreDisablesAccountsAsTheStateMachineDoes() throws Exception {
+    try (StoreFixture source = source()) {
+      StateFile stateFile = backup(source);
+      List<Long> enabled =
+          RawSql.longs(
+              stateFile.file(),
+              "SELECT id FROM account WHERE password_hash <> '' AND disabled = 0 ORDER BY id");
+      List<AccessChanges.Lockout> lockouts = new ArrayList<>();
+      for (long account : enabled) {
+        long time = stateFile.time() + lockouts.size();
+        lockouts.addFirst(new AccessChanges.Lockout(account, "", time));
+        RequestKey key =
+            new RequestKey(0, Optional.empty(), "disable-" + account, new Digest(0, account));
+        write(source, new Command.DisableAccount(time, key, account, true));
+      }
+
+      DirectorySeeder.seed(
+          stateFile,
+          temp.resolve("new"),
+          DirectorySeeder.NewCluster.random(NOW)
+              .replacing(new ReplacedData(List.of(), 0, lockouts)));
+
+      Path restored = temp.resolve("new/holdfast.db");
+      assertNotEquals(
+          access(stateFile.file()).getFirst(),
+          access(restored).getFirst(),
+          "some room gets another owner");
+      assertEquals(access(temp.resolve("source/holdfast.db")), access(restored));
+      String events = "SELECT count(*) FROM room_event";
+      assertEquals(RawSql.longs(stateFile.file(), events), RawSql.longs(restored, events));
+    }
+  }
+
+  private static List<List<String>> access(Path database) {
+    return Stream.of(
+            "room, account, role) FROM room_member",
+            "room, account) FROM invitation",
+            "high, low) FROM invite_code",
+            "high, low) FROM webhook",
+            "id, disabled, reset) FROM account")
+        .map(rows -> RawSql.strings(database, "SELECT concat_ws(' ', " + rows + " ORDER BY 1"))
+        .toList();
   }
 
   private static List<Long> times(Path database) {
