@@ -33,6 +33,10 @@ final class MessageRules {
   /// the cost of reading a page of history, which may have to skip every hidden message.
   static final int HIDDEN_MAX = 10_000;
 
+  /// The maximum number of messages and reactions that one command erases. A client's missed events
+  /// are read in pages of whole commands.
+  private static final int ERASED_MAX = 79;
+
   private final ChatState state;
 
   MessageRules(ChatState state) {
@@ -108,15 +112,28 @@ final class MessageRules {
   }
 
   /// Deletes messages of a deleted account at an operator's request, in the name of that account.
+  /// From command version 6 on, also removes its reactions to those that others wrote.
   Outcome removeWritten(ChatChange change, Command.RemoveMessages remove) {
     if (state.account(remove.account()).filter(Account::isDeleted).isEmpty()) {
       return change.reject(RejectionCode.FORBIDDEN, "delete the account before its messages");
     }
     List<MessageHeader> messages = new ArrayList<>();
+    List<MessageHeader> others = new ArrayList<>();
     for (long id : new TreeSet<>(remove.messages())) {
       inConversation(id, remove.conversation())
-          .filter(message -> message.sender() == remove.account())
-          .ifPresent(messages::add);
+          .ifPresent(
+              message -> (message.sender() == remove.account() ? messages : others).add(message));
+    }
+    if (state.commandVersion() >= Command.VERSION_1_6) {
+      for (MessageHeader message : others) {
+        for (Reaction reaction : state.reactions(message.id())) {
+          if (reaction.account() == remove.account()
+              && change.events().size() + messages.size() < ERASED_MAX) {
+            state.removeReaction(reaction);
+            recordReaction(change, message, reaction.account(), reaction.emoji(), true);
+          }
+        }
+      }
     }
     return erase(change, remove.account(), remove.conversation(), messages, "");
   }
@@ -167,7 +184,9 @@ final class MessageRules {
       return;
     }
     for (int i = 0; i < messages.size(); i++) {
-      state.addChange(changeOf(change.id(), i, kind, messages.get(i), actor, i == 0 ? reason : ""));
+      int part = change.events().size() + i;
+      state.addChange(
+          changeOf(change.id(), part, kind, messages.get(i), actor, i == 0 ? reason : ""));
     }
     change.emit(part ->
         new ChatEvent.MessagesDeleted(
@@ -242,18 +261,18 @@ final class MessageRules {
       }
       state.addReaction(new Reaction(change.id(), message.id(), react.emoji(), actor));
     }
-    Kind kind = react.remove() ? Kind.UNREACTED : Kind.REACTED;
-    state.addChange(changeOf(change.id(), 0, kind, message, actor, react.emoji()));
-    change.emit(part ->
-        new ChatEvent.Reacted(
-            change.id(),
-            part,
-            message.conversation(),
-            message.seq(),
-            actor,
-            react.emoji(),
-            react.remove()));
+    recordReaction(change, message, actor, react.emoji(), react.remove());
     return change.done();
+  }
+
+  private void recordReaction(
+      ChatChange change, MessageHeader message, long actor, String emoji, boolean isRemoved) {
+    ChatEvent event =
+        change.emit(part ->
+            new ChatEvent.Reacted(
+                change.id(), part, message.conversation(), message.seq(), actor, emoji, isRemoved));
+    Kind kind = isRemoved ? Kind.UNREACTED : Kind.REACTED;
+    state.addChange(changeOf(change.id(), event.part(), kind, message, actor, emoji));
   }
 
   /// Permanently deletes `messages` if their conversation ended before the time `since`, and does

@@ -17,7 +17,7 @@ final class AccountDeletion {
   @Parameters(paramLabel = "NAME")
   private String name = "";
 
-  @Option(names = "--messages", description = "Also delete all messages and files that it wrote.")
+  @Option(names = "--messages", description = "Also delete all its messages, files and reactions.")
   private boolean withMessages;
 
   @Option(names = "--rooms", description = "Also delete the rooms that it owns and is alone in.")

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -171,6 +172,38 @@ final class DeletionCommandsTest {
     }
     assertEquals(List.of("delete_account leaver", "delete_account leaver with messages"), audit(2));
     run(4, "user", "delete", "no-such", "--yes");
+  }
+
+  @Test
+  void erasingAnAccountRemovesItsReactions() throws Exception {
+    try (RawClient erased = servers.as(servers.register("erased"), 1);
+        RawClient colleague = servers.as(servers.register("colleague"), 1)) {
+      create(colleague, "#staff", false);
+      erased.ok("JOIN_ROOM", "{'room':'#staff'}");
+      erased.ok("SEND", "{'to':'#staff','text':'mine'}");
+      String react = "{'conversation':'#staff','seq':%d,'emoji':'%s'}";
+      // More than one command may erase.
+      for (int i = 0; i < 5; i++) {
+        long seq = colleague.ok("SEND", "{'to':'#staff','text':'vote'}").path("seq").asLong();
+        for (int emoji = 0; emoji < 19; emoji++) {
+          erased.ok("REACT", react.formatted(seq, Character.toString(0x1F600 + emoji)));
+        }
+        colleague.ok("REACT", react.formatted(seq, Character.toString(0x1F600)));
+      }
+
+      Facts.assertMentions(run(0, "user", "delete", "erased", "--messages", "--yes"), "1 message");
+
+      assertEquals(
+          Collections.nCopies(5, "{\"😀\":[\"colleague\"]}"),
+          colleague
+              .ok("HISTORY", "{'conversation':'#staff'}")
+              .path("messages")
+              .valueStream()
+              .map(message -> message.path("reactions"))
+              .filter(reactions -> !reactions.isEmpty())
+              .map(Object::toString)
+              .toList());
+    }
   }
 
   @Test

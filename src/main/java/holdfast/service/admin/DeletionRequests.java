@@ -107,7 +107,7 @@ final class DeletionRequests {
     }
     return new OkPayload.RemovedMessages(
         author.isGuest() ? author.nameAfterLeaving() : author.username(),
-        step.messages().size(),
+        step.messages().stream().filter(Written::isOwn).count(),
         step.next().map(SearchToken::text));
   }
 

@@ -149,10 +149,10 @@ public final class MissedEventsScan {
         break;
       }
       int to = from + 1;
-      // The rows of one command form one event, except for FILES_REMOVED, where each row is an
-      // event.
+      // The rows of one command form one event, but each removed file or reaction is its own.
       while (to < found.size()
           && found.get(to).id() == found.get(from).id()
+          && found.get(from).kind() != MessageChange.Kind.UNREACTED
           && found.get(to).kind() != MessageChange.Kind.FILES_REMOVED) {
         to++;
       }
@@ -198,7 +198,7 @@ public final class MissedEventsScan {
           Optional.of(
               new ChatEvent.MessagesDeleted(
                   first.id(),
-                  0,
+                  first.part(),
                   first.conversation(),
                   command.stream().map(MessageChange::seq).toList(),
                   command.stream().map(MessageChange::message).toList(),
@@ -218,7 +218,7 @@ public final class MissedEventsScan {
           Optional.of(
               new ChatEvent.Reacted(
                   first.id(),
-                  0,
+                  first.part(),
                   first.conversation(),
                   first.seq(),
                   first.account(),
