@@ -43,6 +43,9 @@ public final class Schema {
   /// The schema version of [#MAIN] in release 1.5.
   public static final int VERSION_1_5 = 5;
 
+  /// The schema version of [#MAIN] in release 1.6.
+  public static final int VERSION_1_6 = 6;
+
   /// The size of a database page, in bytes.
   public static final int PAGE_BYTES = 4096;
 

@@ -244,6 +244,9 @@ final class SchemaSteps {
           UPDATE room_option SET title = '' WHERE room IN (SELECT id FROM room WHERE closed > 0);
           """);
 
+  /// Schema version 6, from release 1.6. Each of its tables and columns also belongs in [Tables].
+  private static final Migration MAIN_6 = new Migration(Command.VERSION_1_6, List.of(), "");
+
   private static final String SEARCH_1 =
       """
       -- id: the last id indexed in message_words. member_key: the owning data directory.
@@ -277,7 +280,7 @@ final class SchemaSteps {
       """;
 
   static final List<String> MAIN = List.of(MAIN_1, MAIN_2);
-  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4, MAIN_5);
+  static final List<Migration> MAIN_MIGRATIONS = List.of(MAIN_3, MAIN_4, MAIN_5, MAIN_6);
   static final List<String> SEARCH = List.of(SEARCH_1, SEARCH_2, SEARCH_3);
   static final List<String> RESCUED = List.of(RESCUED_1);
 

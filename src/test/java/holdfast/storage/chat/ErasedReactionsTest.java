@@ -52,11 +52,14 @@ final class ErasedReactionsTest {
       long before = id(fixture.write(new Command.RemoveAccount(1, key(0), ann, List.of(), true)));
 
       List<ChatEvent> live =
-          fixture.write(new Command.RemoveMessages(1, key(0), ann, talk, List.of(hers, his))).events();
+          fixture
+              .write(new Command.RemoveMessages(1, key(0), ann, talk, List.of(hers, his)))
+              .events();
 
       assertEquals(reactionsLeft, fixture.store.chat().reactions(his).size());
       assertEquals(events, live.size());
-      MissedEvents missed = fixture.reads().missed(bob, before, MissedEvents.WHOLE_COMMAND, before + 1, 10);
+      MissedEvents missed =
+          fixture.reads().missed(bob, before, MissedEvents.WHOLE_COMMAND, before + 1, 10);
       assertEquals(live, ((MissedEvents.Page) missed).events());
     }
   }
