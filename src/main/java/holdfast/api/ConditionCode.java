@@ -13,6 +13,7 @@ public enum ConditionCode {
   LOG_CORRUPT(Level.WARNING),
   LOG_TAIL_CORRUPT(Level.ERROR),
   ROLLED_BACK(Level.ERROR),
+  WRITES_LOST(Level.ERROR),
   LOG_UNREADABLE(Level.ERROR),
   LOG_TOO_NEW(Level.ERROR),
   DATABASE_CORRUPT(Level.ERROR),
@@ -22,6 +23,7 @@ public enum ConditionCode {
   INDEX_CORRUPT(Level.WARNING),
   INDEX_MISMATCH(Level.WARNING),
   NO_PAGE_CHECKSUMS(Level.WARNING),
+  NO_IN_USE_MARKER(Level.WARNING),
 
   // ---- backups
   BACKUP_FAILED(Level.WARNING),

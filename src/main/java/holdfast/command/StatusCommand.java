@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.api.ConditionCode;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.ExitStatus;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
         "Show the servers, the primary, and how many more failures the cluster tolerates.",
     footer = {
       "",
-      "Exit status: 0 if this machine's cluster has a primary that commits writes, otherwise 1. With --watch, the last update counts.",
+      "Exit status: 0 if this machine's cluster has a primary that commits writes, and has lost none; otherwise 1. With --watch, the last update counts.",
       "Columns: up is the uptime; applied is the index of the last applied log entry; lag is the "
           + "time since the server was last up to date; clients is the number of connections; free is the "
           + "space left on its disk. --json shows more.",
@@ -151,6 +152,10 @@ final class StatusCommand extends ConfiguredCommand {
   }
 
   private static int exitStatus(ClusterStatus status) {
-    return status.acceptsWrites() && status.choice().conflict().isEmpty() ? 0 : ExitStatus.FAILED;
+    boolean hasLostWrites =
+        status.view().filter(view -> view.status().has(ConditionCode.WRITES_LOST)).isPresent();
+    return status.acceptsWrites() && status.choice().conflict().isEmpty() && !hasLostWrites
+        ? 0
+        : ExitStatus.FAILED;
   }
 }

@@ -645,6 +645,7 @@ public final class ReplicaDriver {
   /// Called when an authenticated link to `peer` has opened.
   void onLinkUp(ServerId peer, PeerIdentity identity) {
     members.onHandshake(peer, identity);
+    status.onHandshake(peer, identity);
     checkForRollback(peer, identity);
     retirement.onAnswer(peer, identity, monotonic.nanos());
     retirement.onDialled(peer);

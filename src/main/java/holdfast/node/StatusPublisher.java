@@ -5,6 +5,7 @@ import holdfast.chat.model.Retention;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
 import holdfast.node.log.Applier;
+import holdfast.node.members.LostWrites;
 import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.node.status.Condition;
@@ -14,7 +15,9 @@ import holdfast.replication.Role;
 import holdfast.replication.log.ServerId;
 import holdfast.session.LocalClients;
 import holdfast.storage.Store;
+import holdfast.wire.CommandCodec;
 import holdfast.wire.peer.PeerFrame;
+import holdfast.wire.peer.PeerIdentity;
 import holdfast.wire.peer.Peers;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +38,7 @@ final class StatusPublisher {
   private final Applier applier;
   private final ClusterViews views;
   private final HealthMonitor health;
+  private final LostWrites lostWrites;
 
   /// @param driver the source of the state; it must already have created its components
   StatusPublisher(
@@ -55,6 +59,13 @@ final class StatusPublisher {
     this.applier = driver.applier();
     this.views = driver.views();
     this.health = new HealthMonitor(self, settings.tickNanos());
+    this.lostWrites =
+        new LostWrites(
+            replica, command -> driver.requests().proposeIfReadable(CommandCodec.body(command)));
+  }
+
+  void onHandshake(ServerId peer, PeerIdentity identity) {
+    lostWrites.onHandshake(peer, identity);
   }
 
   /// Returns the report that this server sends to the primary with each heartbeat ack.
@@ -123,6 +134,7 @@ final class StatusPublisher {
     warnings.addAll(
         health.warnings(replica, host.stats(), store.syncMs(), driver.isDiskFull(), now));
     if (replica.role() == Role.PRIMARY) {
+      warnings.addAll(lostWrites.update(store.chat(), now));
       warnings.addAll(
           driver.clock().warnings(replica.membership().voters(), settings.clockSkewMax()));
       if (applier.machine().isReadOnly()) {

@@ -3,6 +3,8 @@ package holdfast.server;
 import holdfast.config.MemberReader;
 import holdfast.config.ServerConfig;
 import holdfast.node.host.Workers;
+import holdfast.node.status.Condition;
+import holdfast.replication.log.ServerId;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.RejectedReadException;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -39,6 +41,8 @@ final class InUseMarker implements Workers.Work {
   /// The directory of the backups may appear later.
   private static final Duration REWRITE_INTERVAL = Duration.ofMinutes(1);
 
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(5);
+
   private static final String TEXT =
       "Holdfast has run a cluster with accounts here. Because of this file, a server that has lost its data does not start an empty one.\n";
 
@@ -46,6 +50,7 @@ final class InUseMarker implements Workers.Work {
 
   private final ServerConfig config;
   private final LongSupplier accounts;
+  private volatile boolean isMissing;
 
   /// Creates the work that writes the marker once there are accounts.
   InUseMarker(ServerConfig config, LongSupplier accounts) {
@@ -106,7 +111,23 @@ final class InUseMarker implements Workers.Work {
       return COUNT_INTERVAL.toNanos();
     }
     files(config).stream().filter(Files::notExists).forEach(InUseMarker::write);
-    return REWRITE_INTERVAL.toNanos();
+    isMissing = files(config).stream().noneMatch(this::liesOutsideData);
+    return (isMissing ? RETRY_INTERVAL : REWRITE_INTERVAL).toNanos();
+  }
+
+  /// Returns a warning if the marker is needed, but would be lost together with the data.
+  List<Condition> warnings(ServerId self) {
+    return isMissing
+        ? List.of(new Condition.NoInUseMarker(self, files(config).getFirst().getFileName()))
+        : List.of();
+  }
+
+  private boolean liesOutsideData(Path file) {
+    try {
+      return !file.toRealPath().startsWith(config.dataDir().toRealPath());
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   private boolean hasAccounts() {

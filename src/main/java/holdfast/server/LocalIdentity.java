@@ -74,7 +74,12 @@ final class LocalIdentity implements Supplier<PeerIdentity> {
             bootId,
             views.commandVersions(),
             new DirectoryContent(
-                views.lastIndex(), accounts.last(), oldData, databaseLost, replaces))
+                views.lastIndex(),
+                accounts.last(),
+                oldData,
+                databaseLost,
+                replaces,
+                views.committed()))
         .at(Optional.of(address));
   }
 }

@@ -97,6 +97,7 @@ public final class Server implements AutoCloseable {
   private final Optional<AcmeOrders> acmeOrders;
   private final Services services;
   private final Watchdog watchdog;
+  private final InUseMarker inUse;
   private final AtomicBoolean closed = new AtomicBoolean();
   private Optional<Workers.Worker> acme = Optional.empty();
   private Optional<Workers.Worker> marker = Optional.empty();
@@ -144,6 +145,7 @@ public final class Server implements AutoCloseable {
     this.config = config;
     this.own = own;
     this.store = store;
+    inUse = new InUseMarker(config, store.reads()::accounts);
     clients =
         new Clients(
             store,
@@ -365,8 +367,7 @@ public final class Server implements AutoCloseable {
     if (store.hasState()) {
       backups.start(node, store.snapshots(), config.directory(own.id()));
       services.start();
-      InUseMarker work = new InUseMarker(config, store.reads()::accounts);
-      marker = Optional.of(WorkerThread.start("marker", work));
+      marker = Optional.of(WorkerThread.start("marker", inUse));
     }
     gateways.openJson(services.chat(), encryption.certificates());
     log.info(
@@ -415,6 +416,7 @@ public final class Server implements AutoCloseable {
             certificates,
             backups.warnings(views().current()),
             node.warnings(),
+            inUse.warnings(own.id()),
             services.warnings(own.id()),
             gateways.warnings())
         .flatMap(List::stream)

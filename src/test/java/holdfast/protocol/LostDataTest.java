@@ -4,6 +4,7 @@ import static holdfast.util.Facts.assertMentions;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.command.HoldfastCommand;
 import holdfast.config.ServerConfig;
@@ -75,6 +76,21 @@ final class LostDataTest {
       assertWaits(server, MARKER);
       assertEquals(0, run("bootstrap", "--yes"));
       await().until(server::isServing);
+    }
+  }
+
+  @Test
+  void statusWarnsUntilAMarkerLiesOutsideTheData() throws Exception {
+    // Unlike permissions, a dangling link also stops root.
+    Path blocked = Files.createSymbolicLink(directory.resolve(MARKER), Path.of("nowhere"));
+    Path inside = Files.createDirectories(directory.resolve("data/backups")).resolve(MARKER);
+    try (TestServers servers = TestServers.start(directory, 1, PUBLIC, "backup.dir=data/backups");
+        RawClient client = servers.client(1)) {
+      servers.newUser("anna");
+      await().until(() -> client.ok("STATUS", "{}").toString().contains("NO_IN_USE_MARKER"));
+      assertTrue(Files.exists(inside));
+      Files.delete(blocked);
+      await().until(() -> !client.ok("STATUS", "{}").toString().contains("NO_IN_USE_MARKER"));
     }
   }
 

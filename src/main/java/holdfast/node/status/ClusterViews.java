@@ -50,6 +50,7 @@ public final class ClusterViews {
   private volatile Retention retention = Retention.OFF;
   private volatile long appliedTime;
   private volatile long lastIndex;
+  private volatile Optional<SeenPosition> committed;
   private volatile boolean isLagging;
   private volatile boolean hasRescuedWrites = true;
   private volatile Optional<PeerFrame.PushProgress> pushProgress = Optional.empty();
@@ -89,6 +90,7 @@ public final class ClusterViews {
     this.keySalt = store.keySalt();
     this.time = new ClusterTimeEstimate(store.chat().time(), monotonic);
     this.lastIndex = replica.last().index();
+    this.committed = committedBy(replica);
     this.commandVersion = store.chat().commandVersion();
     this.current =
         new ClusterView(
@@ -224,6 +226,19 @@ public final class ClusterViews {
     return lastIndex;
   }
 
+  /// Returns the last committed entry, as of the last `publish`.
+  public Optional<SeenPosition> committed() {
+    return committed;
+  }
+
+  private static Optional<SeenPosition> committedBy(Replica replica) {
+    long index = replica.commitIndex();
+    return replica
+        .termAt(index)
+        .filter(_ -> index > 0)
+        .map(term -> new SeenPosition(replica.self(), term, index));
+  }
+
   /// Returns true if this backup is so far behind a working primary that it accepts no sign-ins and
   /// no writes.
   public boolean isLagging() {
@@ -266,6 +281,7 @@ public final class ClusterViews {
     time.onApplied(store.chat().time());
     appliedTime = store.chat().time();
     lastIndex = own.lastIndex();
+    committed = committedBy(replica);
     isLagging = diagnosis.lagging();
     hasRescuedWrites = rescue.waiting() > 0;
     retention = store.chat().retention();

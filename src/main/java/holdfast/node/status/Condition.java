@@ -54,6 +54,8 @@ public sealed interface Condition {
       case LogCorrupt _ -> ConditionCode.LOG_CORRUPT;
       case LogTailCorrupt _ -> ConditionCode.LOG_TAIL_CORRUPT;
       case RolledBack _ -> ConditionCode.ROLLED_BACK;
+      case WritesLost _ -> ConditionCode.WRITES_LOST;
+      case NoInUseMarker _ -> ConditionCode.NO_IN_USE_MARKER;
       case LogUnreadable one ->
           one.entry().isNewer() ? ConditionCode.LOG_TOO_NEW : ConditionCode.LOG_UNREADABLE;
       case DatabaseCorrupt one ->
@@ -196,6 +198,24 @@ public sealed interface Condition {
     public String text() {
       return "server %s has forgotten acknowledged writes: its data directory was rolled back to an older copy. It catches up by itself once there is a primary. Until then, it does not continue alone, and its vote counts only if all voters are present, so start all servers. If that is impossible and there is no primary, `check accept-loss %s` continues without the writes that no running server has"
           .formatted(server, server);
+    }
+  }
+
+  /// The server has committed entries that the primary lacks.
+  record WritesLost(ServerId server) implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "server %s has acknowledged writes that the running servers lack, and may have the only copy: servers were rolled back, or a loss was accepted. It cannot rejoin. To get those messages back, keep its data directory, make a `backup`, stop all servers, and run `restore` on its machine with only that directory; what was written since is then only in the backup. See \"A server was rolled back\" in REFERENCE.md"
+          .formatted(server);
+    }
+  }
+
+  /// The server has found no place outside `data.dir` for its marker against lost data.
+  record NoInUseMarker(ServerId server, Path marker) implements Condition {
+    @Override
+    public String text() {
+      return "server %s cannot write %s outside data.dir. If its data is ever missing, as after a failed mount, it may start an empty cluster in which anyone can sign up. Set backup.dir to an existing directory outside data.dir that the server can write"
+          .formatted(server, marker);
     }
   }
 

@@ -134,6 +134,10 @@ public record MemberAdvice(OkPayload.Status view, boolean survivor) {
 
   private String ifGone(ServerStatus down, List<ServerStatus> learners) {
     String id = down.serverId();
+    if (view.has(ConditionCode.WRITES_LOST, down.member().id())) {
+      return "keep the data directory of server %s until you have decided whether to restore from it"
+          .formatted(id);
+    }
     Optional<String> onlyCopy = onlyCopy(down);
     if (onlyCopy.isPresent()) {
       return onlyCopy.get()
@@ -156,6 +160,9 @@ public record MemberAdvice(OkPayload.Status view, boolean survivor) {
   /// also have rescued writes.
   public Optional<String> onlyCopy(ServerStatus down) {
     String start = "server %s may have the only ".formatted(down.serverId());
+    if (view.has(ConditionCode.WRITES_LOST, down.member().id())) {
+      return Optional.of(start + "copy of acknowledged writes");
+    }
     if (survivor && (Timeline.of(view.term()).creator() != 0 || down.term() != view.term())) {
       return Optional.of(start + "copy of some writes, if any server has continued alone");
     }

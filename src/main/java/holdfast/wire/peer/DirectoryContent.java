@@ -17,16 +17,27 @@ import java.util.Optional;
 ///   empty
 /// @param databaseLost see `StoredLog.hasState`
 /// @param replaces the ids of the clusters that a restore has replaced by this one
+/// @param committed the last entry that the server knows to be committed
 public record DirectoryContent(
     @JsonInclude(NON_DEFAULT) long logEntries,
     @JsonInclude(NON_DEFAULT) long accounts,
     Optional<String> putAside,
     @JsonInclude(NON_DEFAULT) boolean databaseLost,
-    @JsonInclude(NON_EMPTY) List<String> replaces) {
+    @JsonInclude(NON_EMPTY) List<String> replaces,
+    Optional<SeenPosition> committed) {
   public static final DirectoryContent EMPTY = new DirectoryContent(0, 0, Optional.empty());
 
   public DirectoryContent {
     replaces = List.copyOf(replaces);
+  }
+
+  public DirectoryContent(
+      long logEntries,
+      long accounts,
+      Optional<String> putAside,
+      boolean databaseLost,
+      List<String> replaces) {
+    this(logEntries, accounts, putAside, databaseLost, replaces, Optional.empty());
   }
 
   public DirectoryContent(long logEntries, long accounts, Optional<String> putAside) {
