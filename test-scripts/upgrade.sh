@@ -8,15 +8,13 @@
 set -euo pipefail
 unset CDPATH
 
-# Version 1.5.0. Change it with the first commit after a release.
-LAST_RELEASE=443aa7daf33860d4fddedc58f6b0a72fa390b09e
-
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
 if [ "${1:-}" = --jar ]; then
   old=$(realpath "$2")
 else
-  commit=${1:-$LAST_RELEASE}
+  # The last release is the last one in CONTRIBUTING's list of tags.
+  commit=${1:-$(awk '/^git tag / { commit = $NF } END { print commit }' "$home/CONTRIBUTING.md")}
   made=$(mktemp -d)
   trap 'git -C "$home" worktree remove --force "$made/source" 2>/dev/null; rm -rf "$made"' EXIT
   git -C "$home" worktree add --quiet --detach "$made/source" "$commit"

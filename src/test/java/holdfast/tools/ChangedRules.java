@@ -1,65 +1,89 @@
 package holdfast.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.Command;
 import holdfast.cluster.ServerProcesses;
 import holdfast.cluster.Writer;
 import holdfast.protocol.RawClient;
+import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.Sqlite;
+import holdfast.wire.CommandCodec;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import tools.jackson.databind.JsonNode;
 
-/// Exercises the rules that differ between the last release and this version. Until every member is
-/// upgraded, all servers must apply the old ones, and reject no write for its new fields.
+/// Exercises the rules that a command version has changed. Every server must apply those of the
+/// cluster's command version, whichever release it runs. No rule depends on which release is the
+/// last one, so a release leaves nothing to edit here.
 final class ChangedRules {
   private static final String CREDENTIALS =
       "{'username':'leaver','password':'%s'}".formatted(Writer.PASSWORD);
 
+  /// A rule that gives `before` below the command version `since`, and `after` from then on.
+  private record Rule(String name, int since, Probe probe, String before, String after) {}
+
+  private interface Probe {
+    String resultAt(int server) throws InterruptedException;
+  }
+
+  private final List<Rule> rules =
+      List.of(
+          new Rule("a stale edit", Command.VERSION_1_5, this::editStaleText, "OK", "CONFLICT"),
+          new Rule("a stale list", Command.VERSION_1_5, this::addToList, "carol", "bob carol"),
+          new Rule(
+              "a room that was left", Command.VERSION_1_5, this::rejoin, "NO_SUCH_ROOM", "OK"));
+
   private final ServerProcesses servers;
   private final String token;
+  private final int oldVersion;
   private int rooms;
 
+  /// @param servers a cluster in which every server runs the older release
   ChangedRules(ServerProcesses servers) throws IOException {
     this.servers = servers;
     try (RawClient client = RawClient.connect(servers.clientPort(1))) {
       client.ok("REGISTER", CREDENTIALS, "'ack':'all'");
       token = client.ok("LOGIN", CREDENTIALS).path("token").asString();
     }
+    // A signed-in account shows that the first election, which sets the version, is over.
+    oldVersion = commandVersion(1);
   }
 
-  /// Checks the old rules at each of the `running` servers.
+  /// Checks the older release's rules at each of the `running` servers.
   void checkOld(List<Integer> running) throws InterruptedException {
     for (int number : running) {
-      assertFalse(promisesToKeepRooms(number), "clients must warn about leaving");
-      String room = createRoom(number);
-      assertEquals("OK", editStaleText(number, room));
-      assertEquals("carol", addToList(number));
-      assertFalse(outlivesItsMember(number, room));
+      check(number, oldVersion);
     }
   }
 
-  /// Checks the new rules at each server, from the moment at which it announces them.
+  /// Checks the new rules at each server, from the moment at which it has raised its version.
   void checkNew() throws InterruptedException {
     for (int number : servers.all()) {
-      ServerProcesses.await("the new rules at server " + number, () -> promisesToKeepRooms(number));
-      String room = createRoom(number);
-      assertEquals("CONFLICT", editStaleText(number, room));
-      assertEquals("bob carol", addToList(number));
-      assertTrue(outlivesItsMember(number, room));
-      assertEquals(
-          "first",
-          ok(number, "HISTORY", "{'conversation':'%s'}".formatted(room))
-              .at("/messages/0/text")
-              .asString());
+      ServerProcesses.await(
+          "the new rules at server " + number,
+          () -> commandVersion(number) == CommandCodec.VERSION);
+      check(number, CommandCodec.VERSION);
     }
   }
 
-  private boolean promisesToKeepRooms(int number) throws InterruptedException {
-    return ok(number, "HELLO", "{}").path("keeps_rooms").asBoolean(false);
+  private void check(int number, int version) throws InterruptedException {
+    for (Rule rule : rules) {
+      assertEquals(
+          version < rule.since ? rule.before : rule.after,
+          rule.probe.resultAt(number),
+          "%s at server %d, with command version %d".formatted(rule.name, number, version));
+    }
+    assertEquals(version, commandVersion(number), "the command version of server " + number);
+  }
+
+  private int commandVersion(int number) {
+    try (Sqlite database =
+        Sqlite.openReadOnly(servers.directory(number).resolve(DataDirectory.MAIN), 1_024)) {
+      return Math.toIntExact(database.number("SELECT command_version FROM state"));
+    }
   }
 
   private String createRoom(int number) throws InterruptedException {
@@ -69,7 +93,8 @@ final class ChangedRules {
     return room;
   }
 
-  private String editStaleText(int number, String room) throws InterruptedException {
+  private String editStaleText(int number) throws InterruptedException {
+    String room = createRoom(number);
     return result(
         ask(
             number,
@@ -84,10 +109,10 @@ final class ChangedRules {
     return ok(number, "PREFERENCES", "{}").at("/preferences/ignore").asString();
   }
 
-  private boolean outlivesItsMember(int number, String room) throws InterruptedException {
-    String payload = "{'room':'%s'}".formatted(room);
+  private String rejoin(int number) throws InterruptedException {
+    String payload = "{'room':'%s'}".formatted(createRoom(number));
     ok(number, "LEAVE_ROOM", payload);
-    return result(ask(number, "JOIN_ROOM", payload)).equals("OK");
+    return result(ask(number, "JOIN_ROOM", payload));
   }
 
   private JsonNode ok(int number, String type, String payload) throws InterruptedException {

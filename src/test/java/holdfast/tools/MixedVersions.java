@@ -18,11 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import tools.jackson.databind.JsonNode;
 
 /// A cluster in which some servers run an older version. Upgrades the servers one by one, and
-/// exercises all of them at each stage. When you add a request, add it to `exerciseNewRequests`.
-/// When you change a rule, add it to `ChangedRules`, and make `RandomWrites` reach it.
+/// exercises all of them at each stage. When you change a rule, add it to `ChangedRules`, and make
+/// `RandomWrites` reach it.
 final class MixedVersions {
   private static final String ROOM = "#mixed";
   private static final String THREAD = "{'conversation':'" + ROOM + "','seq':1}";
@@ -119,16 +118,16 @@ final class MixedVersions {
     return "http://127.0.0.1:" + webPorts.get(number);
   }
 
-  /// Sends recently added requests to each server. Those that the older version knows must succeed
-  /// everywhere. Afterwards every server must still be able to apply the log.
-  void exerciseNewRequests() throws IOException, InterruptedException {
+  /// Sends reads and writes to each server. Afterwards every server must still be able to apply the
+  /// log.
+  void exercise() throws IOException, InterruptedException {
     for (int number : servers.all()) {
-      ask(number, true, "ELECTIONS", "{}");
-      ask(number, true, "SET_TOPIC", "{'room':'" + ROOM + "','topic':'mixed'}");
-      ask(number, true, "REPLIES", THREAD);
-      ask(number, true, "MENTIONS", "{}");
-      ask(number, true, "MUTE_THREAD", THREAD);
-      ask(number, true, "MARK_SEEN", SEEN);
+      ask(number, "ELECTIONS", "{}");
+      ask(number, "SET_TOPIC", "{'room':'" + ROOM + "','topic':'mixed'}");
+      ask(number, "REPLIES", THREAD);
+      ask(number, "MENTIONS", "{}");
+      ask(number, "MUTE_THREAD", THREAD);
+      ask(number, "MARK_SEEN", SEEN);
       if (upgraded.contains(number)) {
         sendByIrc(number);
       }
@@ -145,8 +144,8 @@ final class MixedVersions {
   /// stored. All servers must have been upgraded.
   void checkFullyUpgraded() throws IOException, InterruptedException {
     for (int number : servers.all()) {
-      ask(number, true, "MUTE_THREAD", THREAD);
-      ask(number, true, "MARK_SEEN", SEEN);
+      ask(number, "MUTE_THREAD", THREAD);
+      ask(number, "MARK_SEEN", SEEN);
       try (RawClient client = RawClient.connect(servers.clientPort(number))) {
         client.ok("LOGIN", CREDENTIALS);
         assertEquals(2, client.ok("REPLIES", THREAD).at("/first/thread/replies").asInt());
@@ -175,28 +174,14 @@ final class MixedVersions {
     }
   }
 
-  /// Sends a request to a server and checks the response.
-  ///
-  /// @param mustSucceed false for a request that the older version lacks. An older server may
-  ///   reject it, and so may any server if some member cannot read the resulting command
-  private void ask(int number, boolean mustSucceed, String type, String payload)
-      throws IOException, InterruptedException {
+  /// Sends a request to a server, which must accept it.
+  private void ask(int number, String type, String payload) throws InterruptedException {
     retry(
         type + " at server " + number,
         () -> {
           try (RawClient client = RawClient.connect(servers.clientPort(number))) {
             client.ok("LOGIN", CREDENTIALS);
-            JsonNode reply = client.ask(type, payload);
-            if (reply.path("payload").path("retry").asBoolean()) {
-              return false;
-            }
-            if (mustSucceed) {
-              RawClient.okPayload(reply);
-            } else if (!reply.path("type").asString().equals("OK")) {
-              String code = reply.path("payload").path("code").asString();
-              RawClient.errorPayload(code, reply);
-              assertTrue(Set.of("UNKNOWN_TYPE", "BAD_REQUEST").contains(code), reply::toString);
-            }
+            client.ok(type, payload);
             return true;
           }
         });

@@ -124,10 +124,6 @@ final class RandomWrites {
       ISSUE_CLAIM {'username':'imported$era$n','code':'$secret'}
       """;
 
-  /// The writes that the last release lacks, and that a mixed cluster therefore rejects.
-  private static final Set<String> NEW_TYPES =
-      Set.of("WITHDRAW", "DELETE_ROOM", "REMOVE_ROOM", "REMOVE_ACCOUNT", "SET_RETENTION");
-
   /// The import requests that do not write to the log.
   private static final Set<String> IMPORT_READS =
       Set.of("IMPORT_STATUS", "IMPORT_LOOKUP", "IMPORT_TALLY", "IMPORT_FILE");
@@ -160,14 +156,29 @@ final class RandomWrites {
     try (ServerProcesses servers = ServerProcesses.create(3)) {
       MixedVersions versions = MixedVersions.start(servers, oldJar);
       RandomWrites writes = new RandomWrites(servers, seed);
+      Set<String> newTypes = writes.unknownTypes(1);
       versions.upgrade(2);
-      writes.stage("the last release is primary", 1, NEW_TYPES);
-      writes.stage("this version is primary", 2, NEW_TYPES);
+      writes.stage("the last release is primary", 1, newTypes);
+      writes.stage("this version is primary", 2, newTypes);
       versions.upgrade(1);
       versions.upgrade(3);
       writes.stage("all servers are upgraded", 3, Set.of());
       servers.passed();
     }
+  }
+
+  /// Returns the writes that a server's release lacks, and that a mixed cluster therefore rejects.
+  private Set<String> unknownTypes(int number) throws IOException {
+    Set<String> unknown = new TreeSet<>();
+    for (String type : writeTypes()) {
+      try (RawClient client = RawClient.connect(servers.clientPort(number))) {
+        if (client.ask(type, "{}").at("/payload/code").asString("").equals("UNKNOWN_TYPE")) {
+          unknown.add(type);
+        }
+      }
+    }
+    System.out.println("  the last release lacks " + unknown);
+    return unknown;
   }
 
   /// @param unavailable the types that need not succeed

@@ -92,7 +92,7 @@ public final class RollingUpgrade {
         rules.checkNew();
       }
       follower.addWeb(servers.clientPort(number), versions.web(number));
-      versions.exerciseNewRequests();
+      versions.exercise();
       writers.awaitMore(MESSAGES);
       System.out.println("  server " + number + " runs the current version");
       checkDatabases();
@@ -147,7 +147,7 @@ public final class RollingUpgrade {
     follower.removeWeb(servers.clientPort(number));
     if (versions.downgrade(number)) {
       servers.awaitPrimary();
-      versions.exerciseNewRequests();
+      versions.exercise();
       writers.awaitMore(MESSAGES);
       System.out.println("  server " + number + " runs the older version again and serves clients");
     } else {
