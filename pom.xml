@@ -29,7 +29,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <acme4j.version>4.0.0</acme4j.version>
+    <acme4j.version>5.1.0</acme4j.version>
     <jose4j.version>0.9.7</jose4j.version>
     <!-- The parent and the WebSocket module of 12.1.17 are missing from Maven Central. -->
     <jetty.version>12.1.16</jetty.version>
@@ -37,9 +37,8 @@
     <jline.version>4.7.1</jline.version>
     <prometheus.version>1.10.0</prometheus.version>
     <qrcodegen.version>1.8.0</qrcodegen.version>
-    <preact.version>10.28.0</preact.version>
     <htm.version>3.1.1</htm.version>
-    <marked.version>18.1.3</marked.version>
+    <marked.version>18.4.1</marked.version>
     <fastcsv.version>4.4.1</fastcsv.version>
     <jemoji.version>2.0.0</jemoji.version>
     <junit.version>6.1.3</junit.version>
@@ -48,8 +47,6 @@
     <archunit.version>1.5.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
     <diffutils.version>4.18</diffutils.version>
-    <typescript.version>6.0.3</typescript.version>
-    <prettier.version>3.9.6</prettier.version>
     <format.version>2.0.0</format.version>
     <playwright.version>1.66.1</playwright.version>
     <selenium.version>4.55.0</selenium.version>
@@ -184,11 +181,6 @@
       <version>${qrcodegen.version}</version>
     </dependency>
     <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>preact</artifactId>
-      <version>${preact.version}</version>
-    </dependency>
-    <dependency>
       <groupId>org.mvnpm</groupId>
       <artifactId>htm</artifactId>
       <version>${htm.version}</version>
@@ -255,18 +247,6 @@
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
       <version>${diffutils.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>typescript</artifactId>
-      <version>${typescript.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>prettier</artifactId>
-      <version>${prettier.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -447,7 +427,7 @@
                     <exclude>META-INF/*.DSA</exclude>
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/maven/**/pom.xml</exclude>
                     <exclude>META-INF/LICENSE*</exclude>
                     <exclude>META-INF/NOTICE*</exclude>
                     <exclude>module-info.class</exclude>

@@ -9,7 +9,7 @@ updates:
       libraries:
         update-types: [minor, patch]
   - package-ecosystem: npm
-    directory: /.ci/linters
+    directories: [/.ci/linters, /src/test-browser/oidc-provider]
     schedule:
       interval: weekly
     groups:

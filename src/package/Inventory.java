@@ -1,6 +1,7 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,15 +16,17 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Writes the package's inventory: `sbom.cdx.json` and `THIRD-PARTY.txt`. Maven's SBOM lists only
-/// the libraries, so this adds the Java runtime. It must run on the JDK that the runtime is linked
-/// from.
+/// its own libraries, so this adds Preact and the Java runtime. It must run on the JDK that the
+/// runtime is linked from.
 ///
 /// Arguments: the directory with Maven's `bom.json` and the library jars; the directory with
-/// licences missing from the jars, as `GROUP_ID.txt`; and the output directory.
+/// licences missing from the jars, as `GROUP_ID.txt`; the `package.json` that pins Preact; and the
+/// output directory.
 final class Inventory {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String RULE = "\n" + "=".repeat(80) + "\n";
   private static final String RUNTIME_LICENCE = "GPL-2.0-only WITH Classpath-exception-2.0";
+  private static final String PREACT_LICENCE = "MIT";
 
   /// Holdfast's own licence, whose text is in every package.
   private static final String APACHE = "Apache-2.0";
@@ -39,20 +42,23 @@ final class Inventory {
       %s. Its notices are in runtime/legal,
       and its source code is available from that vendor.
 
-      holdfast.jar contains the libraries below, unchanged. Maven Central names the
-      source code of each. Where a library offers a choice that includes Apache-2.0,
-      it is used under that licence, whose text is that of Holdfast's own.
+      holdfast.jar contains the libraries below, unchanged. Maven Central or npm names
+      the source code of each. Where a library offers a choice that includes
+      Apache-2.0, it is used under that licence, whose text is that of Holdfast's own.
 
       """;
 
   public static void main(String[] arguments) throws IOException {
     Path libraries = Path.of(arguments[0]);
-    Path output = Path.of(arguments[2]);
+    String preact = JSON.readTree(Path.of(arguments[2])).at("/dependencies/preact").asString();
+    Path output = Path.of(arguments[3]);
     JsonNode bom = JSON.readTree(libraries.resolve("bom.json"));
     correctJline(bom);
     Files.writeString(
-        output.resolve("THIRD-PARTY.txt"), notices(bom, libraries, Path.of(arguments[1])));
-    addRuntime(bom);
+        output.resolve("THIRD-PARTY.txt"), notices(bom, libraries, Path.of(arguments[1]), preact));
+    add(bom, "library", "pkg:npm/", "preact", preact, PREACT_LICENCE);
+    add(bom, "platform", "pkg:generic/", "openjdk", Runtime.version().toString(), RUNTIME_LICENCE)
+        .put("publisher", System.getProperty("java.vendor"));
     JSON.writerWithDefaultPrettyPrinter().writeValue(output.resolve("sbom.cdx.json"), bom);
   }
 
@@ -70,30 +76,31 @@ final class Inventory {
     }
   }
 
-  private static void addRuntime(JsonNode bom) {
-    String version = Runtime.version().toString();
-    String purl = "pkg:generic/openjdk@" + version.replace("+", "%2B");
-    bom.withArray("/components")
-        .addObject()
-        .put("type", "platform")
+  /// Adds a component on which the program depends, and returns it.
+  private static ObjectNode add(
+      JsonNode bom, String type, String source, String name, String version, String licence) {
+    String purl = source + name + "@" + version.replace("+", "%2B");
+    ObjectNode component = bom.withArray("/components").addObject();
+    component
+        .put("type", type)
         .put("bom-ref", purl)
-        .put("publisher", System.getProperty("java.vendor"))
-        .put("name", "openjdk")
+        .put("name", name)
         .put("version", version)
         .put("purl", purl)
         .putArray("licenses")
         .addObject()
-        .put("expression", RUNTIME_LICENCE);
+        .put("expression", licence);
     JsonNode program = bom.at("/metadata/component/bom-ref");
     for (JsonNode dependency : bom.get("dependencies")) {
       if (dependency.get("ref").equals(program)) {
         dependency.withArray("/dependsOn").add(purl);
       }
     }
+    return component;
   }
 
   /// Lists the libraries, then each distinct licence text with the libraries that it applies to.
-  private static String notices(JsonNode bom, Path libraries, Path supplied) throws IOException {
+  private static String notices(JsonNode bom, Path libraries, Path supplied, String preact) throws IOException {
     StringBuilder notices =
         new StringBuilder(
             INTRODUCTION.formatted(
@@ -117,6 +124,10 @@ final class Inventory {
       }
       notices.append("  %s (%s)\n".formatted(name, String.join(", ", licences)));
       texts.forEach(text -> owners.computeIfAbsent(text.strip(), _ -> new ArrayList<>()).add(name));
+    }
+    notices.append("  preact %s (%s)\n".formatted(preact, PREACT_LICENCE));
+    try (InputStream text = ClassLoader.getSystemResourceAsStream("holdfast/preact/LICENSE")) {
+      owners.put(new String(text.readAllBytes(), UTF_8).strip(), List.of("preact " + preact));
     }
     owners.forEach(
         (text, names) -> notices.append(RULE + String.join("\n", names) + RULE + text + "\n"));

@@ -42,7 +42,8 @@ modules=$("$jdk/bin/jdeps" --ignore-missing-deps --multi-release 25 --list-deps 
   --exclude-files="$FILES_UNUSED" \
   --output "$program/runtime"
 cp -p "$root/target/holdfast.jar" "$root/src/main/launcher/holdfast" "$root/LICENSE" "$program"
-"$jdk/bin/java" -cp "$program/holdfast.jar" "$here/Inventory.java" "$root/target/libraries" "$here/licenses" "$program"
+"$jdk/bin/java" -cp "$program/holdfast.jar" "$here/Inventory.java" "$root/target/libraries" "$here/licenses" \
+  "$root/.ci/linters/package.json" "$program"
 # The start-up cache works only with the runtime that created it. It must not contain adapters: they are machine code
 # for this CPU, and crash Java 25 on a CPU with fewer instructions.
 JAVA_TOOL_OPTIONS="-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching" "$program/holdfast" rehearse

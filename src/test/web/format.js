@@ -1,12 +1,12 @@
 // Checks or fixes the formatting of the web client's scripts with Prettier. Run as `node format.js DIRECTORY
-// check|write`, where the directory contains Prettier's standalone.mjs, babel.mjs and estree.mjs.
+// check|write`, where the directory is Prettier's npm package.
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
 const [directory, mode] = process.argv.slice(2);
 const [prettier, { parsers }, estree] = await Promise.all(
-  ['standalone.mjs', 'babel.mjs', 'estree.mjs'].map(name => import(resolve(directory, name))),
+  ['standalone.mjs', 'plugins/babel.mjs', 'plugins/estree.mjs'].map(name => import(resolve(directory, name))),
 );
 
 // Templates (html`…`) stay as they are written: htm drops white space around a line break, so wrapping them would
@@ -34,7 +34,7 @@ for (const name of readdirSync(root, { recursive: true }).filter(name => name.en
   if (mode === 'write') {
     writeFileSync(join(root, name), formatted);
   } else {
-    console.log(`not formatted: ${name}; run mvn test -Dtest=WebClientScriptsTest -Dformat.mode=write`);
+    console.log(`not formatted: ${name}; run mvn test -Pall -Dtest=WebClientScriptsTest -Dformat.mode=write`);
     process.exitCode = 1;
   }
 }

@@ -1,23 +1,23 @@
 // Type-checks the web client with TypeScript, which finds undefined names, arguments, fields and component properties.
 // Scripts must pass the `strict` check, unless .ci/unchecked-files.txt lists them.
 //
-// Run as `node check.js DIRECTORY [SCRIPTS]`, where the directory contains typescript.js, its lib.*.d.ts, htm.mjs,
-// marked.d.ts and protocol.d.ts. With SCRIPTS, checks the scripts in that directory, as if they were served beside the
-// web client.
+// Run as `node check.js TYPESCRIPT DIRECTORY [SCRIPTS]`, where TYPESCRIPT is the npm package, and the directory contains
+// htm.mjs, marked.d.ts and protocol.d.ts. With SCRIPTS, checks the scripts in that directory, as if they were served
+// beside the web client.
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const directory = resolve(process.argv[2]);
-const { default: ts } = await import(join(directory, 'typescript.js'));
+const { default: ts } = await import(resolve(process.argv[2], 'lib/typescript.js'));
+const directory = resolve(process.argv[3]);
 const { default: htm } = await import(join(directory, 'htm.mjs'));
 
 const here = dirname(fileURLToPath(import.meta.url));
 const holdfast = join(here, '../../../main/resources/holdfast');
 // The demo serves its own files beside those of the web client.
 const served = [join(holdfast, 'web'), join(holdfast, 'demo')];
-const given = process.argv.slice(3).map(name => resolve(name));
+const given = process.argv.slice(4).map(name => resolve(name));
 const roots = [...served, ...given];
 const LIBRARY = join(here, 'preact.d.ts');
 const WORKER = join(roots[0], 'worker.js');
@@ -120,7 +120,6 @@ function compile(files, lib, settings, declarations = new Map()) {
     ...settings,
   };
   const host = ts.createCompilerHost(options);
-  host.getDefaultLibLocation = () => directory;
   host.getSourceFile = (name, target) => {
     const source = ts.createSourceFile(name, declarations.get(name) ?? host.readFile(name), target);
     if (!name.endsWith('.js')) return source;

@@ -27,11 +27,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the web client's unit tests, the TypeScript type check and Prettier. Only Node must be
-/// installed: Maven fetches the other tools.
+/// Runs the web client's unit tests, the TypeScript type check and Prettier. The unit tests need
+/// only Node. `.ci/lint install` installs the other two.
 @Order(1)
 final class WebClientScriptsTest {
   private static final Path TESTS = Path.of("src/test/web");
+  private static final Path PACKAGES = Path.of("target/linters/node_modules").toAbsolutePath();
   private static final Pattern VERSION = Pattern.compile("v(\\d+)\\..*");
   private static final int NODE_MIN = 26;
 
@@ -84,23 +85,32 @@ final class WebClientScriptsTest {
 
   private static Result checkTypes(Path tools, String... arguments) throws Exception {
     requireNode();
-    unpack("org.webjars.npm/typescript", "typescript.js|lib\\..*\\.d\\.ts", tools);
     unpack("org.webjars.npm/marked", "marked.d.ts", tools);
     unpack("org.mvnpm/htm", "htm.mjs", tools);
     Files.writeString(
         tools.resolve("protocol.d.ts"), ProtocolTypes.declare(ProtocolDocumentTest::responseTypes));
-    List<String> command = new ArrayList<>(List.of("node", "types/check.js", tools.toString()));
+    List<String> command =
+        new ArrayList<>(
+            List.of("node", "types/check.js", installed("typescript"), tools.toString()));
     command.addAll(List.of(arguments));
     return run(TESTS, command.toArray(String[]::new));
   }
 
+  @Tag("slow")
   @Test
-  void scriptsAreFormatted(@TempDir Path tools) throws Exception {
+  void scriptsAreFormatted() throws Exception {
     requireNode();
-    unpack("org.webjars.npm/prettier", "(standalone|babel|estree)\\.mjs", tools);
     String mode = System.getProperty("format.mode", "check");
-    Result check = run(TESTS, "node", "format.js", tools.toString(), mode);
+    Result check = run(TESTS, "node", "format.js", installed("prettier"), mode);
     assertEquals(0, check.status, check.output);
+  }
+
+  /// Returns the directory of an npm package.
+  private static String installed(String name) {
+    if (!Files.isDirectory(PACKAGES.resolve(name))) {
+      throw Programs.missing(name + " is not installed: run .ci/lint install");
+    }
+    return PACKAGES.resolve(name).toString();
   }
 
   /// Extracts the files whose names match the regular expression `names` from a library's jar.
