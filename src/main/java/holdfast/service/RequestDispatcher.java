@@ -75,6 +75,7 @@ final class RequestDispatcher implements ChatService {
       Node node,
       Clients clients,
       LoginHandler loginHandler,
+      WriteHandler writeHandler,
       AdminHandler admin,
       FileService files,
       WebPush webPush) {
@@ -92,7 +93,7 @@ final class RequestDispatcher implements ChatService {
     Audiences audiences = new Audiences(clients.names(), node.reads());
     this.commands = new WriteCommands(names, node.reads(), files, audiences, views);
     this.readHandler = new ReadHandler(node, clients, loginHandler, names, webPush);
-    this.writeHandler = new WriteHandler(node, clients, loginHandler::token);
+    this.writeHandler = writeHandler;
     this.loginWrites = new LoginWrites(node, clients, loginHandler, writeHandler);
     this.sso =
         new SsoHandler(info.provider(), info.clusterName(), node, loginHandler, writeHandler);

@@ -23,6 +23,7 @@ import holdfast.service.purge.RetentionPurge;
 import holdfast.service.push.PushSender;
 import holdfast.service.push.WebPush;
 import holdfast.service.token.FileLinks;
+import holdfast.service.write.WriteHandler;
 import holdfast.session.Clients;
 import holdfast.session.ResultCounts;
 import holdfast.storage.SqliteStore;
@@ -104,12 +105,14 @@ public final class Services {
             known,
             () -> keys.keys(ClusterSecret.Use.TOKENS),
             config.tokenLifetime());
+    WriteHandler writes = new WriteHandler(node, clients, logins::token);
     admin =
         new AdminHandler(
             node,
             clients,
             store,
             files,
+            writes,
             hasher,
             keys::forOperators,
             certificates,
@@ -127,7 +130,7 @@ public final class Services {
     isSsoRequired = node.views()::isSsoRequired;
     ServerInfo info =
         new ServerInfo(config.clusterName(), config.web().url(), provider, node, status);
-    dispatcher = new RequestDispatcher(info, node, clients, logins, admin, files, webPush);
+    dispatcher = new RequestDispatcher(info, node, clients, logins, writes, admin, files, webPush);
   }
 
   /// Returns the entry point for the requests of all protocols.

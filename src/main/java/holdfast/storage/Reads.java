@@ -271,11 +271,6 @@ public final class Reads {
     return lookUp(rows -> rows.roomNamed(name));
   }
 
-  /// Returns the ids of those of the named rooms that are open.
-  public List<Long> roomIds(List<String> names) {
-    return names.stream().flatMap(name -> roomNamed(name).stream()).map(Room::id).toList();
-  }
-
   public Optional<RoomMember> member(long room, long account) {
     return lookUp(rows -> rows.verifiedMember(room, account));
   }

@@ -20,6 +20,8 @@ import holdfast.replication.log.ServerId;
 import holdfast.service.files.FileService;
 import holdfast.service.login.PasswordHasher;
 import holdfast.service.request.AuditLog;
+import holdfast.service.request.NameResolver;
+import holdfast.service.write.WriteHandler;
 import holdfast.session.ClientConnection;
 import holdfast.session.Clients;
 import holdfast.session.Login;
@@ -68,6 +70,8 @@ public final class AdminHandler {
   private final MemberRequests members;
   private final SurvivorRequests survivor;
   private final UserRequests users;
+  private final WriteHandler writes;
+  private final AdminCommands commands;
   private final RetentionRequests retention;
   private final DeletionRequests deletions;
   private final FileRequests storage;
@@ -87,6 +91,7 @@ public final class AdminHandler {
       Clients clients,
       SqliteStore store,
       FileService files,
+      WriteHandler writes,
       PasswordHasher hasher,
       Supplier<List<OperatorKey>> keys,
       Optional<CertificateOrders> certificates,
@@ -104,19 +109,14 @@ public final class AdminHandler {
     this.backups = new BackupRequests(store, views, operatorThread);
     this.differences = new DifferenceRequests(node, store, operatorThread);
     this.survivor = new SurvivorRequests(self, replicaExecutor, views);
-    this.deletions = new DeletionRequests(replicaExecutor, consistency, store.reads());
+    this.deletions = new DeletionRequests(writes, consistency, store.reads());
     this.storage =
         new FileRequests(consistency, store.reads(), clients.names(), files.limitBytes());
     this.imports = new ImportRequests(replicaExecutor, consistency, store.reads(), files, views);
     this.retention = new RetentionRequests(consistency, store.reads(), views);
-    this.users =
-        new UserRequests(
-            replicaExecutor,
-            consistency,
-            store.reads(),
-            hasher,
-            clients.names(),
-            clients.presence());
+    this.users = new UserRequests(consistency, store.reads(), clients.names(), clients.presence());
+    this.writes = writes;
+    this.commands = new AdminCommands(new NameResolver(clients.names(), store.reads()), hasher);
   }
 
   public OkPayload handle(ClientConnection connection, ClientRequest.Operator request)
@@ -167,7 +167,8 @@ public final class AdminHandler {
       throws RequestRejectedException, InterruptedException {
     return switch (request) {
       case ClientRequest.Admin admin -> authenticate(connection, admin);
-      case UserAdmin.Change change -> users.change(connection, by, change);
+      case UserAdmin.Change change ->
+          writes.change(connection, change, by, key -> commands.command(change, key));
       case ImportAdmin imported -> imports.handle(connection, imported);
       case UserAdmin.ExportAccount export -> users.export(export);
       case UserAdmin.AccountSessions sessions -> users.sessions(by, sessions);

@@ -6,19 +6,14 @@ import static java.util.stream.Collectors.toList;
 
 import holdfast.api.ErrorCode;
 import holdfast.api.OkPayload;
-import holdfast.api.PayloadDigest;
-import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.SearchToken;
 import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.ConversationId;
-import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import holdfast.node.ReadConsistency;
-import holdfast.node.ReplicaExecutor;
-import holdfast.service.write.WriteFuture;
 import holdfast.service.write.WriteHandler;
 import holdfast.session.ClientConnection;
 import holdfast.storage.Reads;
@@ -29,17 +24,16 @@ import holdfast.storage.chat.RoomReads;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 
 /// Shows operators and administrators what a deletion would remove, and deletes the messages of an
 /// account. Thread-safe; blocks the calling virtual thread.
 final class DeletionRequests {
-  private final ReplicaExecutor replicaExecutor;
+  private final WriteHandler writes;
   private final ReadConsistency consistency;
   private final Reads reads;
 
-  DeletionRequests(ReplicaExecutor replicaExecutor, ReadConsistency consistency, Reads reads) {
-    this.replicaExecutor = replicaExecutor;
+  DeletionRequests(WriteHandler writes, ReadConsistency consistency, Reads reads) {
+    this.writes = writes;
     this.consistency = consistency;
     this.reads = reads;
   }
@@ -93,31 +87,16 @@ final class DeletionRequests {
           step.messages().stream()
               .collect(groupingBy(Written::conversation, mapping(Written::id, toList())));
       for (Map.Entry<ConversationId, List<Long>> entry : messages.entrySet()) {
-        RequestKey key =
-            new RequestKey(
-                UserRequests.OPERATOR,
-                Optional.empty(),
-                "~" + UUID.randomUUID(),
-                PayloadDigest.of(request));
-        submit(
-            connection,
+        RequestKey key = writes.newKey(request, UserRequests.OPERATOR, Optional.empty());
+        Command.Write command =
             new Command.RemoveMessages(
-                WriteHandler.UNSTAMPED, key, author.id(), entry.getKey(), entry.getValue()));
+                WriteHandler.UNSTAMPED, key, author.id(), entry.getKey(), entry.getValue());
+        writes.submitAndWait(connection, command).orThrow();
       }
     }
     return new OkPayload.RemovedMessages(
         author.isGuest() ? author.nameAfterLeaving() : author.username(),
         step.messages().stream().filter(Written::isOwn).count(),
         step.next().map(SearchToken::text));
-  }
-
-  private void submit(ClientConnection connection, Command.Write command)
-      throws RequestRejectedException, InterruptedException {
-    WriteFuture pending = new WriteFuture();
-    replicaExecutor.submit(
-        connection, command, AckLevel.MAJORITY, false, pending, System.nanoTime());
-    if (pending.await().outcome() instanceof Outcome.Rejected rejected) {
-      throw RequestRejectedException.of(rejected);
-    }
   }
 }

@@ -3,35 +3,20 @@ package holdfast.service.admin;
 import holdfast.api.ErrorCode;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
-import holdfast.api.PayloadDigest;
-import holdfast.api.RequestHeader.AckLevel;
 import holdfast.api.RoomRoles;
 import holdfast.api.SearchToken;
 import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRejectedException;
-import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.AdminAction;
-import holdfast.chat.model.ChatLimits;
-import holdfast.chat.model.InviteCode;
-import holdfast.chat.model.Outcome;
-import holdfast.chat.model.Registration;
-import holdfast.chat.model.RequestKey;
-import holdfast.chat.model.Room;
 import holdfast.chat.model.SsoPolicy;
 import holdfast.node.ReadConsistency;
-import holdfast.node.ReplicaExecutor;
-import holdfast.service.login.PasswordHasher;
 import holdfast.service.read.PageBudget;
 import holdfast.service.read.Queries;
 import holdfast.service.request.NameResolver;
-import holdfast.service.write.WriteFuture;
-import holdfast.service.write.WriteHandler;
-import holdfast.session.ClientConnection;
 import holdfast.session.Login;
 import holdfast.session.NameCache;
 import holdfast.session.Presence;
-import holdfast.session.RequestGate;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.AdminReads.AccountRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
@@ -42,13 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.UUID;
 
-/// Handles the requests of operators and administrators about users: passwords, disabled accounts,
-/// announcements and exports. Changes go through the log, so any server accepts them, and a retry
-/// with the same request_id is idempotent. Thread-safe; blocks the calling virtual thread.
+/// Answers the queries of operators and administrators about users: accounts, sessions, invite
+/// codes, the audit log and exports. Thread-safe; blocks the calling virtual thread.
 final class UserRequests {
   /// Maximum number of messages on one page of an export.
   private static final int PAGE_MESSAGES = 200;
@@ -57,158 +39,29 @@ final class UserRequests {
   /// the administrator's account id.
   static final long OPERATOR = 0;
 
-  /// The placeholder client address under which operators' and administrators' passwords are
-  /// hashed. The password hasher needs an address because it serves addresses round-robin.
-  private static final String HASHING_ORIGIN = "operator";
-
-  private final ReplicaExecutor replicaExecutor;
   private final ReadConsistency consistency;
   private final Reads reads;
-  private final PasswordHasher hasher;
   private final PageBudget budget;
   private final Queries messages;
   private final NameCache nameCache;
+  private final NameResolver names;
   private final Presence presence;
 
-  UserRequests(
-      ReplicaExecutor replicaExecutor,
-      ReadConsistency consistency,
-      Reads reads,
-      PasswordHasher hasher,
-      NameCache nameCache,
-      Presence presence) {
-    this.replicaExecutor = replicaExecutor;
+  UserRequests(ReadConsistency consistency, Reads reads, NameCache nameCache, Presence presence) {
     this.consistency = consistency;
     this.reads = reads;
-    this.hasher = hasher;
     this.nameCache = nameCache;
+    this.names = new NameResolver(nameCache, reads);
     this.presence = presence;
     this.budget = PageBudget.ofFrame();
-    this.messages =
-        new Queries(reads, nameCache, new NameResolver(nameCache, reads), presence, budget);
-  }
-
-  /// Submits the change to the replicated log, and waits until this server has applied it.
-  OkPayload change(ClientConnection connection, long by, UserAdmin.Change request)
-      throws RequestRejectedException, InterruptedException {
-    long startNanos = System.nanoTime();
-    Optional<String> requestId = request.header().requestId();
-    RequestKey key =
-        new RequestKey(
-            by,
-            Optional.empty(),
-            requestId.orElseGet(() -> "~" + UUID.randomUUID()),
-            PayloadDigest.of(request),
-            consistency.since(request.header()),
-            by == OPERATOR
-                ? Optional.empty()
-                : Optional.of(RequestGate.requireLogin(connection).id()));
-    WriteFuture pending = new WriteFuture();
-    try {
-      replicaExecutor.submit(
-          connection,
-          command(request, key),
-          AckLevel.MAJORITY,
-          requestId.isPresent(),
-          pending,
-          startNanos);
-    } catch (RequestRejectedException e) {
-      // An earlier attempt may have deleted what the request names.
-      if (requestId.isEmpty() || !replicaExecutor.respondIfDuplicate(connection, key, pending)) {
-        throw e;
-      }
-    }
-
-    Outcome outcome = pending.await().outcome();
-    if (outcome instanceof Outcome.Rejected rejected) {
-      throw RequestRejectedException.of(rejected);
-    }
-    return new OkPayload.Written(consistency.indexOf(outcome.id()), OptionalInt.empty());
-  }
-
-  private Command.Write command(UserAdmin.Change request, RequestKey key)
-      throws RequestRejectedException, InterruptedException {
-    return switch (request) {
-      case UserAdmin.ResetPassword reset ->
-          new Command.ResetPassword(
-              WriteHandler.UNSTAMPED,
-              key,
-              account(reset.username()).id(),
-              hasher.hash(reset.password(), HASHING_ORIGIN));
-      case UserAdmin.DisableAccount disable ->
-          new Command.DisableAccount(
-              WriteHandler.UNSTAMPED, key, account(disable.username()).id(), true);
-      case UserAdmin.EnableAccount enable ->
-          new Command.DisableAccount(
-              WriteHandler.UNSTAMPED, key, account(enable.username()).id(), false);
-      case UserAdmin.EndAccountSession end ->
-          new Command.EndAccountSession(
-              WriteHandler.UNSTAMPED, key, account(end.username()).id(), end.session());
-      case UserAdmin.CreateAccount create ->
-          new Command.CreateAccount(
-              WriteHandler.UNSTAMPED,
-              key,
-              create.username(),
-              hasher.hash(create.password(), HASHING_ORIGIN),
-              create.bot());
-      case UserAdmin.CreateAdministrator create ->
-          new Command.CreateAdministrator(
-              WriteHandler.UNSTAMPED,
-              key,
-              create.username(),
-              hasher.hash(create.password(), HASHING_ORIGIN));
-      case UserAdmin.SetAdministrator set ->
-          new Command.SetAdministrator(
-              WriteHandler.UNSTAMPED, key, account(set.username()).id(), set.remove());
-      case UserAdmin.SetRegistration set ->
-          new Command.SetRegistration(
-              WriteHandler.UNSTAMPED, key, Registration.of(set.registration()).orElseThrow());
-      case UserAdmin.SetSsoRequired set ->
-          new Command.SetSsoRequired(WriteHandler.UNSTAMPED, key, set.required());
-      case UserAdmin.SetSsoExempt set ->
-          new Command.SetSsoExempt(
-              WriteHandler.UNSTAMPED, key, account(set.username()).id(), set.remove());
-      case UserAdmin.SetRetention set ->
-          new Command.SetRetention(WriteHandler.UNSTAMPED, key, set.days() * ChatLimits.DAY_MS);
-      case UserAdmin.SetReadOnly set ->
-          new Command.SetReadOnly(WriteHandler.UNSTAMPED, key, set.readOnly());
-      case UserAdmin.IssueInviteCode issue ->
-          new Command.SetInviteCode(
-              WriteHandler.UNSTAMPED,
-              key,
-              issue.uses() == 0
-                  ? InviteCode.digestToRevoke(issue.inviteCode())
-                  : InviteCode.digest(issue.inviteCode()),
-              roomOfCode(key.account(), issue.room()),
-              issue.uses(),
-              issue.days());
-      case UserAdmin.GiveRoom give ->
-          new Command.GiveRoom(
-              WriteHandler.UNSTAMPED,
-              key,
-              room(key.account(), give.room()),
-              account(give.username()).id());
-      case UserAdmin.RemoveRoom remove ->
-          new Command.RemoveRoom(WriteHandler.UNSTAMPED, key, room(key.account(), remove.room()));
-      case UserAdmin.RemoveAccount remove ->
-          new Command.RemoveAccount(
-              WriteHandler.UNSTAMPED,
-              key,
-              account(remove.username()).id(),
-              reads.roomIds(remove.rooms()),
-              remove.messages());
-      case UserAdmin.RemoveFiles remove ->
-          new Command.RemoveFiles(WriteHandler.UNSTAMPED, key, remove.files());
-      case UserAdmin.Announce announce ->
-          new Command.Announce(WriteHandler.UNSTAMPED, key, announce.text(), announce.seconds());
-    };
+    this.messages = new Queries(reads, nameCache, names, presence, budget);
   }
 
   /// Returns the login sessions of an account. The read is linearizable.
   OkPayload sessions(long by, UserAdmin.AccountSessions request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
-    long account = account(request.username()).id();
+    long account = names.account(request.username());
     if (by != OPERATOR && reads.run(view -> view.rows().isAdministrator(account))) {
       throw new RequestRejectedException(ErrorCode.FORBIDDEN, Account.IS_ADMINISTRATOR);
     }
@@ -284,45 +137,12 @@ final class UserRequests {
         reads.run(view -> view.lists().inviteCodes(room, request.after(), request.limit())));
   }
 
-  /// Returns the id of the room for a new invite code, or 0 if the code belongs to no room.
-  /// Administrators may not specify a room, because they could then use the code to enter that room
-  /// themselves.
-  private long roomOfCode(long by, Optional<String> name)
-      throws RequestRejectedException, InterruptedException {
-    if (name.isPresent() && by != OPERATOR) {
-      throw new RequestRejectedException(
-          ErrorCode.FORBIDDEN,
-          "only the owners of a room can create invite codes for it: use SET_INVITE_CODE");
-    }
-    return name.isPresent() ? room(by, name.get()) : 0;
-  }
-
-  /// Returns the id of the room `name`. A private room is reported as missing to an administrator
-  /// who is not a member of it.
-  private long room(long by, String name) throws RequestRejectedException, InterruptedException {
-    return consistency
-        .confirmed(() -> reads.roomNamed(name), Optional::isEmpty)
-        .filter(
-            room -> by == OPERATOR || !room.isPrivate() || reads.member(room.id(), by).isPresent())
-        .map(Room::id)
-        .orElseThrow(
-            () -> new RequestRejectedException(ErrorCode.NO_SUCH_ROOM, "no room is named " + name));
-  }
-
-  private Account account(String username) throws RequestRejectedException, InterruptedException {
-    return consistency
-        .confirmed(() -> reads.accountNamed(username), Optional::isEmpty)
-        .orElseThrow(() ->
-            new RequestRejectedException(
-                ErrorCode.NO_SUCH_USER, "no account is named " + username));
-  }
-
   /// Returns a page of the messages that an account wrote and received. Each page is a linearizable
   /// read, because a lagging server would end the export too early.
   OkPayload export(UserAdmin.ExportAccount request)
       throws RequestRejectedException, InterruptedException {
     consistency.confirm(ReadConsistency.CATCH_UP_TIMEOUT);
-    Account account = account(request.username());
+    Account account = reads.account(names.account(request.username())).orElseThrow();
     Login login = new Login(account.id(), account.username(), account.generation());
     // The first page contains only the profile, whose rooms and blocks can fill half of a frame.
     if (request.after().isEmpty()) {

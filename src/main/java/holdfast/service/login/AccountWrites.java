@@ -18,6 +18,7 @@ import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
 import holdfast.node.ReplicaExecutor;
 import holdfast.service.push.WebPush;
+import holdfast.service.request.NameResolver;
 import holdfast.service.write.WriteFuture;
 import holdfast.service.write.WriteHandler;
 import holdfast.session.Clients;
@@ -40,6 +41,7 @@ public final class AccountWrites {
   private final ReadConsistency consistency;
   private final WriteHandler writeHandler;
   private final Reads reads;
+  private final NameResolver names;
   private final PasswordVerifier passwords;
   private final RegistrationGate registrations;
   private final WebPush webPush;
@@ -53,6 +55,7 @@ public final class AccountWrites {
     this.consistency = node.consistency();
     this.writeHandler = writeHandler;
     this.reads = node.reads();
+    this.names = new NameResolver(clients.names(), reads);
     this.passwords = logins.passwords();
     this.registrations = logins.registrations();
   }
@@ -200,7 +203,7 @@ public final class AccountWrites {
                 UNSTAMPED,
                 key,
                 owner.check(login).passwordDigest(),
-                reads.roomIds(delete.rooms())));
+                names.existingRooms(delete.rooms())));
     WriteHandler.awaitFinished(responder.connection().lastWrite());
   }
 

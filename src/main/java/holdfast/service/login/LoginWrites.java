@@ -2,8 +2,6 @@ package holdfast.service.login;
 
 import holdfast.api.ClientRequest;
 import holdfast.api.ErrorCode;
-import holdfast.api.PayloadDigest;
-import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
@@ -134,15 +132,9 @@ public final class LoginWrites {
 
   private Outcome submit(ClientConnection connection, ClientRequest.Login request, String username)
       throws RequestRejectedException, InterruptedException {
-    RequestKey key =
-        new RequestKey(
-            0, Optional.of(username), writeHandler.newRequestId(), PayloadDigest.of(request));
+    RequestKey key = writeHandler.newKey(request, 0, Optional.of(username));
     return writeHandler
-        .submitAndWait(
-            connection,
-            RequestHeader.PLAIN,
-            new Command.EnterAsGuest(WriteHandler.UNSTAMPED, key),
-            System.nanoTime())
+        .submitAndWait(connection, new Command.EnterAsGuest(WriteHandler.UNSTAMPED, key))
         .outcome();
   }
 

@@ -7,13 +7,11 @@ import holdfast.api.ErrorCode;
 import holdfast.api.InvalidRequestException;
 import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
-import holdfast.api.PayloadDigest;
 import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Account;
 import holdfast.chat.model.Identity;
-import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RequestKey;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
@@ -139,7 +137,7 @@ public final class SsoHandler {
   private void link(
       ClientConnection connection, ClientRequest request, Account account, Identity identity)
       throws RequestRejectedException, InterruptedException {
-    RequestKey key = newKey(request, account.id(), Optional.empty());
+    RequestKey key = writeHandler.newKey(request, account.id(), Optional.empty());
     submit(connection, new Command.SsoLink(UNSTAMPED, key, identity, account.passwordDigest()));
   }
 
@@ -156,7 +154,7 @@ public final class SsoHandler {
                     ErrorCode.USERNAME_TAKEN,
                     "this name cannot be used here; choose another name"));
     String name = person.realName().flatMap(SsoHandler::realName).orElse("");
-    RequestKey key = newKey(request, 0, Optional.of(username));
+    RequestKey key = writeHandler.newKey(request, 0, Optional.of(username));
     try {
       submit(
           connection,
@@ -202,7 +200,7 @@ public final class SsoHandler {
           ErrorCode.FORBIDDEN, "this account does not use single sign-on; use its password");
     }
     RequestGate.requireRecent(login, views.time());
-    RequestKey key = newKey(request, login.account(), Optional.empty());
+    RequestKey key = writeHandler.newKey(request, login.account(), Optional.empty());
     LoginTickets tickets = logins.tickets();
     return new OkPayload.AppPassword(
         tickets.redeem(
@@ -211,19 +209,8 @@ public final class SsoHandler {
             ticket -> submit(connection, ticket.use(key, APP_PASSWORD_CLIENT))));
   }
 
-  private RequestKey newKey(ClientRequest request, long account, Optional<String> username) {
-    return new RequestKey(
-        account, username, writeHandler.newRequestId(), PayloadDigest.of(request));
-  }
-
   private void submit(ClientConnection connection, Command.Write command)
       throws RequestRejectedException, InterruptedException {
-    Outcome outcome =
-        writeHandler
-            .submitAndWait(connection, RequestHeader.PLAIN, command, System.nanoTime())
-            .outcome();
-    if (outcome instanceof Outcome.Rejected rejected) {
-      throw RequestRejectedException.of(rejected);
-    }
+    writeHandler.submitAndWait(connection, command).orThrow();
   }
 }

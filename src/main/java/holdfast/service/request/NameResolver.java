@@ -141,6 +141,24 @@ public final class NameResolver {
     return room;
   }
 
+  /// Returns the id of the room `name` for an operator or administrator. A private room is reported
+  /// as missing to an administrator who is not a member of it.
+  ///
+  /// @param by the administrator's account, or 0 for an operator
+  public long administeredRoom(String name, long by) throws RequestRejectedException {
+    return reads
+        .roomNamed(name)
+        .filter(room -> by == 0 || !room.isPrivate() || reads.member(room.id(), by).isPresent())
+        .map(Room::id)
+        .orElseThrow(
+            () -> new RequestRejectedException(ErrorCode.NO_SUCH_ROOM, "no room is named " + name));
+  }
+
+  /// Returns the ids of those of the rooms that exist, whoever may see them.
+  public List<Long> existingRooms(List<String> names) {
+    return names.stream().flatMap(name -> reads.roomNamed(name).stream()).map(Room::id).toList();
+  }
+
   /// Resolves the value of a search's `in:` filter to a conversation name. The value may also be a
   /// room title, but only the titles of the login's own rooms are searched.
   ///

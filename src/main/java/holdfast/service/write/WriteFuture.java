@@ -11,7 +11,15 @@ import java.util.concurrent.ExecutionException;
 public final class WriteFuture implements WriteReply {
   private final CompletableFuture<Result> result = new CompletableFuture<>();
 
-  public record Result(Outcome outcome, boolean duplicate, OptionalInt acked) {}
+  public record Result(Outcome outcome, boolean duplicate, OptionalInt acked) {
+    /// Returns the outcome, or throws if the state machine has rejected the write.
+    public Outcome orThrow() throws RequestRejectedException {
+      if (outcome instanceof Outcome.Rejected rejected) {
+        throw RequestRejectedException.of(rejected);
+      }
+      return outcome;
+    }
+  }
 
   @Override
   public void applied(Outcome outcome, boolean duplicate, OptionalInt acked) {

@@ -6,6 +6,7 @@ import holdfast.api.OkPayload;
 import holdfast.api.PayloadDigest;
 import holdfast.api.RequestHeader;
 import holdfast.api.RequestHeader.AckLevel;
+import holdfast.api.UserAdmin;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.Command;
 import holdfast.chat.model.Outcome;
@@ -33,8 +34,8 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Turns a write request into a command, submits it to the replica thread, and sends the response.
-/// Thread-safe.
+/// Turns a write by a user, an administrator or an operator into a command, submits it to the
+/// replica thread, and sends the response. Thread-safe.
 public final class WriteHandler {
   /// Placeholder for a command's timestamp. The primary replaces it with the cluster time.
   public static final long UNSTAMPED = 0;
@@ -109,15 +110,37 @@ public final class WriteHandler {
       }
       command = resolve(builder, key, earlier);
     } catch (RequestRejectedException e) {
-      // After FORGOTTEN, a client may resend the write with a new `since`, and so to the new room.
-      // A retryable rejection may come before the room was checked.
-      RequestKey sought = e.isRoomReplaced() || e.code().retry() ? key.withoutSince() : key;
-      if (!respondIfDuplicate(connection, write, sought, reply)) {
+      if (!respondIfDuplicate(connection, write, key, e, reply)) {
         replicaExecutor.failEarly(connection, write.header().requestId(), reply, e);
       }
       return;
     }
     submitCommand(connection, write.header(), command, reply, startNanos);
+  }
+
+  /// Builds the command for an operator's or administrator's change, submits it, and waits until
+  /// this server has applied it. The disk budget does not apply.
+  ///
+  /// @param by the administrator's account, or 0 for an operator
+  public OkPayload change(
+      ClientConnection connection, UserAdmin.Change change, long by, CommandBuilder builder)
+      throws RequestRejectedException, InterruptedException {
+    long startNanos = System.nanoTime();
+    RequestKey anonymous = key(change, by, Optional.empty());
+    RequestKey key =
+        by == 0 ? anonymous : anonymous.sentBy(RequestGate.requireLogin(connection).id());
+    boolean hasId = change.header().requestId().isPresent();
+    WriteFuture pending = new WriteFuture();
+    try {
+      Command.Write command = consistency.confirmed(() -> builder.build(key));
+      replicaExecutor.submit(connection, command, AckLevel.MAJORITY, hasId, pending, startNanos);
+    } catch (RequestRejectedException e) {
+      if (!respondIfDuplicate(connection, change, key, e, pending)) {
+        throw e;
+      }
+    }
+    return new OkPayload.Written(
+        consistency.indexOf(pending.await().orThrow().id()), OptionalInt.empty());
   }
 
   /// Rejects a write with a retryable error, in order with the connection's other writes. Does not
@@ -161,11 +184,8 @@ public final class WriteHandler {
     // Pass a dummy future rather than calling `beginWrite`. If this write is not a duplicate, no
     // response is sent here, so the future is never completed. A future from `beginWrite` would
     // then block the connection's later requests, which wait for it.
-    return respondIfDuplicate(
-        responder.connection(),
-        write,
-        key,
-        replyTo(responder, write, key, new CompletableFuture<>()));
+    return replicaExecutor.respondIfDuplicate(
+        responder.connection(), key, replyTo(responder, write, key, new CompletableFuture<>()));
   }
 
   /// Waits until a write is finished, but no longer than `RESPONSE_TIMEOUT`.
@@ -188,6 +208,12 @@ public final class WriteHandler {
     WriteFuture pending = new WriteFuture();
     submitCommand(connection, header, command, pending, startNanos);
     return pending.await();
+  }
+
+  /// Submits a command with a key from [#newKey], and waits for its outcome.
+  public WriteFuture.Result submitAndWait(ClientConnection connection, Command.Write command)
+      throws RequestRejectedException, InterruptedException {
+    return submitAndWait(connection, RequestHeader.PLAIN, command, System.nanoTime());
   }
 
   /// Submits a command, in order with the connection's other writes. Only a new message may use
@@ -222,6 +248,11 @@ public final class WriteHandler {
             PayloadDigest.of(write),
             consistency.since(write.header()));
     return write instanceof ClientRequest.Withdraw ? key.withdrawal() : key;
+  }
+
+  /// Returns a fresh key for a command that the server issues while it handles `request`.
+  public RequestKey newKey(ClientRequest request, long account, Optional<String> username) {
+    return new RequestKey(account, username, newRequestId(), PayloadDigest.of(request));
   }
 
   /// Creates a request_id for a write that the client sent without an id. The id lets this server
@@ -259,13 +290,20 @@ public final class WriteHandler {
         || write instanceof ClientRequest.DeleteAccount;
   }
 
-  /// If `write` is a duplicate, responds with the outcome of the original and returns true. This
-  /// works even if the write refers to a room, account or message that no longer exists.
+  /// If `write`, whose command could not be built, is a duplicate, responds with the outcome of the
+  /// original and returns true. An earlier attempt may have deleted what the write refers to.
   private boolean respondIfDuplicate(
-      ClientConnection connection, ClientRequest.Write write, RequestKey key, WriteReply reply)
+      ClientConnection connection,
+      ClientRequest write,
+      RequestKey key,
+      RequestRejectedException e,
+      WriteReply reply)
       throws RequestRejectedException, InterruptedException {
+    // After FORGOTTEN, a client may resend the write with a new `since`, and so to the new room.
+    // A retryable rejection may come before the room was checked.
+    RequestKey sought = e.isRoomReplaced() || e.code().retry() ? key.withoutSince() : key;
     return write.header().requestId().isPresent()
-        && replicaExecutor.respondIfDuplicate(connection, key, reply);
+        && replicaExecutor.respondIfDuplicate(connection, sought, reply);
   }
 
   /// Creates the callback that sends the response to a write.
