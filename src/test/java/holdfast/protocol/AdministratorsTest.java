@@ -161,6 +161,37 @@ final class AdministratorsTest {
     }
   }
 
+  @Test
+  void aChangeThatWaitedDoesNotReachAnotherRoomOfTheSameName() throws Exception {
+    TestUser owner = servers.newUser("owner");
+    TestUser boss = administrator(servers);
+    String room = "{'room':'#%s'}".formatted(owner.name());
+    String inRoom = ",'room':'#%s'".formatted(owner.name());
+    try (RawClient operator = servers.operator(1);
+        RawClient device = servers.as(owner, 1);
+        RawClient admin = servers.as(boss, 2)) {
+      String before = since(device.ok("CREATE_ROOM", room));
+      JsonNode removed = admin.ok("REMOVE_ROOM", room, "'request_id':'first'", before);
+      device.ok("CREATE_ROOM", room);
+      String after = since(device.ok("SEND", "{'to':'#%s','text':'new'}".formatted(owner.name())));
+
+      String code = "{'invite_code':'refina-kibomu-tasole'%s}".formatted(inRoom);
+      operator.error("NO_SUCH_ROOM", "ISSUE_INVITE_CODE", code, "'request_id':'late-code'", before);
+      admin.error("NO_SUCH_ROOM", "GIVE_ROOM", named(boss, inRoom), "'request_id':'a'", before);
+      admin.error("NO_SUCH_ROOM", "REMOVE_ROOM", room, "'request_id':'b'", before);
+      assertEquals(removed, admin.ok("REMOVE_ROOM", room, "'request_id':'first'", before));
+      String withRoom = named(owner, ",'rooms':['#%s']".formatted(owner.name()));
+      operator.ok("REMOVE_ACCOUNT", withRoom, "'request_id':'late-removal'", before);
+
+      // The new room has survived all of them.
+      admin.ok("GIVE_ROOM", named(boss, inRoom), "'request_id':'c'", after);
+    }
+  }
+
+  private static String since(JsonNode response) {
+    return "'since':'%s'".formatted(response.path("index").asString());
+  }
+
   private static Map<String, String> samplePayloads() {
     JsonMapper json = new JsonMapper();
     Map<String, String> payloads = new TreeMap<>();

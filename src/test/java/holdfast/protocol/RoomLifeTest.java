@@ -228,6 +228,20 @@ final class RoomLifeTest {
     assertEquals(List.of("new", "next"), texts(ann));
   }
 
+  @Test
+  void anAccountDeletionThatWaitedKeepsAnotherRoomOfTheSameName() throws IOException {
+    annCreates(false);
+    String before = "'since':'%s'".formatted(ann.ok("SEND", say("more")).path("index").asString());
+    ann.ok("DELETE_ROOM", room);
+    annCreates(false);
+
+    String deletion = "{'password':'%s','rooms':['%s']}".formatted(TestServers.PASSWORD, name);
+    ann.ok("DELETE_ACCOUNT", deletion, "'request_id':'a'", before);
+
+    bob.ok("JOIN_ROOM", room);
+    assertEquals(List.of("minutes"), texts(bob));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aFormerMemberDeletesOnlyItsOwnMessages(boolean isPrivate) throws IOException {

@@ -31,7 +31,7 @@ final class AdminCommands {
 
   Command.Write command(UserAdmin.Change request, RequestKey key)
       throws RequestRejectedException, InterruptedException {
-    NameResolver names = resolver;
+    NameResolver names = resolver.forWrite(key);
     return switch (request) {
       case UserAdmin.ResetPassword reset ->
           new Command.ResetPassword(

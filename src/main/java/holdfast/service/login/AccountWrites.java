@@ -203,7 +203,7 @@ public final class AccountWrites {
                 UNSTAMPED,
                 key,
                 owner.check(login).passwordDigest(),
-                names.existingRooms(delete.rooms())));
+                names.forWrite(key).existingRooms(delete.rooms())));
     WriteHandler.awaitFinished(responder.connection().lastWrite());
   }
 

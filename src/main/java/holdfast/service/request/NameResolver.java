@@ -134,7 +134,10 @@ public final class NameResolver {
           ErrorCode.NO_SUCH_ROOM,
           "no room is named %s, or it is private and you are not invited".formatted(name));
     }
-    long room = found.get();
+    return unlessReplaced(found.get(), name);
+  }
+
+  private long unlessReplaced(long room, String name) throws RequestRejectedException {
     if (isReplacement(room)) {
       throw RequestRejectedException.roomReplaced(name);
     }
@@ -146,17 +149,24 @@ public final class NameResolver {
   ///
   /// @param by the administrator's account, or 0 for an operator
   public long administeredRoom(String name, long by) throws RequestRejectedException {
-    return reads
-        .roomNamed(name)
-        .filter(room -> by == 0 || !room.isPrivate() || reads.member(room.id(), by).isPresent())
-        .map(Room::id)
-        .orElseThrow(
-            () -> new RequestRejectedException(ErrorCode.NO_SUCH_ROOM, "no room is named " + name));
+    long id =
+        reads
+            .roomNamed(name)
+            .filter(room -> by == 0 || !room.isPrivate() || reads.member(room.id(), by).isPresent())
+            .map(Room::id)
+            .orElseThrow(() ->
+                new RequestRejectedException(ErrorCode.NO_SUCH_ROOM, "no room is named " + name));
+    return unlessReplaced(id, name);
   }
 
-  /// Returns the ids of those of the rooms that exist, whoever may see them.
+  /// Returns the ids of those of the rooms that exist and have not been replaced, including private
+  /// rooms.
   public List<Long> existingRooms(List<String> names) {
-    return names.stream().flatMap(name -> reads.roomNamed(name).stream()).map(Room::id).toList();
+    return names.stream()
+        .flatMap(name -> reads.roomNamed(name).stream())
+        .map(Room::id)
+        .filter(room -> !isReplacement(room))
+        .toList();
   }
 
   /// Resolves the value of a search's `in:` filter to a conversation name. The value may also be a
