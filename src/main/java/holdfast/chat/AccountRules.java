@@ -43,6 +43,7 @@ final class AccountRules {
   private final ChatState state;
   private final ChatLimits limits;
   private final RoomRules rooms;
+  private final RoomMemberRules members;
   private final InviteRules invites;
   private final CredentialRules credentials;
   private final SessionLimits sessions;
@@ -51,11 +52,13 @@ final class AccountRules {
       ChatState state,
       ChatLimits limits,
       RoomRules rooms,
+      RoomMemberRules members,
       InviteRules invites,
       CredentialRules credentials) {
     this.state = state;
     this.limits = limits;
     this.rooms = rooms;
+    this.members = members;
     this.invites = invites;
     this.credentials = credentials;
     this.sessions = new SessionLimits(state);
@@ -462,7 +465,7 @@ final class AccountRules {
   /// Hands over the rooms of an account that has been disabled, and revokes what it has issued.
   /// `restore` does this, too.
   void onDisabled(ChatChange change, long account) {
-    rooms.addOwners(change, account);
+    members.addOwners(change, account);
     credentials.onDisabled(change, account);
   }
 
@@ -495,7 +498,7 @@ final class AccountRules {
     long account = before.id();
     boolean wasAdministrator = state.isAdministrator(account);
     rooms.deleteSolitary(change, account, solitaryRooms);
-    rooms.leaveAll(change, account);
+    members.leaveAll(change, account);
     state.deleteAccount(account, change.time());
     if (wasAdministrator) {
       credentials.onAdministratorLost();
@@ -587,7 +590,7 @@ final class AccountRules {
               + " accounts, which is the limit; unblock one first");
     }
     state.addBlock(account, blocked);
-    rooms.removeInvitations(change, account, blocked);
+    members.removeInvitations(change, account, blocked);
     return change.done();
   }
 

@@ -1,5 +1,6 @@
 package holdfast.chat;
 
+import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.model.Outcome;
 import holdfast.chat.model.RejectionCode;
 import java.util.ArrayList;
@@ -37,6 +38,17 @@ final class ChatChange {
     E event = factory.apply(events.size());
     events.add(event);
     return event;
+  }
+
+  /// Emits the change of a room, and stores it for the clients that catch up later.
+  void emitRoomChange(
+      ChatState state, long room, RoomChange what, long account, long by, RoomChangeDetail detail) {
+    state.addRoomEvent(
+        emit(part -> new ChatEvent.RoomChanged(id, part, room, what, account, by, detail, time)));
+  }
+
+  void emitRoomChange(ChatState state, long room, RoomChange what, long account, long by) {
+    emitRoomChange(state, room, what, account, by, new RoomChangeDetail.None());
   }
 
   Outcome done() {

@@ -32,6 +32,10 @@ final class ChatRules {
   private final MessageRules messages;
   private final MentionRules mentions;
   private final RoomRules rooms;
+  private final RoomAccess access;
+  private final RoomMemberRules members;
+  private final RoomSettingRules settings;
+  private final ModerationRules moderation;
   private final InviteRules invites;
   private final AccountRules accounts;
   private final WebhookRules webhooks;
@@ -49,13 +53,17 @@ final class ChatRules {
   ChatRules(ChatState state, ChatLimits limits) {
     this.state = state;
     this.credentials = new CredentialRules(state);
-    this.rooms = new RoomRules(state, limits, credentials);
+    this.access = new RoomAccess(state);
+    this.members = new RoomMemberRules(state, limits, credentials);
+    this.rooms = new RoomRules(state, limits, members);
+    this.settings = new RoomSettingRules(state);
+    this.moderation = new ModerationRules(state, limits, credentials, members);
     this.messages = new MessageRules(state);
     this.mentions = new MentionRules(state);
-    this.imports = new ImportRules(state, rooms);
-    this.invites = new InviteRules(state, rooms);
-    this.webhooks = new WebhookRules(state, rooms, mentions);
-    this.accounts = new AccountRules(state, limits, rooms, invites, credentials);
+    this.imports = new ImportRules(state, rooms, members);
+    this.invites = new InviteRules(state, members);
+    this.webhooks = new WebhookRules(state, access, mentions);
+    this.accounts = new AccountRules(state, limits, rooms, members, invites, credentials);
     this.administrators = new AdministratorRules(state, credentials);
     this.sso = new SsoRules(state, credentials);
     this.preferences = new PreferenceRules(state, limits);
@@ -139,7 +147,7 @@ final class ChatRules {
       case Command.SetRegistration set -> invites.setRegistration(change, set);
       case Command.SetRetention set -> retention.set(change, set);
       case Command.SetReadOnly set -> setReadOnly(change, set.readOnly());
-      case Command.GiveRoom give -> rooms.give(change, give);
+      case Command.GiveRoom give -> members.give(change, give);
       case Command.RemoveRoom remove -> rooms.delete(change, actor, remove.room());
       case Command.RemoveAccount remove -> accounts.removeAccount(change, remove);
       case Command.RemoveMessages remove -> messages.removeWritten(change, remove);
@@ -163,20 +171,20 @@ final class ChatRules {
       case Command.MuteThread mute -> muteThread(change, actor, mute);
       case Command.CreateRoom create -> rooms.create(change, actor, create);
       case Command.CreateGroup create -> rooms.createGroup(change, actor, create);
-      case Command.SetRoom set -> rooms.setOptions(change, actor, set);
-      case Command.JoinRoom join -> rooms.join(change, actor, join.room());
-      case Command.LeaveRoom leave -> rooms.leave(change, actor, leave);
+      case Command.SetRoom set -> settings.setOptions(change, actor, set);
+      case Command.JoinRoom join -> members.join(change, actor, join.room());
+      case Command.LeaveRoom leave -> members.leave(change, actor, leave);
       case Command.DeleteRoom delete -> rooms.deleteOwn(change, actor, delete.room());
-      case Command.Invite invite -> rooms.invite(change, actor, invite);
-      case Command.Kick kick -> rooms.kick(change, actor, kick);
-      case Command.Ban ban -> rooms.ban(change, actor, ban);
-      case Command.Unban unban -> rooms.unban(change, actor, unban);
+      case Command.Invite invite -> moderation.invite(change, actor, invite);
+      case Command.Kick kick -> moderation.kick(change, actor, kick);
+      case Command.Ban ban -> moderation.ban(change, actor, ban);
+      case Command.Unban unban -> moderation.unban(change, actor, unban);
       case Command.SetInviteCode set -> invites.set(change, actor, set);
       case Command.UseInviteCode use -> invites.use(change, actor, use);
-      case Command.SetRole set -> rooms.setRole(change, actor, set);
-      case Command.Pin pin -> rooms.pin(change, actor, pin);
-      case Command.SetTopic set -> rooms.setTopic(change, actor, set);
-      case Command.SetPrivate set -> rooms.setPrivate(change, actor, set);
+      case Command.SetRole set -> members.setRole(change, actor, set);
+      case Command.Pin pin -> settings.pin(change, actor, pin);
+      case Command.SetTopic set -> settings.setTopic(change, actor, set);
+      case Command.SetPrivate set -> settings.setPrivate(change, actor, set);
       case Command.ImportWrite imported -> imports.write(change, imported);
       case Command.WebhookWrite webhook -> webhooks.write(change, actor, webhook);
     };
@@ -317,7 +325,7 @@ final class ChatRules {
 
   private Outcome delete(ChatChange change, long actor, Command.Delete delete) {
     return checkAccess(change, actor, delete.conversation())
-        .filter(_ -> !rooms.mayDeleteAfterLeaving(actor, delete))
+        .filter(_ -> !access.mayDeleteAfterLeaving(actor, delete))
         .or(() -> checkReason(change, actor, delete))
         .orElseGet(() -> messages.delete(change, actor, delete));
   }
@@ -334,9 +342,9 @@ final class ChatRules {
   private Optional<Outcome> checkReaction(
       ChatChange change, long actor, ConversationId conversation) {
     return conversation.isRoom()
-        ? rooms
+        ? access
             .checkAccess(change, actor, conversation.roomId())
-            .or(() -> rooms.checkNotArchived(change, conversation.roomId()))
+            .or(() -> access.checkNotArchived(change, conversation.roomId()))
         : checkSend(change, actor, conversation);
   }
 
@@ -418,7 +426,7 @@ final class ChatRules {
   /// Returns a rejection if `sender` may not write to `conversation`. Called for every message.
   private Optional<Outcome> checkSend(ChatChange change, long sender, ConversationId conversation) {
     if (conversation.isRoom()) {
-      return rooms.checkPosting(change, sender, conversation.roomId());
+      return access.checkPosting(change, sender, conversation.roomId());
     }
     if (!conversation.isDirectOf(sender)) {
       return Optional.of(notAParticipant(change));
@@ -441,7 +449,7 @@ final class ChatRules {
   private Optional<Outcome> checkAccess(
       ChatChange change, long account, ConversationId conversation) {
     if (conversation.isRoom()) {
-      return rooms.checkAccess(change, account, conversation.roomId());
+      return access.checkAccess(change, account, conversation.roomId());
     }
     if (!conversation.isDirectOf(account)) {
       return Optional.of(notAParticipant(change));

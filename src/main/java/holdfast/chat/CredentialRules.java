@@ -98,17 +98,7 @@ final class CredentialRules {
   void endInvitation(ChatChange change, long room, long account, long by) {
     state.removeInvitation(room, account);
     if (state.commandVersion() >= Command.VERSION_1_5) {
-      state.addRoomEvent(
-          change.emit(part ->
-              new ChatEvent.RoomChanged(
-                  change.id(),
-                  part,
-                  room,
-                  ChatEvent.RoomChange.UNINVITED,
-                  account,
-                  by,
-                  new RoomChangeDetail.None(),
-                  change.time())));
+      change.emitRoomChange(state, room, ChatEvent.RoomChange.UNINVITED, account, by);
     }
   }
 

@@ -31,14 +31,16 @@ import java.util.Set;
 final class ImportRules {
   private final ChatState state;
   private final RoomRules rooms;
+  private final RoomMemberRules members;
 
   /// The conversations that are being imported. Cached, because every write is checked against
   /// them.
   private final Set<ConversationId> locked;
 
-  ImportRules(ChatState state, RoomRules rooms) {
+  ImportRules(ChatState state, RoomRules rooms, RoomMemberRules members) {
     this.state = state;
     this.rooms = rooms;
+    this.members = members;
     this.locked = new HashSet<>(state.lockedConversations());
   }
 
@@ -243,7 +245,7 @@ final class ImportRules {
         || state.account(account).filter(Account::isPerson).isEmpty()) {
       return change.done();
     }
-    Outcome entered = rooms.enter(change, account, room);
+    Outcome entered = members.enter(change, account, room);
     if (entered instanceof Outcome.Done && command.owner()) {
       state.setRole(room, account, RoomRole.OWNER);
     }
@@ -280,7 +282,7 @@ final class ImportRules {
     if (command.abandon() && !hasMembers) {
       state.removeImportItem(command.item());
       if (conversation.isRoom()) {
-        rooms.close(change, conversation.roomId(), 0);
+        members.close(change, conversation.roomId(), 0);
       }
       return change.done();
     }
@@ -291,7 +293,7 @@ final class ImportRules {
               .filter(
                   seq -> state.messageAt(conversation, seq).filter(m -> !m.deleted()).isPresent())
               .distinct()
-              .limit(RoomRules.PINS_MAX)
+              .limit(RoomSettingRules.PINS_MAX)
               .toList();
       state.setPins(conversation.roomId(), pins);
     }
@@ -301,7 +303,7 @@ final class ImportRules {
   /// Replaces a room by one without messages, because seqs cannot be reused. The new room has the
   /// same settings, members, bans, invite codes and webhooks.
   private void empty(ChatChange change, Room old) {
-    List<RoomMember> members =
+    List<RoomMember> former =
         state.accountsIn(old.id()).stream()
             .map(account -> state.member(old.id(), account).orElseThrow())
             .sorted(Comparator.comparing(RoomMember::role).reversed())
@@ -318,12 +320,12 @@ final class ImportRules {
     if (isOfficial) {
       state.addRoom(new Room(room, old.name(), old.topic(), old.isPrivate(), false));
     } else {
-      rooms.open(change, members.getFirst().account(), old.name(), old.topic(), old.isPrivate());
+      rooms.open(change, former.getFirst().account(), old.name(), old.topic(), old.isPrivate());
     }
     state.setRoomOptions(room, options);
-    for (RoomMember member : members) {
+    for (RoomMember member : former) {
       if (state.member(room, member.account()).isPresent()
-          || rooms.enter(change, member.account(), room) instanceof Outcome.Done) {
+          || members.enter(change, member.account(), room) instanceof Outcome.Done) {
         state.setRole(room, member.account(), member.role());
       }
     }

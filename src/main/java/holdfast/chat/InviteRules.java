@@ -25,11 +25,13 @@ final class InviteRules {
   static final int DELETED_CODES_MAX = 32;
 
   private final ChatState state;
-  private final RoomRules rooms;
+  private final RoomMemberRules members;
+  private final RoomAccess access;
 
-  InviteRules(ChatState state, RoomRules rooms) {
+  InviteRules(ChatState state, RoomMemberRules members) {
     this.state = state;
-    this.rooms = rooms;
+    this.members = members;
+    this.access = new RoomAccess(state);
   }
 
   Registration registration() {
@@ -117,7 +119,7 @@ final class InviteRules {
           ? Optional.empty()
           : Optional.of(change.reject(RejectionCode.NO_SUCH_ROOM, "that room is closed"));
     }
-    return rooms
+    return access
         .checkAccess(change, actor, room)
         .or(() ->
             state.account(actor).filter(Account::isGuest).isPresent()
@@ -153,7 +155,7 @@ final class InviteRules {
     if (rejection.isPresent()) {
       return rejection.get();
     }
-    Outcome entered = rooms.enter(change, account, code.get().room());
+    Outcome entered = members.enter(change, account, code.get().room());
     if (!(entered instanceof Outcome.Rejected)) {
       onUsed(account, code.get());
     }
@@ -184,7 +186,7 @@ final class InviteRules {
     return code.get().room() == 0 || state.member(code.get().room(), account).isPresent()
         ? Optional.empty()
         : checkNotKicked(change, account, code.get())
-            .or(() -> rooms.checkEntry(change, account, code.get().room()));
+            .or(() -> members.checkEntry(change, account, code.get().room()));
   }
 
   private Optional<Outcome> checkNotKicked(ChatChange change, long account, InviteCode code) {
@@ -200,7 +202,7 @@ final class InviteRules {
   void onRegistered(ChatChange change, long account, Digest digest) {
     InviteCode code = state.inviteCode(digest).orElseThrow();
     if (code.room() != 0 && state.member(code.room(), account).isEmpty()) {
-      rooms.enter(change, account, code.room());
+      members.enter(change, account, code.room());
     }
     onUsed(account, code);
   }

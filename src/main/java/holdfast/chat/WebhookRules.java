@@ -18,12 +18,12 @@ final class WebhookRules {
   static final int WEBHOOKS_MAX = 20;
 
   private final ChatState state;
-  private final RoomRules rooms;
+  private final RoomAccess access;
   private final MentionRules mentions;
 
-  WebhookRules(ChatState state, RoomRules rooms, MentionRules mentions) {
+  WebhookRules(ChatState state, RoomAccess access, MentionRules mentions) {
     this.state = state;
-    this.rooms = rooms;
+    this.access = access;
     this.mentions = mentions;
   }
 
@@ -87,7 +87,7 @@ final class WebhookRules {
   }
 
   private Optional<Outcome> checkOwner(ChatChange change, long actor, long room) {
-    return rooms
+    return access
         .checkAccess(change, actor, room)
         .or(() ->
             state
@@ -110,7 +110,7 @@ final class WebhookRules {
     if (webhook.isEmpty()) {
       return change.reject(RejectionCode.BAD_CREDENTIALS, Webhook.NOT_VALID);
     }
-    Optional<Outcome> archived = rooms.checkNotArchived(change, webhook.get().room());
+    Optional<Outcome> archived = access.checkNotArchived(change, webhook.get().room());
     if (archived.isPresent()) {
       return archived.get();
     }

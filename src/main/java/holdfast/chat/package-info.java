@@ -3,7 +3,7 @@
 /// is pure: it uses no clock, I/O, threads or random source.
 ///
 /// Start with [ChatMachine], which applies a [Command] to a [ChatState]. [ChatRules] dispatches
-/// each command to the class for its subject, such as [AccountRules], [RoomRules], [InviteRules] or
+/// each command to the class for its subject, such as [AccountRules], [RoomMemberRules] or
 /// [MessageRules]. Each change that clients see is a [ChatEvent]. [RunningDigest] lets servers
 /// compare their states, and [SearchQuery] parses searches.
 ///

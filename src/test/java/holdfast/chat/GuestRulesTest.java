@@ -266,13 +266,13 @@ final class GuestRulesTest {
   @Test
   void guestsHaveALowerRoomLimit() {
     long anna = guest("anna");
-    for (int i = 0; i <= RoomRules.GUEST_ROOMS_MAX; i++) {
+    for (int i = 0; i <= RoomMemberRules.GUEST_ROOMS_MAX; i++) {
       Outcome outcome =
           chat.apply(
                   new Command.CreateRoom(
                       chat.now(), ChatBench.request(anna, "c" + i, ""), "#r" + i, "", false))
               .outcome();
-      if (i < RoomRules.GUEST_ROOMS_MAX) {
+      if (i < RoomMemberRules.GUEST_ROOMS_MAX) {
         assertTrue(outcome instanceof Outcome.Done, outcome::toString);
       } else {
         assertEquals(RejectionCode.LIMIT, ((Outcome.Rejected) outcome).code());
