@@ -2,6 +2,7 @@ package holdfast.chat;
 
 import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
+import holdfast.chat.dedup.RequestAges;
 import holdfast.chat.dedup.RequestTable;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
@@ -173,11 +174,22 @@ public final class ChatMachine {
   private void updateFreeze(long id, long now, boolean outside) {
     DedupFreeze before = state.dedupFreeze();
     DedupFreeze freeze =
-        outside ? before.onMemberOutside(id, now) : before.onAllInside(now, requestAgeMs);
+        outside ? startFreeze(before, id, now) : before.onAllInside(now, requestAgeMs);
     if (!freeze.equals(before)) {
       state.setDedupFreeze(freeze);
       requests.setFreeze(freeze);
     }
+  }
+
+  private DedupFreeze startFreeze(DedupFreeze before, long id, long now) {
+    if (before.outside() || state.commandVersion() < Command.VERSION_1_6) {
+      return before.onMemberOutside(id, now);
+    }
+    RequestAges.Frozen frozen =
+        RequestAges.ofPreference(state.preference(0, RequestAges.PREFERENCE))
+            .freeze(before, id, now, requestAgeMs);
+    state.setPreference(0, RequestAges.PREFERENCE, frozen.ages().text());
+    return frozen.freeze();
   }
 
   private EarlierRequest toEarlierRequest(RequestTable.Hit hit) {

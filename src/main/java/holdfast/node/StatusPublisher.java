@@ -1,6 +1,7 @@
 package holdfast.node;
 
 import holdfast.api.ServerEvent;
+import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Retention;
 import holdfast.node.host.Host;
 import holdfast.node.host.NodeSettings;
@@ -12,6 +13,7 @@ import holdfast.node.status.Condition;
 import holdfast.node.status.HealthMonitor;
 import holdfast.replication.Replica;
 import holdfast.replication.Role;
+import holdfast.replication.log.Membership;
 import holdfast.replication.log.ServerId;
 import holdfast.session.LocalClients;
 import holdfast.storage.Store;
@@ -145,6 +147,7 @@ final class StatusPublisher {
           .pause()
           .ifPresent(reason ->
               warnings.add(new Condition.RetentionPaused(self, reason, retention.days())));
+      retentionDelay(retention).ifPresent(warnings::add);
     }
     warnings.addAll(driver.members().warnings(now));
     warnings.addAll(driver.retirement().warnings());
@@ -167,5 +170,21 @@ final class StatusPublisher {
         || (driver.isDiskFull() && replica.membership().members().size() > 1)
         || driver.route().isLagging()
         || driver.route().isOvertaken();
+  }
+
+  /// Returns a warning if the freeze of the deduplication entries holds retention back.
+  private Optional<Condition> retentionDelay(Retention retention) {
+    DedupFreeze freeze = store.chat().dedupFreeze();
+    long now = store.chat().time();
+    Membership members = replica.membership();
+    // While a voter is excluded, not even the messages with expired entries are deleted.
+    boolean isExcluded = freeze.outside() && members.voters().size() < members.members().size();
+    long deletableBefore =
+        isExcluded
+            ? freeze.since() - retention.ageMs()
+            : freeze.retentionStart(now, settings.limits().requestAgeMs());
+    return retention.isOverdue(now, deletableBefore)
+        ? Optional.of(new Condition.RetentionOverdue(self, retention.days(), isExcluded))
+        : Optional.empty();
   }
 }

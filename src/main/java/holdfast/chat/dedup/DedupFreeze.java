@@ -16,12 +16,13 @@ import java.util.OptionalLong;
 /// members are inside again. During that time, an entry is evicted only if it had already expired
 /// when the freeze started, or if the table is full. While a member is outside, no server compacts
 /// its log beyond [#index]. The freeze depends only on the applied commands, so it is the same on
-/// every server.
+/// every server. A large jump of the cluster time is enclosed in such a freeze too.
 ///
 /// @param id the id of the MEMBERS command that first reported a member as outside, or 0 if all are
 ///   inside
 /// @param since the time at which entries stopped ageing, in ms. Normally this is the time of the
-///   command `id`. If the previous freeze was still in effect then, it is the start of that freeze
+///   command `id`. If the previous freeze was still in effect then, it is the start of that freeze,
+///   advanced by [RequestAges]
 /// @param until when expiry resumes, in ms, or 0 while a member is outside
 public record DedupFreeze(long id, long since, long until) {
   /// The initial state, in which expiry has never been suspended.

@@ -25,6 +25,9 @@ public record Retention(long ageMs, Optional<Pause> pause) {
   /// Retention pauses if the times of two consecutive commands are further apart than this.
   public static final long TIME_JUMP_MS = 7 * ChatLimits.DAY_MS;
 
+  /// Retention is overdue if it must keep messages for this much longer than their age.
+  private static final long DELAY_MAX_MS = 2 * ChatLimits.DAY_MS;
+
   private static final Pattern TEXT = Pattern.compile("([0-9]{1,15})(?: (RESTORE|TIME_JUMP))?");
 
   /// An event after which retention might delete what the operator wants to keep.
@@ -68,6 +71,13 @@ public record Retention(long ageMs, Optional<Pause> pause) {
   /// Returns the time before which messages are too old at `now`, or empty if retention is off.
   public Optional<Long> sentBefore(long now) {
     return ageMs == 0 ? Optional.empty() : Optional.of(Math.max(0, now - ageMs));
+  }
+
+  /// Returns whether deletion is far behind the setting at `now`.
+  ///
+  /// @param deletableBefore messages from this time on cannot be deleted yet
+  public boolean isOverdue(long now, long deletableBefore) {
+    return isActive() && now - ageMs - deletableBefore > DELAY_MAX_MS;
   }
 
   /// Returns this setting, paused unless it is off or paused already.

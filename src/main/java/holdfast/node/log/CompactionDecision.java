@@ -66,11 +66,12 @@ record CompactionDecision(long upTo, Reason reason) {
     if (old <= inputs.deleted()) {
       return new CompactionDecision(inputs.deleted(), Reason.NOTHING_TO_DELETE);
     }
-    if (inputs.appliedByAll() > inputs.deleted()) {
-      return new CompactionDecision(Math.min(old, inputs.appliedByAll()), Reason.APPLIED_BY_ALL);
+    long unneeded = Math.max(inputs.appliedByAll(), inputs.fetchable());
+    if (unneeded <= inputs.deleted()) {
+      return new CompactionDecision(inputs.deleted(), Reason.KEPT_FOR_MEMBER);
     }
-    return inputs.fetchable() > inputs.deleted()
-        ? new CompactionDecision(Math.min(old, inputs.fetchable()), Reason.GRACE_PERIOD_OVER)
-        : new CompactionDecision(inputs.deleted(), Reason.KEPT_FOR_MEMBER);
+    long upTo = Math.min(old, unneeded);
+    return new CompactionDecision(
+        upTo, upTo <= inputs.appliedByAll() ? Reason.APPLIED_BY_ALL : Reason.GRACE_PERIOD_OVER);
   }
 }

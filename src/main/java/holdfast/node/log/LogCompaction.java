@@ -1,5 +1,6 @@
 package holdfast.node.log;
 
+import holdfast.chat.model.ChatLimits;
 import holdfast.replication.Replica;
 import holdfast.replication.log.LogPosition;
 import holdfast.storage.Store;
@@ -23,6 +24,9 @@ public final class LogCompaction {
   /// text of deleted messages would stay in the log indefinitely (docs/OPERATING.md).
   static final long AGE_MS_MAX = Duration.ofDays(3).toMillis();
 
+  /// The time within which the documents promise to erase deleted text.
+  static final long ERASURE_MS = Duration.ofDays(4).toMillis();
+
   private final Store store;
   private final long keepBytes;
   private final LongSupplier appliedByAll;
@@ -35,6 +39,11 @@ public final class LogCompaction {
   private long lengthCheckNanos;
 
   private long ageCheckNanos;
+
+  /// Whether the last age check, and the one before it, had to keep entries beyond `ERASURE_MS`.
+  private boolean isLate;
+
+  private boolean wasLate;
 
   /// @param appliedByAll the last log index that every member is known to have applied
   /// @param heldByVoters the last log index held by every voter that follows the primary
@@ -88,8 +97,28 @@ public final class LogCompaction {
     }
     if (now - ageCheckNanos >= 0) {
       ageCheckNanos = now + AGE_CHECK_NANOS;
-      store.compact(decide(replica, false).upTo(), 0).ifPresent(start -> moveStart(replica, start));
+      long upTo = decide(replica, false).upTo();
+      store.compact(upTo, 0).ifPresent(start -> moveStart(replica, start));
+      wasLate = isLate;
+      isLate = mustKeepOverdue(replica, upTo);
     }
+  }
+
+  /// Returns true if entries are kept for another member although their text should have been
+  /// erased. One check is not enough, because the members have not reported yet after a start.
+  public boolean isErasureOverdue() {
+    return isLate && wasLate;
+  }
+
+  private boolean mustKeepOverdue(Replica replica, long upTo) {
+    if (!store.hasState()) {
+      return false;
+    }
+    long deleted = replica.compactedPosition().index();
+    // The store deletes nothing while a member is outside.
+    long kept = (store.chat().dedupFreeze().outside() ? deleted : Math.max(deleted, upTo)) + 1;
+    long applied = applied(replica);
+    return kept <= applied && isOld(kept, applied, store.chat().time() - ERASURE_MS);
   }
 
   /// Discards the corrupt start of the log, up to `last` or to the applied index if that is lower.
@@ -117,6 +146,18 @@ public final class LogCompaction {
   private CompactionDecision decide(Replica replica, boolean forLength) {
     long applied = applied(replica);
     long deleted = replica.compactedPosition().index();
+    long old = 0;
+    long fetchable = gracePeriod.fetchable();
+    if (!forLength && deleted < applied) {
+      long now = store.chat().time();
+      // The grace period measures real time, of which more passes than of a cluster time that is
+      // ahead of the clocks.
+      old = Math.max(fetchable, lastOld(deleted + 1, applied, now - AGE_MS_MAX));
+      // That period never ends on a server that restarts every day. Deduplication entries expire
+      // after a day of running time, whatever the restarts, and members could fetch during it.
+      long expired = store.chat().dedupFreeze().retentionStart(now, ChatLimits.DAY_MS);
+      fetchable = Math.max(fetchable, lastOld(deleted + 1, Math.min(old, applied), expired));
+    }
     return CompactionDecision.of(
         new CompactionDecision.Inputs(
             forLength ? store.logBytes() : 0,
@@ -125,22 +166,22 @@ public final class LogCompaction {
             applied,
             pinnedIndex,
             heldByVoters.getAsLong(),
-            forLength ? 0 : lastOld(deleted + 1, applied),
+            old,
             appliedByAll.getAsLong(),
-            gracePeriod.fetchable()));
+            fetchable));
   }
 
-  /// Returns the index of the last entry between `first` and `last` that exceeds the maximum age,
+  /// Returns the index of the last entry between `first` and `last` that is not newer than `time`,
   /// or 0 if there is none. A binary search works because entry times never decrease.
-  private long lastOld(long first, long last) {
-    if (first > last || !isOld(first, last)) {
+  private long lastOld(long first, long last, long time) {
+    if (first > last || !isOld(first, last, time)) {
       return 0;
     }
     long old = first;
     long young = last + 1;
     while (young - old > 1) {
       long middle = (old + young) / 2;
-      if (isOld(middle, last)) {
+      if (isOld(middle, last, time)) {
         old = middle;
       } else {
         young = middle;
@@ -149,15 +190,15 @@ public final class LogCompaction {
     return old;
   }
 
-  /// Returns true if the entry at `index` is older than `AGE_MS_MAX`. If the entry has no
-  /// timestamp, the next timestamp in the log is used. A corrupt entry counts as old because it is
-  /// no longer useful: this server has already applied it, and cannot send it to any member.
-  private boolean isOld(long index, long last) {
+  /// Returns true if the entry at `index` is not newer than `limit`. If the entry has no timestamp,
+  /// the next timestamp in the log is used. A corrupt entry counts as old because it is no longer
+  /// useful: this server has already applied it, and cannot send it to any member.
+  private boolean isOld(long index, long last, long limit) {
     try {
       for (long next = index; next <= last; next++) {
         OptionalLong time = CommandCodec.timeOf(store.read(next, 1, 0).getFirst().command());
         if (time.isPresent()) {
-          return time.getAsLong() <= store.chat().time() - AGE_MS_MAX;
+          return time.getAsLong() <= limit;
         }
       }
       return false;

@@ -447,6 +447,9 @@ public final class SnapshotManager {
         .flatMap(one -> one.trust().corruption())
         .map(this::corruptionWarning)
         .ifPresent(warnings::add);
+    if (compaction.isErasureOverdue()) {
+      warnings.add(new Condition.ErasureOverdue(self));
+    }
     sending.ifPresent(current -> warnings.add(progress(current.transfer())));
     if (replica.role() == Role.PRIMARY) {
       digests.warning().ifPresent(warnings::add);

@@ -70,8 +70,12 @@ public sealed interface Condition {
       case BackupLacksFiles _, BackupFilesFailed _ -> ConditionCode.BACKUP_INCOMPLETE;
       case BackupsNotPruned _ -> ConditionCode.BACKUPS_NOT_PRUNED;
       case BackupOverdue _ -> ConditionCode.BACKUP_OVERDUE;
+      case BackupSharesFiles _ -> ConditionCode.BACKUP_SHARES_FILES;
+      case BackupsHoldSpace _ -> ConditionCode.BACKUPS_HOLD_SPACE;
       case ReadOnly _ -> ConditionCode.READ_ONLY;
       case RetentionPaused _ -> ConditionCode.RETENTION_PAUSED;
+      case RetentionOverdue _ -> ConditionCode.RETENTION_OVERDUE;
+      case ErasureOverdue _ -> ConditionCode.ERASURE_OVERDUE;
       case FilesLost _ -> ConditionCode.FILES_LOST;
       case FilesMissing _ -> ConditionCode.FILES_MISSING;
       case FilesQuarantined _ -> ConditionCode.FILES_QUARANTINED;
@@ -307,7 +311,7 @@ public sealed interface Condition {
   record BackupsNotPruned(ServerId server, String reason) implements Condition {
     @Override
     public String text() {
-      return "server %s could not delete old backups or their files, and will retry after its next backup: %s"
+      return "server %s could not delete old backups or their files, and will retry: %s"
           .formatted(server, reason);
     }
   }
@@ -324,6 +328,26 @@ public sealed interface Condition {
               .formatted(age.get().toHours(), hour)
           : "the daily backup is overdue: there is no complete backup. Backups are scheduled for %02d:00 UTC; check the servers' logs for the cause"
               .formatted(hour);
+    }
+  }
+
+  /// The only server had no space to copy some files into its backups, and linked them instead.
+  record BackupSharesFiles(ServerId server, Path directory, int files, long bytes)
+      implements Condition {
+    @Override
+    public String text() {
+      return "server %s has only one copy of %d uploaded file%s: the backups in %s link to the server's copy, because a second one (%d MiB) does not fit. Free some space, or set backup.dir to a directory on another disk"
+          .formatted(server, files, plural(files), directory, Math.ceilDiv(bytes, 1 << 20));
+    }
+  }
+
+  /// Disk space is short, and deleting the daily backups would free `bytes`.
+  record BackupsHoldSpace(ServerId server, Path directory, long bytes, int keep)
+      implements Condition {
+    @Override
+    public String text() {
+      return "server %s is short of disk space, and its backups in %s hold %d MiB. The space of deleted files is free only after %d more daily backups; to free it sooner, lower backup.keep, or move the backups to another disk and set backup.dir"
+          .formatted(server, directory, bytes >> 20, keep);
     }
   }
 
@@ -345,6 +369,31 @@ public sealed interface Condition {
                 case TIME_JUMP -> "the cluster's time jumped by more than a week";
               },
               days);
+    }
+  }
+
+  /// Retention must keep messages for days beyond their age.
+  ///
+  /// @param isVoterExcluded whether it waits for a member, rather than for running time
+  record RetentionOverdue(ServerId server, long days, boolean isVoterExcluded)
+      implements SeenByPrimary {
+    @Override
+    public String text() {
+      return "retention is overdue: messages that are older than %d days are still kept, because %s"
+          .formatted(
+              days,
+              isVoterExcluded
+                  ? "a server without a vote may return with writes that refer to them. Start that server, or remove it"
+                  : "the cluster has run for less than 24 hours since they were sent, and must still recognize their retries. Keep the servers running");
+    }
+  }
+
+  /// The server must keep log entries whose text should have been erased.
+  record ErasureOverdue(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "the log of server %s may contain text that was deleted more than four days ago, because another server still needs those entries; start or remove the servers that are down"
+          .formatted(server);
     }
   }
 
@@ -423,7 +472,7 @@ public sealed interface Condition {
   record NoSpaceForFiles(ServerId server) implements Condition {
     @Override
     public String text() {
-      return "server %s cannot store more files because its disk is nearly full: 1 GiB plus twice the size of its database must stay free for the log"
+      return "server %s cannot store more files because its disk is nearly full: at least 1 GiB plus twice the size of its database must stay free for the log and the backups"
           .formatted(server);
     }
   }

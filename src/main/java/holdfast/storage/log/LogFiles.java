@@ -680,7 +680,7 @@ public final class LogFiles implements LogReader, AutoCloseable {
     LogFile file = newest();
     boolean isFullOrOld =
         file.overflows(step, settings.fileBytes())
-            || settings.clock().millis() - header.createdAt() > FILE_AGE_MAX.toMillis();
+            || Math.abs(settings.clock().millis() - header.createdAt()) > FILE_AGE_MAX.toMillis();
     try {
       if (isRolling || (isFullOrOld && file.hasAppendedSteps())) {
         roll();

@@ -5,6 +5,7 @@ import static java.util.Comparator.comparingLong;
 import holdfast.chat.ChatMachine;
 import holdfast.chat.ChatState;
 import holdfast.chat.Command;
+import holdfast.chat.dedup.RequestAges;
 import holdfast.chat.model.EntryId;
 import holdfast.chat.model.Retention;
 import holdfast.storage.chat.AppliedState;
@@ -133,8 +134,10 @@ public final class DirectorySeeder {
       sqlite.run("UPDATE account SET token_floor = 0 WHERE token_floor > 0");
     }
     sqlite
-        .prepare("DELETE FROM preference WHERE account = 0 AND name = ?")
+        .prepare("DELETE FROM preference WHERE account = 0 AND name IN (?, ?)")
         .set(1, Command.SetReadOnly.PREFERENCE)
+        // Its times would be wrong after `correctTimes`.
+        .set(2, RequestAges.PREFERENCE)
         .update();
     pauseRetention(sqlite);
     // Reset the command version to the lowest that this schema allows. The new members negotiate it

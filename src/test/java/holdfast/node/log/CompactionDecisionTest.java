@@ -42,6 +42,13 @@ final class CompactionDecisionTest {
     assertEquals(new CompactionDecision(50, Reason.GRACE_PERIOD_OVER), cut(1, UNPINNED, 50, 0, 80));
   }
 
+  /// Only whole files are deleted, so the start of the log never reaches that member's index.
+  @Test
+  void theGracePeriodAlsoEndsForAMemberThatHasAppliedSomeOfTheEntries() {
+    assertEquals(
+        new CompactionDecision(30, Reason.GRACE_PERIOD_OVER), cut(1, UNPINNED, 50, 12, 30));
+  }
+
   @Test
   void entriesThatAVoterNeedsAreKeptUpToALimit() {
     long limit = KEEP + CompactionDecision.FOR_VOTERS_BYTES_MAX;

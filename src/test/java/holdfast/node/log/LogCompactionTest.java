@@ -1,9 +1,12 @@
 package holdfast.node.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import holdfast.chat.Command;
+import holdfast.chat.dedup.DedupFreeze;
+import holdfast.chat.model.ChatLimits;
 import holdfast.replication.Replica;
 import holdfast.replication.ReplicaSettings;
 import holdfast.replication.log.HardState;
@@ -103,13 +106,45 @@ final class LogCompactionTest {
     assertEquals(5, check());
   }
 
+  /// Jumps to `time`, when the cluster has not run since `START`.
+  private void jumpTo(long time) {
+    store.begin();
+    store.chat().setTime(time);
+    store.chat().setDedupFreeze(new DedupFreeze(0, START, time + ChatLimits.DAY_MS));
+    store.commit();
+  }
+
   @Test
-  void oldEntriesAreKeptForAMemberThatLacksThem() {
-    makeFiveOld();
+  void entriesThatAgedInAnOutageAreKeptForAMemberThatLacksThem() {
+    jumpTo(START + LogCompaction.AGE_MS_MAX * 3 / 2);
     appliedByAll = 2;
     assertEquals(2, check());
     appliedByAll = 10;
     assertEquals(5, check());
+  }
+
+  @Test
+  void aRestartDoesNotRenewTheGracePeriodOfAnAbsentMember() {
+    makeFiveOld();
+    appliedByAll = 2;
+    assertEquals(5, check());
+  }
+
+  @Test
+  void erasureIsOverdueWhileEntriesOfOverFourDaysAreKeptForAMember() {
+    appliedByAll = 2;
+    jumpTo(START + LogCompaction.ERASURE_MS);
+    check();
+    check();
+    assertFalse(compaction.isErasureOverdue());
+    jumpTo(START + 2 * LogCompaction.ERASURE_MS);
+    check();
+    assertFalse(compaction.isErasureOverdue());
+    check();
+    assertTrue(compaction.isErasureOverdue());
+    appliedByAll = 10;
+    check();
+    assertFalse(compaction.isErasureOverdue());
   }
 
   /// Only whole files are deleted, so such a log stays slightly longer than its limit.
