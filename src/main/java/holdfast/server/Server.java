@@ -157,7 +157,9 @@ public final class Server implements AutoCloseable {
     gateways = new Gateways(config, own, clients, dependencies.heapBytes());
     peers = new LinkedPeers(config, own);
     backups = new ScheduledBackups(self, config.backups(), config.clusterName(), clock);
-    stats = new ServerStatsProbe(directory, backups::last, gateways::web, gateways::ircPort);
+    stats =
+        new ServerStatsProbe(
+            directory, backups::last, backups::reported, gateways::web, gateways::ircPort);
     host = new ProcessHost(config, self, clock, clients.connections(), stats, this::warnings);
 
     NodeSettings settings =

@@ -12,6 +12,7 @@ import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
 import holdfast.service.admin.AdminHandler;
 import holdfast.service.admin.CertificateOrders;
+import holdfast.service.backup.ScheduledBackups;
 import holdfast.service.files.FileService;
 import holdfast.service.login.KnownAddresses;
 import holdfast.service.login.LoginHandler;
@@ -89,7 +90,8 @@ public final class Services {
                 config.filesLimitBytes(),
                 Duration.ofMillis(requestAgeMs),
                 settings.wallClock(),
-                config.survivorTakeover().isPresent()),
+                config.survivorTakeover().isPresent(),
+                ScheduledBackups.areOnDiskOf(directory, config)),
             node.reads(),
             node.consistency(),
             node.views(),

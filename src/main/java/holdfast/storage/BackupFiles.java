@@ -113,22 +113,17 @@ public final class BackupFiles {
     return missing;
   }
 
-  /// Deletes the files that none of `backups` refers to. Deletes nothing if any backup cannot be
-  /// read.
-  public static void prune(FileDirectory directory, List<Path> backups) throws IOException {
-    List<String> shards = directory.shards();
-    if (shards.isEmpty()) {
-      return;
-    }
+  /// Deletes those of `files` that none of `backups` refers to. Deletes nothing if any backup
+  /// cannot be read.
+  public static void prune(FileDirectory directory, List<StoredFile> files, List<Path> backups)
+      throws IOException {
     Set<StoredFile> referenced = new HashSet<>();
     for (Path backup : backups) {
       referenced.addAll(referencedBy(backup));
     }
-    for (String shard : shards) {
-      for (StoredFile file : directory.list(shard)) {
-        if (!referenced.contains(file)) {
-          directory.delete(file);
-        }
+    for (StoredFile file : files) {
+      if (!referenced.contains(file)) {
+        directory.delete(file);
       }
     }
   }

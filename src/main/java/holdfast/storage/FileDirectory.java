@@ -21,6 +21,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -156,6 +157,15 @@ public final class FileDirectory {
         .toList();
   }
 
+  /// Returns the files of all shards, including corrupt ones.
+  public List<StoredFile> listAll() throws IOException {
+    List<StoredFile> files = new ArrayList<>();
+    for (String shard : shards()) {
+      files.addAll(list(shard));
+    }
+    return files;
+  }
+
   /// Returns the complete file that `account` has uploaded under `id`, if any.
   public Optional<StoredFile> find(String id, long account) throws IOException {
     String prefix = id + "-" + account + "-";
@@ -201,9 +211,11 @@ public final class FileDirectory {
     if (!source.isIntact(file)) {
       return false;
     }
-    if (link(source, file)) {
-      return true;
-    }
+    return link(source, file) || copy(source, file);
+  }
+
+  /// Writes a copy of the file in `source`, which replaces a link. Returns false if it is corrupt.
+  private boolean copy(FileDirectory source, StoredFile file) throws IOException {
     PartialFile partial = createPartial();
     try {
       for (long at = 0; at < file.size(); at += COPY_BYTES) {
@@ -213,6 +225,34 @@ public final class FileDirectory {
     } finally {
       partial.discard();
     }
+  }
+
+  /// Returns whether this directory and `other` share one copy of `file`.
+  public boolean isLinked(FileDirectory other, StoredFile file) throws IOException {
+    checkThread();
+    try {
+      return Files.isSameFile(path(file), other.path(file));
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  /// Replaces this directory's hard links to `other` by copies, as far as they leave `reserveBytes`
+  /// free. Returns the files for which there was no space.
+  public List<StoredFile> separateFrom(FileDirectory other, long reserveBytes) throws IOException {
+    List<StoredFile> linked = new ArrayList<>();
+    for (StoredFile file : listAll()) {
+      if (!isLinked(other, file)) {
+        continue;
+      }
+      if (root.toFile().getUsableSpace() - file.size() < reserveBytes) {
+        linked.add(file);
+      } else {
+        // A corrupt file stays linked, because a second copy of it would be no better.
+        boolean _ = copy(this, file);
+      }
+    }
+    return linked;
   }
 
   /// Adds as many of `files` as possible by hard links to `source`, which take no space. Returns

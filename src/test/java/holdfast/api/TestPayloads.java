@@ -209,6 +209,7 @@ public final class TestPayloads {
 
   public static ServerStats stats(
       long upSince, long diskUsed, long diskFree, Optional<Long> lastBackup, Optional<String> web) {
-    return new ServerStats(upSince, diskUsed, diskFree, lastBackup, web, Optional.empty());
+    return new ServerStats(
+        upSince, diskUsed, diskFree, lastBackup, Optional.empty(), web, Optional.empty());
   }
 }

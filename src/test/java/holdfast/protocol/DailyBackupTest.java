@@ -18,6 +18,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +111,35 @@ final class DailyBackupTest {
           });
     }
     assertTrue(FileClient.copyIn(backups, id).isPresent());
+  }
+
+  @Test
+  void theBackupOfASingleServerHasItsOwnCopyOfAFile() throws Exception {
+    String id = sendImage();
+    Path original = FileClient.copyIn(tempDir.resolve("data/server-1"), id).orElseThrow();
+    try (TestServers servers = startWithBackups()) {
+      awaitBackup(servers);
+      Path copy = FileClient.copyIn(tempDir.resolve("backups"), id).orElseThrow();
+      await().until(() -> !Files.isSameFile(original, copy));
+      assertEquals(-1, Files.mismatch(original, copy));
+    }
+  }
+
+  @Test
+  void oldBackupsExpireOnTheServersThatDidNotMakeTheNewOne() throws Exception {
+    List<Path> oldest = new ArrayList<>();
+    List<Path> kept = new ArrayList<>();
+    for (int server = 1; server <= 3; server++) {
+      Path backups = Files.createDirectory(tempDir.resolve("backups-" + server));
+      oldest.add(Files.createFile(backups.resolve("holdfast-20200101-030000.backup")));
+      kept.add(Files.createFile(backups.resolve("holdfast-20200102-030000.backup")));
+    }
+    try (TestServers _ =
+        TestServers.start(
+            tempDir, 3, "backup.dir=backups-" + TestServers.SERVER_NUMBER, "backup.keep=2")) {
+      await().until(() -> oldest.stream().allMatch(Files::notExists));
+    }
+    assertTrue(kept.stream().allMatch(Files::exists));
   }
 
   @Tag("slow")

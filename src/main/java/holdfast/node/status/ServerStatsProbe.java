@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -26,6 +27,7 @@ public final class ServerStatsProbe {
 
   private final Path directory;
   private final Supplier<Optional<Long>> lastBackup;
+  private final Supplier<Optional<List<Long>>> backups;
   private final Supplier<Optional<String>> web;
   private final Supplier<Optional<Long>> ircPort;
   private final Optional<Object> lockFile;
@@ -35,17 +37,20 @@ public final class ServerStatsProbe {
   private long measuredNanos = System.nanoTime();
 
   /// @param lastBackup see `ServerStats`
+  /// @param backups see `ServerStats`
   /// @param web see `ServerStats`
   /// @param ircPort see `ServerStats`
   public ServerStatsProbe(
       Path directory,
       Supplier<Optional<Long>> lastBackup,
+      Supplier<Optional<List<Long>>> backups,
       Supplier<Optional<String>> web,
       Supplier<Optional<Long>> ircPort) {
     this.web = web;
     this.ircPort = ircPort;
     this.directory = directory;
     this.lastBackup = lastBackup;
+    this.backups = backups;
     this.lockFile = lockFile();
     this.last = measure();
   }
@@ -102,11 +107,18 @@ public final class ServerStatsProbe {
       FileStore disk = Files.getFileStore(directory);
       diskBytes = disk.getTotalSpace();
       return new ServerStats(
-          upSince, used(), disk.getUsableSpace(), lastBackup.get(), web.get(), ircPort.get());
+          upSince,
+          used(),
+          disk.getUsableSpace(),
+          lastBackup.get(),
+          backups.get(),
+          web.get(),
+          ircPort.get());
     } catch (IOException e) {
       // The values are only informational, so report zeros.
       log.debug("cannot read the disk usage: {}", e.toString());
-      return new ServerStats(upSince, 0, 0, lastBackup.get(), web.get(), ircPort.get());
+      return new ServerStats(
+          upSince, 0, 0, lastBackup.get(), backups.get(), web.get(), ircPort.get());
     }
   }
 

@@ -45,12 +45,17 @@ final class BackupSummary {
     config
         .backups()
         .map(ServerConfig.BackupConfig::directory)
-        .filter(directory -> isOnDataDisk(config, directory))
-        .ifPresent(directory ->
-            lines.add(
-                "the backups in %s are on the same disk as the data, and would be lost with it: copy them elsewhere, or set backup.dir to a directory on another disk"
-                    .formatted(directory)));
+        .filter(directory -> isCalm(status) && isOnDataDisk(config, directory))
+        .ifPresent(_ ->
+            lines.add("backups are on the same disk as the data: copy them, or set backup.dir"));
     return lines;
+  }
+
+  /// Returns true if `status` has nothing urgent to say.
+  private static boolean isCalm(OkPayload.Status status) {
+    return status.warning().isEmpty()
+        && status.primary().isPresent()
+        && status.servers().stream().allMatch(ServerStatus::up);
   }
 
   /// Returns true if `directory` is on the same disk as the servers' data. Returns false if this

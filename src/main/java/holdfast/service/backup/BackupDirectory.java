@@ -21,12 +21,10 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// The directory of the daily backups. A backup's file name contains its start time, so that the
 /// newest backup can be found after a restart, and by other servers that share the directory.
@@ -43,7 +41,6 @@ final class BackupDirectory {
 
   private final Path directory;
   private final String prefix;
-  private final int keep;
   private final InstantSource clock;
 
   /// The cluster that each backup was taken from. It is cached because the directory is listed
@@ -51,13 +48,21 @@ final class BackupDirectory {
   private final Map<Backup, Optional<Origin>> origins = new HashMap<>();
 
   /// A daily backup.
-  record Backup(Path file, Instant startTime, boolean isComplete) {}
+  record Backup(Path file, Instant startTime, boolean isComplete) {
+    static final Comparator<Backup> NEWEST_FIRST =
+        Comparator.comparing(Backup::startTime).thenComparing(Backup::isComplete).reversed();
+  }
+
+  /// The disk space that the backups take, in bytes.
+  ///
+  /// @param heldBytes what deleting all of them would free
+  /// @param deletedBytes the part of it for files that the server no longer has
+  record Usage(long heldBytes, long deletedBytes) {}
 
   BackupDirectory(BackupConfig config, String clusterName, InstantSource clock) {
     this.clock = clock;
     this.directory = config.directory();
     this.prefix = clusterName + "-";
-    this.keep = config.keep();
   }
 
   /// Returns a new, incomplete backup that starts at `time`. Creates no file.
@@ -133,40 +138,45 @@ final class BackupDirectory {
     return missing;
   }
 
-  /// Deletes all but the newest `keep` backups, and then the files that no backup refers to. Also
-  /// deletes incomplete backups that a later attempt has superseded, so that they do not displace
-  /// the backups of earlier days.
-  ///
-  /// The newest complete backup of this cluster is always kept. So is the newest complete backup of
-  /// every other cluster that has accounts. This protects an operator who reinstalls after losing
-  /// the data disk: the empty backups of the new cluster would otherwise displace the last good
-  /// backup of the old cluster. A backup that cannot be read is kept too, because it may be such a
-  /// backup.
-  ///
-  /// @param due when the newest backup was due
-  void prune(Instant due, String clusterId) throws IOException {
-    int kept = 0;
-    boolean hasComplete = false;
-    Set<String> clustersSeen = new HashSet<>(Set.of(clusterId));
-    for (Backup backup : newestFirst()) {
-      if (!canRead(backup.file())) {
-        continue;
-      }
-      Optional<Origin> origin = BackupFiles.originOf(backup.file()).filter(Origin::hasAccounts);
-      if (backup.isComplete() && origin.isPresent() && clustersSeen.add(origin.get().clusterId())) {
-        continue;
-      }
-      boolean isSuperseded = kept > 0 && !backup.isComplete() && !backup.startTime().isBefore(due);
-      boolean isNewestComplete = backup.isComplete() && !hasComplete;
-      if (!isNewestComplete && (isSuperseded || kept >= keep)) {
-        Files.deleteIfExists(backup.file());
-        Files.deleteIfExists(BackupChecksum.fileOf(backup.file()));
-      } else {
-        kept++;
-        hasComplete |= backup.isComplete();
-      }
+  /// Replaces the hard links to `uploads` by copies, as far as they leave `reserveBytes` free.
+  /// Returns the files that are still linked. No other server may use this directory.
+  List<StoredFile> separateFrom(FileDirectory uploads, long reserveBytes) throws IOException {
+    FileDirectory files = FileDirectory.in(directory);
+    files.deletePartialFiles();
+    return files.separateFrom(uploads, reserveBytes);
+  }
+
+  Usage usage(FileDirectory uploads) throws IOException {
+    FileDirectory files = FileDirectory.in(directory);
+    long held = newestFirst().stream().mapToLong(backup -> backup.file().toFile().length()).sum();
+    long deleted = 0;
+    for (StoredFile file : files.listAll()) {
+      held += files.isLinked(uploads, file) ? 0 : file.size();
+      deleted += uploads.has(file) ? 0 : file.size();
     }
-    BackupFiles.prune(FileDirectory.in(directory), usersOfFiles());
+    return new Usage(held, deleted);
+  }
+
+  /// Deletes the backups that have expired, and then the files that no backup refers to. See
+  /// [BackupExpiry#expired].
+  void prune(BackupExpiry expiry, BackupExpiry.Elsewhere elsewhere, boolean isSkipped)
+      throws IOException {
+    List<BackupExpiry.Stored> stored =
+        newestFirst().stream()
+            .map(backup ->
+                new BackupExpiry.Stored(
+                    backup, canRead(backup.file()), BackupFiles.originOf(backup.file())))
+            .toList();
+    for (Backup backup : expiry.expired(stored, elsewhere, clock.millis(), isSkipped)) {
+      Files.deleteIfExists(backup.file());
+      Files.deleteIfExists(BackupChecksum.fileOf(backup.file()));
+    }
+    // List the files first: a server that shares the directory adds them after their backup.
+    FileDirectory files = FileDirectory.in(directory);
+    List<StoredFile> present = files.listAll();
+    if (!present.isEmpty()) {
+      BackupFiles.prune(files, present, usersOfFiles());
+    }
   }
 
   private static boolean canRead(Path file) {
@@ -215,8 +225,7 @@ final class BackupDirectory {
         .flatMap(file -> parse(file).stream())
         .filter(
             backup -> !BackupSchedule.isFuture(backup.startTime().toEpochMilli(), clock.millis()))
-        .sorted(
-            Comparator.comparing(Backup::startTime).thenComparing(Backup::isComplete).reversed())
+        .sorted(Backup.NEWEST_FIRST)
         .toList();
   }
 

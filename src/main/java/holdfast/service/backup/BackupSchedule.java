@@ -38,7 +38,7 @@ record BackupSchedule(ServerId self, int hour, long upSince) {
   /// newly elected primary could see no other server yet, and take the first turn itself.
   static final long CONNECT_WAIT_MS = TimeUnit.SECONDS.toMillis(15);
 
-  private static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
+  static final long DAY_MS = TimeUnit.DAYS.toMillis(1);
 
   /// Returns the most recent time at which a backup was due.
   long due(long now) {

@@ -1,6 +1,8 @@
 package holdfast.service.backup;
 
+import holdfast.api.ServerStats;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.chat.model.StoredFile;
 import holdfast.config.ServerConfig;
 import holdfast.config.ServerConfig.BackupConfig;
 import holdfast.node.Node;
@@ -19,18 +21,23 @@ import holdfast.storage.restore.StateFile;
 import holdfast.storage.snapshot.SnapshotStore;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.util.Disks;
 import holdfast.util.Durations;
 import holdfast.util.FileOwner;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +48,9 @@ import org.slf4j.LoggerFactory;
 /// A backup is incomplete as long as some attached files are missing from it. Those files are added
 /// as this server fetches them from the other servers. If that takes too long, the next server in
 /// line makes another backup.
+///
+/// Every server deletes its expired backups when the cluster has a new one, whichever server made
+/// it.
 public final class ScheduledBackups {
   private static final Logger log = LoggerFactory.getLogger(ScheduledBackups.class);
 
@@ -58,6 +68,7 @@ public final class ScheduledBackups {
   private final ServerId self;
   private final Optional<BackupDirectory> directory;
   private final BackupSchedule schedule;
+  private final int keep;
   private final InstantSource clock;
 
   /// Held while a backup reads the store.
@@ -67,6 +78,9 @@ public final class ScheduledBackups {
   /// there is none.
   private volatile long last;
 
+  /// The start times of this cluster's complete backups in the directory, newest first.
+  private volatile List<Long> completeTimes = List.of();
+
   /// The newest backup in the directory, if it is incomplete.
   private Optional<Backup> incomplete = Optional.empty();
 
@@ -75,9 +89,12 @@ public final class ScheduledBackups {
 
   // The current warnings. `failure` is about the directory or the last attempt, `missingFiles`
   // about the incomplete backup, and `notPruned` about the last deletion of old backups.
+  // `sharedFiles` and `heldSpace` are about the disk.
   private final AtomicReference<Optional<Condition>> failure = noWarning();
   private final AtomicReference<Optional<Condition>> missingFiles = noWarning();
   private final AtomicReference<Optional<Condition>> notPruned = noWarning();
+  private final AtomicReference<Optional<Condition>> sharedFiles = noWarning();
+  private final AtomicReference<Optional<Condition>> heldSpace = noWarning();
 
   private Optional<Workers.Worker> worker = Optional.empty();
 
@@ -88,6 +105,7 @@ public final class ScheduledBackups {
     this.directory = config.map(given -> new BackupDirectory(given, clusterName, clock));
     this.schedule =
         new BackupSchedule(self, config.map(BackupConfig::hour).orElse(0), clock.millis());
+    this.keep = config.map(BackupConfig::keep).orElse(1);
     this.clock = clock;
     directory.ifPresent(this::scan);
   }
@@ -107,6 +125,22 @@ public final class ScheduledBackups {
   /// Thread-safe.
   public Optional<Long> last() {
     return directory.map(_ -> last);
+  }
+
+  /// Returns the value of `ServerStats.backups`. Thread-safe.
+  public Optional<List<Long>> reported() {
+    return Optional.of(completeTimes.stream().limit(ServerStats.BACKUPS_MAX).toList())
+        .filter(times -> !times.isEmpty());
+  }
+
+  /// Returns whether the daily backups are on the disk of `dataDirectory`, or may be.
+  public static boolean areOnDiskOf(Path dataDirectory, ServerConfig config) {
+    try {
+      return config.backups().isPresent()
+          && Disks.isSameDisk(dataDirectory, config.backups().get().directory());
+    } catch (IOException e) {
+      return true;
+    }
   }
 
   /// Starts the backup thread, if backups are configured.
@@ -138,6 +172,8 @@ public final class ScheduledBackups {
             failure.get(),
             missingFiles.get(),
             notPruned.get(),
+            sharedFiles.get(),
+            heldSpace.get(),
             schedule.warning(clock.millis(), last, view.servers()))
         .flatMap(Optional::stream)
         .toList();
@@ -149,12 +185,13 @@ public final class ScheduledBackups {
       List<Backup> all =
           clusterId.isPresent() ? backups.newestFirst(clusterId.get()) : backups.newestFirst();
       incomplete = all.stream().findFirst().filter(newest -> !newest.isComplete());
-      last =
+      List<Long> times =
           all.stream()
               .filter(Backup::isComplete)
-              .mapToLong(backup -> backup.startTime().toEpochMilli())
-              .max()
-              .orElse(0);
+              .map(backup -> backup.startTime().toEpochMilli())
+              .toList();
+      last = times.isEmpty() ? 0 : times.getFirst();
+      completeTimes = clusterId.isPresent() ? times : List.of();
     } catch (IOException e) {
       onFailure(e);
     }
@@ -184,6 +221,22 @@ public final class ScheduledBackups {
     private long scanDueNanos = System.nanoTime();
     private boolean isCatchingUp;
 
+    /// When the last backup that was skipped for lack of space was due.
+    private long skippedDue;
+
+    /// The backups that the other running servers reported at the last step.
+    private Set<Long> reportedByOthers = Set.of();
+
+    /// The newest backups that are or were in other directories. They are remembered because
+    /// another server may keep fewer than this one.
+    private final NavigableSet<Long> madeElsewhere = new TreeSet<>();
+
+    /// Whether a backup may have expired since the last successful deletion.
+    private boolean isPruneDue = true;
+
+    /// Whether the backups may have links to the server's files.
+    private boolean mayShareFiles = true;
+
     BackupTask(BackupDirectory backups, Node node, SnapshotStore snapshots, Path dataDirectory) {
       this.dataDirectory = dataDirectory;
       this.backups = backups;
@@ -198,9 +251,14 @@ public final class ScheduledBackups {
         clusterId = currentClusterId;
         scan(backups);
         deleteInterruptedCopy();
-        recheckSpace();
         completeNewest();
+        pruneIfDue();
+        checkSpace();
         scanDueNanos = System.nanoTime() + SCAN_INTERVAL.toNanos();
+      }
+      if (followOthers()) {
+        isPruneDue = true;
+        pruneIfDue();
       }
       if (!isOurTurn()) {
         return CHECK_INTERVAL.toNanos();
@@ -214,11 +272,9 @@ public final class ScheduledBackups {
       try {
         backups.create();
         BackupSpace space = backups.space(dataDirectory);
-        if (!space.isSufficient()) {
+        if (!isSufficient(space)) {
           skip(space);
-          return RETRY_AFTER.toNanos();
-        }
-        if (isUpToDate()) {
+        } else if (isUpToDate()) {
           make();
         }
         return CHECK_INTERVAL.toNanos();
@@ -254,7 +310,16 @@ public final class ScheduledBackups {
       }
     }
 
-    /// Warns that there is no space for a backup. No old backup is deleted to make room.
+    private boolean isSufficient(BackupSpace space) throws IOException {
+      return space.isSufficient(0) || space.isSufficient(backups.usage(uploads()).deletedBytes());
+    }
+
+    private FileDirectory uploads() {
+      return FileDirectory.in(dataDirectory);
+    }
+
+    /// Warns that there is no space for a backup. The backup waits until `checkSpace` finds enough,
+    /// or until the next one is due.
     private void skip(BackupSpace space) {
       Condition skipped =
           new Condition.BackupSkipped(
@@ -263,23 +328,100 @@ public final class ScheduledBackups {
         log.warn(skipped.text());
       }
       failure.set(Optional.of(skipped));
+      long due = schedule.due(clock.millis());
+      if (due != skippedDue) {
+        skippedDue = due;
+        prune(true);
+        checkSpace();
+      }
     }
 
     private boolean wasSkipped() {
       return failure.get().filter(Condition.BackupSkipped.class::isInstance).isPresent();
     }
 
-    /// Clears the warning about a skipped backup once there is enough disk space. This server's
-    /// next backup would also clear the warning, but that backup may never happen if another server
-    /// makes the backups from now on.
-    private void recheckSpace() {
+    /// Updates the warnings about disk space. This server's next backup would also clear the one
+    /// about a skipped backup, but another server may make the backups from now on.
+    private void checkSpace() {
+      if (!Files.isDirectory(backups.path())) {
+        return;
+      }
       try {
-        if (wasSkipped() && backups.space(dataDirectory).isSufficient()) {
+        separateFiles();
+        BackupSpace space = backups.space(dataDirectory);
+        if (wasSkipped() && isSufficient(space)) {
           failure.set(Optional.empty());
         }
+        boolean isShort = space.freeBytes() < space.comfortableBytes();
+        long held = isShort ? backups.usage(uploads()).heldBytes() : 0;
+        if (space.isHeldBy(held)) {
+          warn(heldSpace, new Condition.BackupsHoldSpace(self, backups.path(), held, keep));
+        } else {
+          heldSpace.set(Optional.empty());
+        }
       } catch (IOException e) {
-        onFailure(e);
+        // The scan or the next backup reports an unusable directory, with a better diagnosis.
+        log.debug("daily backup: cannot measure the disk space", e);
       }
+    }
+
+    /// Gives the backups of a cluster's only server their own copies of the uploaded files. With a
+    /// link, one bad sector would destroy a file and all its backups. Other clusters have copies on
+    /// their other servers.
+    private void separateFiles() {
+      if (clusterId.isEmpty() || node.views().current().membership().members().size() > 1) {
+        sharedFiles.set(Optional.empty());
+        return;
+      }
+      if (!mayShareFiles) {
+        return;
+      }
+      try {
+        List<StoredFile> linked =
+            backups.separateFrom(uploads(), backups.space(dataDirectory).comfortableBytes());
+        mayShareFiles = !linked.isEmpty();
+        if (mayShareFiles) {
+          long bytes = linked.stream().mapToLong(StoredFile::size).sum();
+          warn(
+              sharedFiles,
+              new Condition.BackupSharesFiles(self, backups.path(), linked.size(), bytes));
+        } else {
+          sharedFiles.set(Optional.empty());
+        }
+      } catch (IOException e) {
+        if (!Thread.currentThread().isInterrupted()) {
+          warn(sharedFiles, new Condition.BackupFailed(self, SCAN_INTERVAL, FileOwner.describe(e)));
+        }
+      }
+    }
+
+    /// Records the backups that the other servers report. Returns true if there are new ones in
+    /// other directories.
+    private boolean followOthers() {
+      long now = clock.millis();
+      Set<Long> reported =
+          node.views().current().servers().stream()
+              .filter(row -> row.up() && !row.serverId().equals(self.toString()))
+              .flatMap(row -> row.vitals().stream())
+              .flatMap(stats ->
+                  Stream.concat(
+                      stats.lastBackup().stream(), stats.backups().orElse(List.of()).stream()))
+              .filter(time -> time > 0 && !BackupSchedule.isFuture(time, now))
+              .collect(Collectors.toSet());
+      boolean hasNew = !reportedByOthers.containsAll(reported);
+      reportedByOthers = reported;
+      if (!hasNew) {
+        return false;
+      }
+      // A server that shares this directory has pruned it already.
+      scan(backups);
+      List<Long> remote = reported.stream().filter(time -> !completeTimes.contains(time)).toList();
+      madeElsewhere.removeIf(time -> BackupSchedule.isFuture(time, now));
+      madeElsewhere.addAll(remote);
+      while (madeElsewhere.size() > Math.max(keep, ServerStats.BACKUPS_MAX)) {
+        madeElsewhere.removeFirst();
+      }
+      return !remote.isEmpty();
     }
 
     private boolean isOurTurn() {
@@ -287,6 +429,7 @@ public final class ScheduledBackups {
       Optional<String> primary = ClusterViews.name(view.primary());
       long now = clock.millis();
       return clusterId.isPresent()
+          && !(wasSkipped() && skippedDue == schedule.due(now))
           && incomplete
               .filter(backup -> schedule.waitsForFiles(now, backup.startTime().toEpochMilli()))
               .isEmpty()
@@ -305,7 +448,8 @@ public final class ScheduledBackups {
           Durations.format(System.nanoTime() - startNanos));
       incomplete = Optional.of(backup);
       completeNewest();
-      prune(backup);
+      prune(false);
+      checkSpace();
     }
 
     /// If the newest backup is incomplete, copies its missing files from this server's data
@@ -324,16 +468,15 @@ public final class ScheduledBackups {
     /// Tries to complete a backup. Returns the reason why it is still incomplete, or empty on
     /// success.
     private Optional<Condition> complete(Backup backup) {
+      mayShareFiles = true;
       try {
         int missing =
-            backups.complete(
-                backup,
-                FileDirectory.in(dataDirectory),
-                backups.space(dataDirectory).reserveBytes());
+            backups.complete(backup, uploads(), backups.space(dataDirectory).reserveBytes());
         if (missing > 0) {
           return Optional.of(new Condition.BackupLacksFiles(self, backup.file(), missing));
         }
         log.info("daily backup: {} is complete", backups.completePath(backup));
+        isPruneDue = true;
         scan(backups);
         return Optional.empty();
       } catch (IOException e) {
@@ -344,15 +487,27 @@ public final class ScheduledBackups {
       }
     }
 
-    private void prune(Backup made) {
+    /// Deletes expired backups, but not before this cluster has a complete one.
+    private void pruneIfDue() {
+      if (isPruneDue && clusterId.isPresent() && (last > 0 || !reportedByOthers.isEmpty())) {
+        prune(false);
+      }
+    }
+
+    private void prune(boolean isSkipped) {
+      long newest = reportedByOthers.stream().max(Long::compare).orElse(0L);
       try {
         backups.prune(
-            Instant.ofEpochMilli(schedule.due(made.startTime().toEpochMilli())),
-            clusterId.orElseThrow());
+            new BackupExpiry(clusterId.orElseThrow(), keep, schedule),
+            new BackupExpiry.Elsewhere(madeElsewhere, newest),
+            isSkipped);
         notPruned.set(Optional.empty());
+        isPruneDue = false;
       } catch (IOException e) {
         warn(notPruned, new Condition.BackupsNotPruned(self, FileOwner.describe(e)));
+        isPruneDue = true;
       }
+      scan(backups);
     }
 
     private StateFile copy(Path file) throws InterruptedException, IOException, StoreException {

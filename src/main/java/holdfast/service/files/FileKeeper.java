@@ -11,6 +11,7 @@ import holdfast.node.status.ClusterView;
 import holdfast.node.status.ClusterViews;
 import holdfast.node.status.Condition;
 import holdfast.replication.log.ServerId;
+import holdfast.service.backup.BackupSpace;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.Reads;
 import holdfast.storage.chat.FileRows.SentFile;
@@ -20,6 +21,7 @@ import holdfast.wire.peer.PeerFrame;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,10 +80,6 @@ final class FileKeeper implements Workers.Work {
 
   private static final int PAGE_ROWS = 500;
   private static final int URGENT_MAX = 256;
-
-  /// Disk space that files must leave free, in addition to twice the database size, so that a
-  /// snapshot always fits.
-  private static final long RESERVE_BYTES = 1L << 30;
 
   private static final int PIECE_BYTES_MIN = 4 << 10;
 
@@ -244,14 +242,14 @@ final class FileKeeper implements Workers.Work {
     return sentBytes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// Returns true if `bytes` can be added without using the space reserved for the log and a
-  /// snapshot.
+  /// Returns true if `bytes` can be added without using the space reserved for the log, a snapshot
+  /// and the backups.
   boolean hasSpace(long bytes) {
     return bytes <= freeBytes();
   }
 
-  /// Returns the free disk space minus the reserve for the log and a snapshot. The result is
-  /// negative if less than the reserve is free.
+  /// Returns the free disk space minus that reserve. The result is negative if less than the
+  /// reserve is free.
   long freeBytes() {
     return settings.dataDirectory().toFile().getUsableSpace() - reserveBytes();
   }
@@ -274,7 +272,7 @@ final class FileKeeper implements Workers.Work {
   }
 
   private long reserveBytes() {
-    return RESERVE_BYTES + 2 * settings.dataDirectory().resolve("holdfast.db").toFile().length();
+    return BackupSpace.uploadReserveBytes(settings.dataDirectory(), settings.hasBackupsOnDisk());
   }
 
   PeerFrame.FileReport report() {
@@ -518,12 +516,20 @@ final class FileKeeper implements Workers.Work {
           "keeping expired unsent files, because no read index was confirmed: {}", e.getMessage());
       return;
     }
-    if (views.hasRescuedWrites() || reads.run(view -> view.files().mayReplay(views.time()))) {
+    // While requests are still recognized, they may be resubmitted, and need their files (survivor
+    // rule 8).
+    long requestAgeMs = settings.unsentRetention().toMillis();
+    Optional<Instant> cutoff =
+        reads
+            .run(view -> view.retention().loggedBefore(views.time(), requestAgeMs))
+            .map(Instant::ofEpochMilli);
+    if (views.hasRescuedWrites() || cutoff.isEmpty()) {
       return;
     }
     Set<StoredFile> named = reads.run(view -> view.files().referenced(Set.copyOf(expired)));
     for (StoredFile file : expired) {
-      if (reads.run(view -> view.files().isSent(file.id()))) {
+      if (!directory.lastModified(file).isBefore(cutoff.get())
+          || reads.run(view -> view.files().isSent(file.id()))) {
         continue;
       }
       if (named.contains(file)) {

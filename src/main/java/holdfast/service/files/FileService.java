@@ -120,13 +120,15 @@ public final class FileService {
   /// @param limitBytes the setting `files.limit`; 0 disables uploads
   /// @param unsentRetention how long a file is kept if no message refers to it
   /// @param survivor whether `survivor.takeover` is on
+  /// @param hasBackupsOnDisk whether the daily backups are on the disk of the data directory
   public record Settings(
       ServerId self,
       Path dataDirectory,
       long limitBytes,
       Duration unsentRetention,
       InstantSource clock,
-      boolean survivor) {
+      boolean survivor,
+      boolean hasBackupsOnDisk) {
     boolean isNearlyFull(long bytes) {
       return limitBytes > 0 && bytes >= nearlyFullBytes();
     }

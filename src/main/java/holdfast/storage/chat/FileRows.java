@@ -206,11 +206,4 @@ public final class FileRows {
           return true;
         });
   }
-
-  /// Returns whether, at the time `now`, writes from another timeline may still be resubmitted, or
-  /// were resubmitted only recently (survivor rule 8). If so, a file that has no row in the
-  /// database may still belong to one of those writes.
-  public boolean mayReplay(long now) {
-    return main.query("SELECT held_id <> 0 OR held_until > ? FROM state").with(now).number() != 0;
-  }
 }

@@ -55,7 +55,8 @@ final class AcmeStateTest {
 
   private static ServerStatus startedNow(Optional<String> web) {
     ServerStats stats =
-        new ServerStats(NOW.toEpochMilli(), 0, 0, Optional.empty(), web, Optional.empty());
+        new ServerStats(
+            NOW.toEpochMilli(), 0, 0, Optional.empty(), Optional.empty(), web, Optional.empty());
     return new ServerStatus(
         "2",
         "host",

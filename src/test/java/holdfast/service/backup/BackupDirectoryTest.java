@@ -3,13 +3,19 @@ package holdfast.service.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.model.Digest;
+import holdfast.chat.model.StoredFile;
 import holdfast.config.ServerConfig.BackupConfig;
+import holdfast.replication.log.ServerId;
+import holdfast.storage.FileDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +25,36 @@ final class BackupDirectoryTest {
       InstantSource.fixed(Instant.parse("2026-12-22T08:00:00Z"));
 
   @TempDir Path directory;
+
+  private static void prune(BackupDirectory backups, int keep) throws IOException {
+    backups.prune(
+        new BackupExpiry("cluster", keep, new BackupSchedule(new ServerId(1), 3, 0)),
+        new BackupExpiry.Elsewhere(Set.of(), 0),
+        false);
+  }
+
+  @Test
+  void linkedFilesBecomeCopiesOnceTheyFit() throws IOException {
+    byte[] content = {1, 2, 3};
+    String hash = HexFormat.of().formatHex(Digest.sha256().digest(content));
+    StoredFile file = StoredFile.ofKey("0".repeat(32) + "-2-3-" + hash).orElseThrow();
+    FileDirectory uploads = FileDirectory.in(directory.resolve("data"));
+    Files.createDirectories(uploads.path(file).getParent());
+    Files.write(uploads.path(file), content);
+    FileDirectory files = FileDirectory.in(directory);
+    assertEquals(0, files.linkAll(uploads, List.of(file)));
+    BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 1), "chat", CLOCK);
+
+    assertEquals(List.of(file), backups.separateFrom(uploads, Long.MAX_VALUE));
+    assertEquals(new BackupDirectory.Usage(0, 0), backups.usage(uploads));
+    assertEquals(List.of(), backups.separateFrom(uploads, 0));
+    assertEquals(new BackupDirectory.Usage(3, 0), backups.usage(uploads));
+
+    Files.write(uploads.path(file), new byte[3]);
+    assertTrue(files.isIntact(file));
+    uploads.delete(file);
+    assertEquals(new BackupDirectory.Usage(3, 3), backups.usage(uploads));
+  }
 
   @Test
   void supersededIncompleteBackupsDoNotDisplaceThoseOfEarlierDays() throws IOException {
@@ -32,7 +68,7 @@ final class BackupDirectoryTest {
     Path rotated = Files.createFile(directory.resolve("chat-20261219-030000.backup.sha256"));
     BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 3), "chat", CLOCK);
 
-    backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
+    prune(backups, 3);
 
     assertTrue(Files.exists(kept));
     assertTrue(Files.notExists(rotated));
@@ -49,7 +85,7 @@ final class BackupDirectoryTest {
     Files.createFile(directory.resolve("chat-20261219-030000.backup"));
     BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 1), "chat", CLOCK);
 
-    backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
+    prune(backups, 1);
 
     assertEquals(
         List.of(newest, complete),
@@ -65,7 +101,7 @@ final class BackupDirectoryTest {
     BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 1), "chat", CLOCK);
 
     try {
-      backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
+      prune(backups, 1);
     } catch (IOException e) {
       // Attached files are not pruned while it is unknown which of them a backup refers to.
     }
@@ -81,7 +117,7 @@ final class BackupDirectoryTest {
     Path today = Files.createFile(directory.resolve("chat-20261222-030000.backup"));
     BackupDirectory backups = new BackupDirectory(new BackupConfig(directory, 3, 1), "chat", CLOCK);
 
-    backups.prune(Instant.parse("2026-12-22T03:00:00Z"), "cluster");
+    prune(backups, 1);
 
     assertEquals(
         List.of(today), backups.newestFirst().stream().map(BackupDirectory.Backup::file).toList());
