@@ -21,6 +21,7 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.Timeline;
 import holdfast.server.LeftoverDirectories;
 import holdfast.server.RetirementMarker;
+import holdfast.service.backup.BackupSpace;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.log.LogFiles;
@@ -437,6 +438,7 @@ final class RestoreCommand extends ConfiguredCommand {
         from.addAll(BackupFiles.directoriesOf(source));
       }
     }
+    List<FileDirectory> given = List.copyOf(from);
     created.renamed().forEach(old -> from.add(FileDirectory.in(old)));
     Path first = config.directory(created.seeded().getFirst().id());
     List<StoredFile> named = BackupFiles.referencedBy(first.resolve("holdfast.db"));
@@ -445,6 +447,14 @@ final class RestoreCommand extends ConfiguredCommand {
       FileDirectory target = FileDirectory.in(config.directory(member.id()));
       missing = BackupFiles.collect(named, from, target, SpareSpace.RESERVE_BYTES).size();
       from.addFirst(target);
+    }
+    if (config.servers().size() == 1) {
+      // A link to the backup's file would leave a single server and its backup with one copy.
+      for (FileDirectory source : given) {
+        var _ =
+            FileDirectory.in(first)
+                .separateFrom(source, BackupSpace.uploadReserveBytes(first, true));
+      }
     }
     if (missing > 0) {
       printLine(
