@@ -21,7 +21,6 @@ import holdfast.replication.log.Membership;
 import holdfast.replication.log.Timeline;
 import holdfast.server.LeftoverDirectories;
 import holdfast.server.RetirementMarker;
-import holdfast.service.backup.BackupSpace;
 import holdfast.storage.BackupFiles;
 import holdfast.storage.FileDirectory;
 import holdfast.storage.log.LogFiles;
@@ -77,6 +76,10 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class RestoreCommand extends ConfiguredCommand {
+  /// Optional copies leave this much free, and four times the database's size, so that the server
+  /// still accepts uploads.
+  private static final long COPY_RESERVE_BYTES = 2L << 30;
+
   /// The file in `data.dir` that holds the rows salvaged from a corrupt database during the
   /// restore.
   private static final String SALVAGED = "salvaged.db";
@@ -450,10 +453,11 @@ final class RestoreCommand extends ConfiguredCommand {
     }
     if (config.servers().size() == 1) {
       // A link to the backup's file would leave a single server and its backup with one copy.
+      long reserve = COPY_RESERVE_BYTES + 4 * first.resolve("holdfast.db").toFile().length();
       for (FileDirectory source : given) {
         var _ =
             FileDirectory.in(first)
-                .separateFrom(source, BackupSpace.uploadReserveBytes(first, true));
+                .separateFrom(source, reserve);
       }
     }
     if (missing > 0) {
