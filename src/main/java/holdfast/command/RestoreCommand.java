@@ -455,9 +455,7 @@ final class RestoreCommand extends ConfiguredCommand {
       // A link to the backup's file would leave a single server and its backup with one copy.
       long reserve = COPY_RESERVE_BYTES + 4 * first.resolve("holdfast.db").toFile().length();
       for (FileDirectory source : given) {
-        var _ =
-            FileDirectory.in(first)
-                .separateFrom(source, reserve);
+        var _ = FileDirectory.in(first).separateFrom(source, reserve);
       }
     }
     if (missing > 0) {
