@@ -1,5 +1,6 @@
 package holdfast.command;
 
+import holdfast.operate.OperatorLock;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
@@ -77,9 +78,17 @@ final class SuperviseCommand extends ConfiguredCommand {
         return ExitStatus.IN_USE;
       }
     }
+    // A supervisor that has only just started has no socket yet.
+    List<ServerId> local = members.stream().filter(config::isLocal).map(Member::id).toList();
+    Optional<OperatorLock> lock = OperatorLock.supervise(config.dataDir(), local);
+    if (lock.isEmpty()) {
+      printError("one of the servers %s already has a supervisor".formatted(local));
+      return ExitStatus.IN_USE;
+    }
     Supervisor supervisor =
         new Supervisor(config, options.sets(), members, ids.isEmpty(), replaceAfter);
-    try (ShutdownOnSignal _ = new ShutdownOnSignal(_ -> stop(supervisor))) {
+    try (OperatorLock _ = lock.get();
+ ShutdownOnSignal _ = new ShutdownOnSignal(_ -> stop(supervisor))) {
       return supervisor.run() ? 0 : ExitStatus.FAILED;
     } finally {
       LogQueue.flush();

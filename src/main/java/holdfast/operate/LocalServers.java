@@ -145,18 +145,23 @@ public final class LocalServers {
     }
   }
 
+  /// Asks every supervisor, even after one has failed, and then throws the first failure.
   private static List<Response> askAll(ServerConfig config, Verb verb, List<ServerId> ids)
       throws IOException {
     List<Response> responses = new ArrayList<>();
+    List<IOException> failures = new ArrayList<>();
     for (Path socket : SupervisorSocket.list(config.dataDir())) {
       try {
         SupervisorSocket.ask(socket, new Request(verb, PID, ids, Optional.empty()))
             .ifPresent(responses::add);
       } catch (IOException e) {
         if (Files.exists(socket)) { // Otherwise it has stopped its servers, and exited.
-          throw e;
+          failures.add(e);
         }
       }
+    }
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
     }
     return responses;
   }

@@ -1,5 +1,9 @@
 package holdfast.operate;
 
+import java.util.TreeSet;
+import java.util.Optional;
+import java.util.Collection;
+import holdfast.replication.log.ServerId;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
 import holdfast.util.RootSafe;
@@ -27,8 +31,31 @@ public final class OperatorLock implements Closeable {
   ///
   /// @throws IOException if another process holds it
   public static OperatorLock take(Path dataDir) throws IOException {
+    FileChannel channel = open(dataDir, "operator.lock");
+    if (isTaken(channel, 0, Long.MAX_VALUE)) {
+      channel.close();
+      throw new IOException("another command is using " + dataDir + ": wait for it to finish");
+    }
+    return new OperatorLock(channel);
+  }
+
+  /// Takes a supervisor's lock on `servers`, or returns empty if another supervisor has one of
+  /// them. Each server has the byte at its number.
+  public static Optional<OperatorLock> supervise(Path dataDir, Collection<ServerId> servers)
+      throws IOException {
+    FileChannel channel = open(dataDir, "supervisor.lock");
+    for (ServerId id : new TreeSet<>(servers)) {
+      if (isTaken(channel, id.value(), 1)) {
+        channel.close();
+        return Optional.empty();
+      }
+    }
+    return Optional.of(new OperatorLock(channel));
+  }
+
+  private static FileChannel open(Path dataDir, String name) throws IOException {
     OwnerOnly.createDirectories(dataDir);
-    Path file = dataDir.resolve("operator.lock");
+    Path file = dataDir.resolve(name);
     if (Files.isSymbolicLink(file)) {
       file = RootSafe.resolve(file);
     }
@@ -36,16 +63,12 @@ public final class OperatorLock implements Closeable {
         FileChannel.open(
             file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     FileOwner.inherit(file);
-    if (isTaken(channel)) {
-      channel.close();
-      throw new IOException("another command is using " + dataDir + ": wait for it to finish");
-    }
-    return new OperatorLock(channel);
+    return channel;
   }
 
-  private static boolean isTaken(FileChannel channel) throws IOException {
+  private static boolean isTaken(FileChannel channel, long position, long size) throws IOException {
     try {
-      FileLock lock = channel.tryLock();
+      FileLock lock = channel.tryLock(position, size, false);
       return lock == null;
     } catch (OverlappingFileLockException e) {
       return true;

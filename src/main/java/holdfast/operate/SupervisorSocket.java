@@ -182,13 +182,20 @@ public final class SupervisorSocket implements Closeable {
       throw new SocketTimeoutException(
           "the supervisor at %s does not respond; if it is suspended, resume it".formatted(socket));
     } catch (IOException e) {
-      throw new IOException(
-          Files.exists(socket, LinkOption.NOFOLLOW_LINKS)
-              ? "cannot ask the supervisor at %s, which accepts only user %s and root: %s"
-                  .formatted(socket, Files.getOwner(socket).getName(), e.getMessage())
-              : "the supervisor has exited",
-          e);
+      throw new IOException(describe(socket, e), e);
     }
+  }
+
+  private static String describe(Path socket, IOException failure) throws IOException {
+    if (!Files.exists(socket, LinkOption.NOFOLLOW_LINKS)) {
+      return "the supervisor has exited";
+    }
+    // Only its owner and root can write to the socket.
+    String why =
+        Files.isWritable(socket)
+            ? "which may be from another release; restart it"
+            : "which accepts only user %s and root".formatted(Files.getOwner(socket).getName());
+    return "cannot ask the supervisor at %s, %s: %s".formatted(socket, why, failure.getMessage());
   }
 
   private static <T> T read(SocketChannel channel, Class<T> type) throws IOException {
