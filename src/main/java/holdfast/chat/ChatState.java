@@ -92,6 +92,9 @@ public interface ChatState {
   /// 3.
   int createdCount(long account, AccountLimit limit);
 
+  /// Returns whether any account exists, even a deleted one.
+  boolean hasAccounts();
+
   /// Returns whether any account has a non-empty password hash. Guests and deleted accounts have an
   /// empty hash, and so do not count.
   boolean hasPasswords();

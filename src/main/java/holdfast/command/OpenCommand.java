@@ -1,6 +1,8 @@
 package holdfast.command;
 
+import holdfast.api.ClientRequest;
 import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
 import holdfast.api.UserAdmin;
 import holdfast.chat.model.InviteCode;
 import holdfast.chat.model.Registration;
@@ -14,6 +16,7 @@ import holdfast.operate.ClusterStatus;
 import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.LocalServers;
+import holdfast.operate.OpenInvitation;
 import holdfast.operate.OperatorClient;
 import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
@@ -23,7 +26,6 @@ import holdfast.replication.log.Member;
 import holdfast.server.acme.AcmeState;
 import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.RootSafe;
-import holdfast.util.SpokenSecret;
 import io.nayuki.qrcodegen.QrCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /// The `open` command: makes the web client reachable from other machines, and prints its address.
@@ -48,9 +49,9 @@ import picocli.CommandLine.Command;
       "",
       "Adds the missing settings to the config file, and starts or restarts the servers on this "
           + "machine. Then prints a URL and its QR code. The URL works as long as one of these servers is running.",
-      "If the cluster has accounts, and you have not chosen a registration mode, sign-up is restricted to "
-          + "invited users. Whenever an invitation is needed, the URL contains a new one.",
-      "Run the command again to see the URL.",
+      "If the cluster's accounts were made while only this machine could connect, and you have not chosen a "
+          + "registration mode, others need an invitation. The URL then contains one.",
+      "Run the command again to see the URL, and to renew its invitation.",
       "Exit status: 0 the URL responds, or a new cluster only lacks other machines; 1 it does not respond; otherwise as for up."
     },
     mixinStandardHelpOptions = true)
@@ -71,74 +72,21 @@ final class OpenCommand extends ConfiguredCommand {
     ServerConfig config = options.load();
     List<Member> here = LocalAddresses.localServers(config, List.of());
     boolean isMoving = LoopbackData.check(config, here.getFirst().id()).isPresent();
-    boolean isHidden = false;
-    boolean restrictsLater = false;
-    if (ClusterStatus.queryCluster(config).primary().isPresent()) {
-      restrictSignUp(config);
-    } else if (SignUpRestriction.mayBeNeeded(config, here)) {
-      // A hidden server would stay hidden if it had to wait for other machines. That is the
-      // better outcome only if this command would expose something new.
-      boolean needsOthers = 2 * here.size() <= config.servers().size();
-      restrictsLater = needsOthers && !isMoving && missingWebAddress(config).isEmpty();
-      isHidden = !restrictsLater;
-      int status = isHidden ? restrictSignUpWhileHidden(config, here) : 0;
-      if (status != 0) {
-        return status;
-      }
-    }
     isChanged |= addSettings(missingWebAddress(config));
-    int status =
-        open(options.load(), here, isChanged || isHidden, isMoving || isHidden, restrictsLater);
-    if (status != 0 && restrictsLater) {
-      printLine("Sign-up is not restricted yet. Once the cluster has a primary, run `open` again.");
-    }
-    return status;
-  }
-
-  private void restrictSignUp(ServerConfig config)
-      throws ConfigException, IOException, InterruptedException {
-    try (OperatorClient client = new OperatorClient(config, this::printError)) {
-      if (SignUpRestriction.apply(client)) {
-        printLine("This chat has accounts already, so signing up now needs an invitation.");
-      }
-    }
-  }
-
-  /// Starts the servers out of the network's reach, and restricts sign-up. Returns the exit status.
-  private int restrictSignUpWhileHidden(ServerConfig config, List<Member> here)
-      throws ConfigException, IOException, InterruptedException {
-    List<String> hiding = SignUpRestriction.hidingSettings(config, here);
-    printLine("Starting without the web port first, to check who may sign up.");
-    int status = restart(config, here, false, hiding);
-    if (status != 0) {
-      printLine("The web port stays closed. Once the cluster has a primary, run `open` again.");
-      return status;
-    }
-    List<String> sets = Stream.concat(options.sets().stream(), hiding.stream()).toList();
-    restrictSignUp(ServerConfig.load(options.file(), System.getenv(), sets));
-    return 0;
+    return open(options.load(), here, isChanged, isMoving);
   }
 
   /// Starts or restarts the servers if necessary, and prints the URL. Returns the exit status.
   ///
   /// @param isChanged whether the running servers have other settings than the config file
   /// @param stopsAll whether to stop them all at once
-  /// @param restricts whether sign-up has yet to be restricted
-  private int open(
-      ServerConfig config,
-      List<Member> here,
-      boolean isChanged,
-      boolean stopsAll,
-      boolean restricts)
+  private int open(ServerConfig config, List<Member> here, boolean isChanged, boolean stopsAll)
       throws ConfigException, IOException, InterruptedException {
     String address = LocalAddresses.webUrl(config, here.getFirst());
     printCopyAdvice(config, here);
     if (isChanged || stopsAll || probeWebPort(config, here.getFirst()).isPresent()) {
       boolean isNew = lacksOnlyMachines(config, here);
-      int status =
-          isNew && !isChanged
-              ? run("up", List.of())
-              : restart(config, here, !isNew && !stopsAll, List.of());
+      int status = isNew && !isChanged ? run("up") : restart(config, here, !isNew && !stopsAll);
       if (status != 0) {
         return status;
       }
@@ -160,9 +108,6 @@ final class OpenCommand extends ConfiguredCommand {
     if (!responds.get()) {
       printLine("Once all servers run, `open` prints the URL of the web client.");
       return 0;
-    }
-    if (restricts) {
-      restrictSignUp(config);
     }
     printInstructions(config, address);
     return 0;
@@ -221,8 +166,7 @@ final class OpenCommand extends ConfiguredCommand {
   ///
   /// @param isRolling false if the servers have no cluster at their configured addresses, for which
   ///   `restart` would wait in vain
-  /// @param sets additional settings for the servers
-  private int restart(ServerConfig config, List<Member> here, boolean isRolling, List<String> sets)
+  private int restart(ServerConfig config, List<Member> here, boolean isRolling)
       throws IOException {
     boolean runs = false;
     for (Member member : here) {
@@ -240,9 +184,9 @@ final class OpenCommand extends ConfiguredCommand {
     if (runs && !isRolling) {
       LocalServers.checkRestart(config, here);
       LocalServers.holdSupervisors(config);
-      status = run("down", List.of());
+      status = run("down");
     }
-    return status != 0 ? status : run(runs && isRolling ? "restart" : "up", sets);
+    return status != 0 ? status : run(runs && isRolling ? "restart" : "up");
   }
 
   private static boolean lacksOnlyMachines(ServerConfig config, List<Member> here)
@@ -250,10 +194,8 @@ final class OpenCommand extends ConfiguredCommand {
     return StartupMonitor.lacksOnlyMachines(config, here, ClusterStatus.queryCluster(config));
   }
 
-  private int run(String command, List<String> sets) {
-    String[] arguments =
-        Stream.concat(Stream.of(withOptions(command)), sets.stream().map(set -> "--set=" + set))
-            .toArray(String[]::new);
+  private int run(String command) {
+    String[] arguments = withOptions(command);
     return HoldfastCommand.commandLine(arguments).execute(arguments);
   }
 
@@ -292,15 +234,26 @@ final class OpenCommand extends ConfiguredCommand {
   private void printInstructions(ServerConfig config, String address)
       throws ConfigException, IOException, InterruptedException {
     Registration mode;
+    Optional<String> code = Optional.empty();
     try (OperatorClient client = new OperatorClient(config, this::printError)) {
-      mode = SignUpRestriction.read(client).mode();
+      // The server catches up before it lists accounts, so its status is then current.
+      client.ask(
+          new UserAdmin.Accounts(RequestHeader.PLAIN, "*", Optional.empty(), 1),
+          OkPayload.Accounts.class);
+      OkPayload.Status status =
+          client.ask(new ClientRequest.Status(RequestHeader.PLAIN), OkPayload.Status.class);
+      mode = Registration.ofPreference(status.signUp());
+      if (mode == Registration.TEAM || mode == Registration.INVITE) {
+        code =
+            Optional.of(
+                OpenInvitation.issue(
+                    client, LocalSecret.forCommand(config), status.clusterId().orElseThrow()));
+      }
     }
-    boolean needsCode = mode == Registration.TEAM || mode == Registration.INVITE;
-    Optional<String> code = needsCode ? Optional.of(issueCode()) : Optional.empty();
     String link = address + code.map(one -> "/#/join/" + one).orElse("");
     printLine(
         "%nEveryone %s can chat here:%n%n  %s%n"
-            .formatted(needsCode ? "who gets this link" : "on your network", link));
+            .formatted(code.isPresent() ? "who gets this link" : "on your network", link));
     printLine(render(QrCode.encodeText(link, QrCode.Ecc.LOW)));
     code.ifPresent(one ->
         printLine(
@@ -320,19 +273,6 @@ final class OpenCommand extends ConfiguredCommand {
     printLine("From now on " + mode.description() + ". To change that: `registration`");
     printLine(
         "Sign up there, then run `user admin NAME` to manage users and rooms in the web client.");
-  }
-
-  private String issueCode() throws ConfigException, IOException, InterruptedException {
-    String code = SpokenSecret.random();
-    ask(
-        new UserAdmin.IssueInviteCode(
-            OperatorClient.idempotentHeader(),
-            code,
-            Optional.empty(),
-            InviteCode.USES_MAX,
-            InviteCode.DAYS_DEFAULT),
-        OkPayload.Written.class);
-    return code;
   }
 
   /// Returns true if browsers see the cluster's self-signed certificate: no certificate is

@@ -1,10 +1,10 @@
 package holdfast.command;
 
-import holdfast.operate.OperatorLock;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.LocalServers;
+import holdfast.operate.OperatorLock;
 import holdfast.operate.SupervisorSocket;
 import holdfast.operate.supervise.ServerReplacement;
 import holdfast.operate.supervise.Supervisor;
@@ -88,7 +88,7 @@ final class SuperviseCommand extends ConfiguredCommand {
     Supervisor supervisor =
         new Supervisor(config, options.sets(), members, ids.isEmpty(), replaceAfter);
     try (OperatorLock _ = lock.get();
- ShutdownOnSignal _ = new ShutdownOnSignal(_ -> stop(supervisor))) {
+        ShutdownOnSignal _ = new ShutdownOnSignal(_ -> stop(supervisor))) {
       return supervisor.run() ? 0 : ExitStatus.FAILED;
     } finally {
       LogQueue.flush();

@@ -1,8 +1,5 @@
 package holdfast.operate;
 
-import java.util.TreeSet;
-import java.util.Optional;
-import java.util.Collection;
 import holdfast.replication.log.ServerId;
 import holdfast.util.FileOwner;
 import holdfast.util.OwnerOnly;
@@ -16,6 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.TreeSet;
 
 /// Prevents two commands like `up` or `restore` from using a data directory at the same time.
 /// Without this lock, two concurrent `up` commands could both start the same server. One of the two

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,10 +51,14 @@ final class InUseMarker implements Workers.Work {
 
   private final ServerConfig config;
   private final LongSupplier accounts;
+  private final BooleanSupplier mayWrite;
   private volatile boolean isMissing;
 
   /// Creates the work that writes the marker once there are accounts.
-  InUseMarker(ServerConfig config, LongSupplier accounts) {
+  ///
+  /// @param mayWrite false while [ServerExposure] would mistake a new marker for an old one
+  InUseMarker(ServerConfig config, LongSupplier accounts, BooleanSupplier mayWrite) {
+    this.mayWrite = mayWrite;
     this.config = config;
     this.accounts = accounts;
   }
@@ -71,6 +76,10 @@ final class InUseMarker implements Workers.Work {
         .map(sign ->
             "had a cluster with accounts (see %s). If the disk of %s is not mounted, mount it and restart the server. If the data is lost on all servers, `restore` a backup"
                 .formatted(sign, config.dataDir()));
+  }
+
+  static boolean exists(ServerConfig config) {
+    return files(config).stream().anyMatch(Files::exists);
   }
 
   /// With `web.url`, a reverse proxy may publish a port on loopback.
@@ -107,7 +116,7 @@ final class InUseMarker implements Workers.Work {
     if (!isOnNetwork(config)) {
       return DONE;
     }
-    if (!hasAccounts()) {
+    if (!mayWrite.getAsBoolean() || !hasAccounts()) {
       return COUNT_INTERVAL.toNanos();
     }
     files(config).stream().filter(Files::notExists).forEach(InUseMarker::write);

@@ -5,6 +5,7 @@ import holdfast.config.ServerConfig;
 import holdfast.node.host.Host;
 import holdfast.node.host.WorkerThread;
 import holdfast.node.status.Condition;
+import holdfast.node.status.Exposure;
 import holdfast.node.status.ServerStatsProbe;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
@@ -31,6 +32,7 @@ final class ProcessHost implements Host {
 
   private final ServerConfig config;
   private final ServerId self;
+  private final Exposure exposure;
   private final InstantSource wallClock;
   private final ClientConnections connections;
   private final ServerStatsProbe stats;
@@ -43,12 +45,14 @@ final class ProcessHost implements Host {
   ProcessHost(
       ServerConfig config,
       ServerId self,
+      Exposure exposure,
       InstantSource wallClock,
       ClientConnections connections,
       ServerStatsProbe stats,
       Supplier<List<Condition>> warnings) {
     this.config = config;
     this.self = self;
+    this.exposure = exposure;
     this.wallClock = wallClock;
     this.connections = connections;
     this.stats = stats;
@@ -106,6 +110,11 @@ final class ProcessHost implements Host {
   @Override
   public Worker start(String name, Work work) {
     return WorkerThread.start(name, work);
+  }
+
+  @Override
+  public Exposure exposure() {
+    return exposure;
   }
 
   @Override

@@ -3,6 +3,7 @@ package holdfast.server;
 import holdfast.api.OkPayload;
 import holdfast.api.service.ChatService;
 import holdfast.api.service.RequestRejectedException;
+import holdfast.chat.Command;
 import holdfast.chat.model.ChatLimits;
 import holdfast.config.ClusterSecret;
 import holdfast.config.ConfigException;
@@ -19,6 +20,7 @@ import holdfast.node.members.ChangeResult;
 import holdfast.node.repair.Scrubber;
 import holdfast.node.status.ClusterViews;
 import holdfast.node.status.Condition;
+import holdfast.node.status.Exposure;
 import holdfast.node.status.ServerStatsProbe;
 import holdfast.replication.log.Member;
 import holdfast.replication.log.Membership;
@@ -31,6 +33,7 @@ import holdfast.server.keys.ServerKeys;
 import holdfast.service.Services;
 import holdfast.service.backup.ScheduledBackups;
 import holdfast.service.login.PasswordHasher;
+import holdfast.service.login.TrialGuard;
 import holdfast.service.push.PushSender;
 import holdfast.session.Clients;
 import holdfast.storage.DatabaseFile;
@@ -100,6 +103,7 @@ public final class Server implements AutoCloseable {
   private final InUseMarker inUse;
   private final AtomicBoolean closed = new AtomicBoolean();
   private Optional<Workers.Worker> acme = Optional.empty();
+  private Optional<Workers.Worker> trial = Optional.empty();
   private Optional<Workers.Worker> marker = Optional.empty();
 
   /// The dependencies that can be replaced in tests.
@@ -145,7 +149,14 @@ public final class Server implements AutoCloseable {
     this.config = config;
     this.own = own;
     this.store = store;
-    inUse = new InUseMarker(config, store.reads()::accounts);
+    Exposure exposure =
+        ServerExposure.of(
+            config, self, store.chat().commandVersion(), store.storedLog(configured).memberships());
+    inUse =
+        new InUseMarker(
+            config,
+            store.reads()::accounts,
+            () -> exposure.wasOnNetwork() || views().mayLog(Command.VERSION_1_6));
     clients =
         new Clients(
             store,
@@ -160,7 +171,9 @@ public final class Server implements AutoCloseable {
     stats =
         new ServerStatsProbe(
             directory, backups::last, backups::reported, gateways::web, gateways::ircPort);
-    host = new ProcessHost(config, self, clock, clients.connections(), stats, this::warnings);
+    host =
+        new ProcessHost(
+            config, self, exposure, clock, clients.connections(), stats, this::warnings);
 
     NodeSettings settings =
         NodeSettings.of(config, self, configured, limits, VERSION, oldData, secret.isComment());
@@ -370,6 +383,7 @@ public final class Server implements AutoCloseable {
       backups.start(node, store.snapshots(), config.directory(own.id()));
       services.start();
       marker = Optional.of(WorkerThread.start("marker", inUse));
+      trial = Optional.of(WorkerThread.start("trial", new TrialGuard(node)));
     }
     gateways.openJson(services.chat(), encryption.certificates());
     log.info(
@@ -491,6 +505,7 @@ public final class Server implements AutoCloseable {
     services.close(readerTimeout);
     node.close(readerTimeout);
     backups.close(readerTimeout);
+    trial.ifPresent(worker -> worker.close(readerTimeout));
     marker.ifPresent(worker -> worker.close(readerTimeout));
     peers.close();
     store.close();

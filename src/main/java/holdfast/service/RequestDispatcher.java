@@ -142,6 +142,12 @@ final class RequestDispatcher implements ChatService {
     if (request instanceof ImportAdmin.ImportAccount account && !account.existing()) {
       checkNotClusterName(account.username());
     }
+    if (responder.connection().isOperator()
+        && (request instanceof UserAdmin.CreateAccount
+            || request instanceof UserAdmin.CreateAdministrator
+            || request instanceof ImportAdmin.ImportAccount)) {
+      loginHandler.registrations().beforeAdmittedAccount(responder.connection());
+    }
     responder.ok(admin.handle(responder.connection(), request));
   }
 

@@ -11,6 +11,7 @@ import holdfast.api.service.SharedEvent;
 import holdfast.quota.LifeCycle;
 import holdfast.quota.Quota;
 import holdfast.session.limits.RateLimits;
+import holdfast.transport.budget.Origin;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -122,6 +123,19 @@ public final class ClientConnection {
   /// See `ClientChannel.origin`.
   public String origin() {
     return channel.origin();
+  }
+
+  public boolean isLoopback() {
+    return Origin.isLoopback(origin());
+  }
+
+  /// See [ClientChannel#isWeb].
+  public boolean isWeb() {
+    return channel.isWeb();
+  }
+
+  public boolean isOperator() {
+    return isOperator;
   }
 
   /// See `ClientChannel.remote`.

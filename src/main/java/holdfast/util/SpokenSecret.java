@@ -1,6 +1,7 @@
 package holdfast.util;
 
 import java.security.SecureRandom;
+import java.util.List;
 
 /// Generates one-time passwords and invite codes that are easy to read out over the phone, such as
 /// `kibomu-tasole-refina`.
@@ -18,13 +19,20 @@ public final class SpokenSecret {
   private SpokenSecret() {}
 
   public static String random() {
-    SecureRandom random = new SecureRandom();
+    return of(new SecureRandom().nextLong());
+  }
+
+  /// Spells the unsigned number `bits`, modulo the number of secrets.
+  public static String of(long bits) {
+    long rest = bits;
     StringBuilder secret = new StringBuilder();
     for (int word = 0; word < WORDS; word++) {
       secret.append(word == 0 ? "" : "-");
       for (int syllable = 0; syllable < SYLLABLES_PER_WORD; syllable++) {
-        secret.append(CONSONANTS.charAt(random.nextInt(CONSONANTS.length())));
-        secret.append(VOWELS.charAt(random.nextInt(VOWELS.length())));
+        for (String letters : List.of(CONSONANTS, VOWELS)) {
+          secret.append(letters.charAt((int) Long.remainderUnsigned(rest, letters.length())));
+          rest = Long.divideUnsigned(rest, letters.length());
+        }
       }
     }
     return secret.toString();

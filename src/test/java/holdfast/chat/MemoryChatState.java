@@ -381,6 +381,11 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
+  public boolean hasAccounts() {
+    return !accounts.isEmpty();
+  }
+
+  @Override
   public boolean hasPasswords() {
     return accounts.values().stream().anyMatch(account -> !account.passwordHash().isEmpty());
   }

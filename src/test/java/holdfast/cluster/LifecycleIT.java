@@ -3,6 +3,7 @@ package holdfast.cluster;
 import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -13,8 +14,6 @@ import holdfast.util.Processes;
 import holdfast.util.Programs;
 import holdfast.util.RootSafe;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,6 +28,8 @@ import org.junit.jupiter.api.Test;
 /// started.
 @Tag("slow")
 final class LifecycleIT {
+  private static final String PUBLIC_URL = "--set=web.url=https://chat.example.org";
+
   @Test
   void upAndDownIgnoreServersStartedByOthers() throws Exception {
     try (ServerProcesses servers =
@@ -69,26 +70,24 @@ final class LifecycleIT {
   }
 
   @Test
-  void openRestrictsSignUpOfAUsedClusterUnlessAModeWasChosen() throws Exception {
+  void openPrintsOneInvitationForATrialUntilItIsRevoked() throws Exception {
     String web = "web.address=127.0.0.1:" + FreePorts.take(1).getFirst();
-    try (ServerProcesses servers = ServerProcesses.create(1, web, "web.url=http://localhost")) {
+    try (ServerProcesses servers = ServerProcesses.create(1, web)) {
       try {
-        assertFalse(Commands.ok(servers, "open").contains("/#/join/"));
+        Commands.ok(servers, "up");
         assertEquals("OK", signUp(servers, "ann", ""));
         Commands.ok(servers, "down");
-        for (String name : List.of("bob", "carol")) {
-          String printed = Commands.ok(servers, "open");
-          Matcher link = Pattern.compile("http://localhost/#/join/(\\S+)").matcher(printed);
-          assertTrue(link.find(), printed);
-          assertMentions(printed, "/register NAME " + link.group(1));
-          assertEquals("ERROR", signUp(servers, name, ""));
-          String code = ",'invite_code':'%s'".formatted(link.group(1));
-          assertEquals("OK", signUp(servers, name, code));
-          assertEquals("OK", signUp(servers, name + "2", code));
+        String code = invitation(servers);
+        assertEquals("OK", signUp(servers, "bob", ",'invite_code':'%s'".formatted(code)));
+        assertEquals(code, invitation(servers));
+        try (RawClient operator = servers.operator(1)) {
+          assertEquals(1, operator.ok("ALL_INVITE_CODES", "{}").path("codes").size());
+          operator.ok("ISSUE_INVITE_CODE", "{'invite_code':'%s','uses':0}".formatted(code));
         }
+        assertNotEquals(code, invitation(servers));
+        assertMentions(Commands.ok(servers, "status"), "user invite");
         Commands.ok(servers, "registration", "open");
-        assertFalse(Commands.ok(servers, "open").contains("/#/join/"));
-        assertEquals("OK", signUp(servers, "dave", ""));
+        assertFalse(Commands.ok(servers, "open", PUBLIC_URL).contains("/#/join/"));
       } finally {
         Commands.ok(servers, "down");
       }
@@ -96,48 +95,12 @@ final class LifecycleIT {
     }
   }
 
-  @Test
-  void openKeepsTheWebPortOfTheFirstMachineAfterAFullStop() throws Exception {
-    List<Integer> ports = FreePorts.take(2);
-    try (ServerProcesses servers =
-        ServerProcesses.create(
-            2, ServerProcesses.LONG_ELECTION_TIMEOUT, "web.url=http://localhost")) {
-      List<String[]> opens = new ArrayList<>();
-      for (int number : servers.all()) {
-        opens.add(
-            new String[] {
-              "open",
-              "--set=local.server=" + number,
-              "--set=web.address=127.0.0.1:" + ports.get(number - 1)
-            });
-      }
-      try {
-        Commands.ok(servers, "up", "--set=web.address=off");
-        assertEquals("OK", signUp(servers, "ann", ""));
-        Commands.ok(servers, "down");
-        Process first = Processes.start(Commands.start(servers, opens.getFirst()));
-        try {
-          ServerProcesses.await("server 1 responds", () -> servers.hello(1).isPresent());
-        } finally {
-          first.destroy();
-          first.waitFor();
-        }
-        assertMentions(Commands.ok(servers, opens.getLast()), "/#/join/");
-        ServerProcesses.await("the web port", () -> isListening(ports.getFirst()));
-        assertEquals("ERROR", signUp(servers, "bob", ""));
-      } finally {
-        Commands.ok(servers, "down");
-      }
-      servers.passed();
-    }
-  }
-
-  private static boolean isListening(int port) {
-    try (var _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      return true;
-    } catch (IOException _) {
-      return false;
-    }
+  private static String invitation(ServerProcesses servers) throws Exception {
+    String printed = Commands.ok(servers, "open", PUBLIC_URL);
+    Matcher link = Pattern.compile("https://chat.example.org/#/join/(\\S+)").matcher(printed);
+    assertTrue(link.find(), printed);
+    assertMentions(printed, "/register NAME " + link.group(1));
+    return link.group(1);
   }
 
   /// Returns the type of the response.

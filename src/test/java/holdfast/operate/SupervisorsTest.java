@@ -30,7 +30,8 @@ final class SupervisorsTest {
   void serverHasOneSupervisorAtATime() throws IOException {
     List<ServerId> first = List.of(new ServerId(1));
     try (OperatorLock _ = OperatorLock.supervise(directory, first).orElseThrow();
-        OperatorLock _ = OperatorLock.supervise(directory, List.of(new ServerId(2))).orElseThrow()) {
+        OperatorLock _ =
+            OperatorLock.supervise(directory, List.of(new ServerId(2))).orElseThrow()) {
       assertTrue(OperatorLock.supervise(directory, first).isEmpty());
     }
     OperatorLock.supervise(directory, first).orElseThrow().close();

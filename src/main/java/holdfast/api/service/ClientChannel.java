@@ -13,6 +13,11 @@ public interface ClientChannel {
   /// Returns the client's address in the form used as the key for per-address limits.
   String origin();
 
+  /// Returns whether the client came through the web port, perhaps by way of a reverse proxy.
+  default boolean isWeb() {
+    return false;
+  }
+
   /// Queues a response for the next [#flush]. Returns false, and sends no part of the frame, if the
   /// queue would exceed its limit or the connection is closing.
   boolean send(byte[] frame);

@@ -98,6 +98,11 @@ final class WebSocketChannel implements ClientChannel, FrameHandler {
   }
 
   @Override
+  public boolean isWeb() {
+    return true;
+  }
+
+  @Override
   public String origin() {
     return connection.origin();
   }

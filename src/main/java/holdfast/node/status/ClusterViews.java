@@ -211,7 +211,11 @@ public final class ClusterViews {
     return commandVersion >= version;
   }
 
-  /// Returns the policy for signing up.
+  public Exposure exposure() {
+    return host.exposure();
+  }
+
+  /// Returns the policy for signing up, as it applies to the farthest client that can connect.
   public Registration registration() {
     return registration;
   }
@@ -346,7 +350,10 @@ public final class ClusterViews {
 
   private void readSignUp(ChatState chat) {
     Optional<String> chosen = chat.preference(0, Registration.PREFERENCE);
-    registration = Registration.ofPreference(chosen);
+    registration =
+        exposure().isOnNetwork() && chosen.isEmpty() && chat.hasAccounts()
+            ? exposure().forOutsiders(chosen, chat.preference(0, Exposure.PUBLIC).isPresent())
+            : Registration.ofPreference(chosen);
     isSignUpChosen = chosen.isPresent();
     isSsoRequired = chat.ssoPolicy().required();
   }

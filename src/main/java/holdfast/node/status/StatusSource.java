@@ -21,6 +21,10 @@ public interface StatusSource {
   /// Returns the configured URL of `member`'s web client.
   Optional<String> webUrl(Member member);
 
+  default Exposure exposure() {
+    return Exposure.LOOPBACK;
+  }
+
   /// Returns the warnings of components outside the replica thread.
   List<Condition> warnings();
 }

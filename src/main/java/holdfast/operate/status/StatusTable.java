@@ -131,8 +131,12 @@ public final class StatusTable {
   }
 
   /// Returns a note if anyone who can reach `web.url` can sign up. It is not a warning, because a
-  /// public community may want that.
+  /// public community may want that. Also explains a restriction that no operator has chosen.
   private static Optional<String> signUpNote(ServerConfig config, OkPayload.Status view) {
+    if (!view.signUpChosen() && view.signUp().equals(Optional.of(Registration.TEAM.text()))) {
+      return Optional.of(
+          "note: this chat began on a single machine, so signing up from elsewhere requires an invitation; `user invite` creates one, and `registration open` admits everyone");
+    }
     return view.signUp()
         .flatMap(Registration::of)
         .filter(mode -> mode == Registration.OPEN || mode == Registration.GUESTS)

@@ -290,7 +290,7 @@ public final class AccountWrites {
           ? forgotten.get()
           : taken(register.username());
     }
-    registrations.checkRegistration(register.inviteCode(), origin);
+    registrations.checkRegistration(register.inviteCode(), responder.connection());
     if (!isInvited(register)) {
       diskBudget.checkUninvited();
     }

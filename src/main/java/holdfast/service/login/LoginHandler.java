@@ -86,7 +86,8 @@ public final class LoginHandler {
     this.quotas = clients.quotas();
     this.throttle = new LoginThrottle(known, MonotonicClock.SYSTEM);
     this.passwords = new PasswordVerifier(reads, hasher, throttle, views::time);
-    this.registrations = new RegistrationGate(reads, consistency, throttle, views::time);
+    this.registrations =
+        new RegistrationGate(reads, consistency, throttle, views::time, new TrialGuard(node));
     this.tokens = new LoginTokens(tokenKeys);
     this.tickets = new LoginTickets(tokens, throttle, reads, consistency, views);
     this.fileLinks = new FileLinks(tokens, reads, consistency, views, tokenLifetime);

@@ -9,14 +9,15 @@ import holdfast.chat.model.Registration;
 import holdfast.chat.model.Room;
 import holdfast.chat.model.SsoPolicy;
 import holdfast.node.ReadConsistency;
+import holdfast.session.ClientConnection;
 import holdfast.storage.Reads;
 import holdfast.util.ClusterTime;
 import java.util.Optional;
 
 /// Checks registrations before their passwords are hashed, so that no hash is computed for a
 /// registration that the state machine would reject. The state machine checks again when the
-/// command is applied. This class also throttles the guessing of invite codes. Thread-safe; blocks
-/// the calling virtual thread.
+/// command is applied, except for the rule of [TrialGuard]. This class also throttles the guessing
+/// of invite codes. Thread-safe; blocks the calling virtual thread.
 public final class RegistrationGate {
   /// The pseudo-account whose preferences hold the cluster's settings.
   private static final long CLUSTER = 0;
@@ -25,29 +26,40 @@ public final class RegistrationGate {
   private final ReadConsistency consistency;
   private final LoginThrottle throttle;
   private final ClusterTime time;
+  private final TrialGuard trial;
 
   RegistrationGate(
-      Reads reads, ReadConsistency consistency, LoginThrottle throttle, ClusterTime time) {
+      Reads reads,
+      ReadConsistency consistency,
+      LoginThrottle throttle,
+      ClusterTime time,
+      TrialGuard trial) {
+    this.trial = trial;
     this.reads = reads;
     this.consistency = consistency;
     this.throttle = throttle;
     this.time = time;
   }
 
-  /// Checks that an account may be created.
-  ///
-  /// @param origin the client's address; see `ClientChannel.origin`
-  public void checkRegistration(Optional<String> inviteCode, String origin)
+  /// Prepares for an account that an operator or `oidc.allow` admits, whatever the mode is.
+  public void beforeAdmittedAccount(ClientConnection connection)
       throws RequestRejectedException, InterruptedException {
+    trial.beforeAccount(connection);
+  }
+
+  /// Checks that `connection` may create an account.
+  public void checkRegistration(Optional<String> inviteCode, ClientConnection connection)
+      throws RequestRejectedException, InterruptedException {
+    trial.beforeAccount(connection);
     // This server may not yet have applied the change that allows the registration.
     Optional<RequestRejectedException> rejection =
-        consistency.confirmed(() -> rejection(inviteCode), Optional::isPresent);
+        consistency.confirmed(() -> rejection(inviteCode, connection), Optional::isPresent);
     if (rejection.isPresent()) {
       throw rejection.get();
     }
     if (inviteCode.isPresent()) {
-      checkCode(inviteCode.get(), origin);
-      if (registration() == Registration.TEAM
+      checkCode(inviteCode.get(), connection.origin());
+      if (trial.registration(connection) == Registration.TEAM
           && !reads
               .run(view -> view.rows().inviteCode(InviteCode.digest(inviteCode.get())))
               .map(InviteCode::isOfficial)
@@ -68,18 +80,22 @@ public final class RegistrationGate {
     }
   }
 
-  private Optional<RequestRejectedException> rejection(Optional<String> inviteCode) {
+  private Optional<RequestRejectedException> rejection(
+      Optional<String> inviteCode, ClientConnection connection) {
     if (reads.ssoPolicy().required()) {
       return Optional.of(new RequestRejectedException(ErrorCode.FORBIDDEN, SsoPolicy.NO_SIGN_UP));
     }
-    return switch (registration()) {
+    return switch (trial.registration(connection)) {
       case GUESTS, OPEN -> Optional.empty();
       case INVITE, TEAM ->
           inviteCode.isPresent()
               ? Optional.empty()
               : Optional.of(
                   new RequestRejectedException(
-                      ErrorCode.INVITE_CODE_NEEDED, Registration.NEEDS_CODE));
+                      ErrorCode.INVITE_CODE_NEEDED,
+                      trial.chosen().isPresent()
+                          ? Registration.NEEDS_CODE
+                          : TrialGuard.NEEDS_INVITATION));
       case CLOSED ->
           Optional.of(new RequestRejectedException(ErrorCode.FORBIDDEN, Registration.IS_CLOSED));
     };

@@ -144,6 +144,7 @@ public final class SsoHandler {
   private Account register(
       ClientConnection connection, ClientRequest.SsoToken request, Person person)
       throws RequestRejectedException, InterruptedException {
+    logins.registrations().beforeAdmittedAccount(connection);
     String username =
         request
             .username()

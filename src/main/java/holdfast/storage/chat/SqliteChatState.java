@@ -237,6 +237,11 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
+  public boolean hasAccounts() {
+    return main.query("SELECT EXISTS (SELECT 1 FROM account)").number() != 0;
+  }
+
+  @Override
   public boolean hasPasswords() {
     return main.query("SELECT EXISTS (SELECT 1 FROM account WHERE password_hash <> '')").number()
         != 0;

@@ -1,6 +1,5 @@
 package holdfast.storage.restore;
 
-import holdfast.chat.model.Registration;
 import holdfast.storage.log.LogFiles;
 import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
@@ -53,20 +52,6 @@ public record DirectorySummary(
           .with(time)
           .first(row -> new LaterMessages(row.getLong(1), row.getLong(2)))
           .orElseThrow();
-    } catch (DiskFullException | DiskFailedException e) {
-      throw unreadable(file, e);
-    }
-  }
-
-  /// Returns whether the database in `directory` has a registration mode. It must exist.
-  public static boolean hasRegistrationMode(Path directory) throws StoreException {
-    Path file = directory.resolve(DataDirectory.MAIN);
-    try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {
-      return sqlite
-          .prepare("SELECT 1 FROM preference WHERE account = 0 AND name = ?")
-          .set(1, Registration.PREFERENCE)
-          .first(row -> row.getLong(1))
-          .isPresent();
     } catch (DiskFullException | DiskFailedException e) {
       throw unreadable(file, e);
     }

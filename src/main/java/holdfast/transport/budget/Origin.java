@@ -29,6 +29,11 @@ public final class Origin {
         : "an unknown address";
   }
 
+  /// Returns whether `origin` is that of a loopback address.
+  public static boolean isLoopback(String origin) {
+    return origin.startsWith("127.") || origin.equals(of(InetAddress.ofLiteral("::1")));
+  }
+
   public static String of(InetAddress address) {
     String text = address.getHostAddress();
     if (!(address instanceof Inet6Address)) {
