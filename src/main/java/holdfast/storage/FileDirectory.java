@@ -237,15 +237,18 @@ public final class FileDirectory {
     }
   }
 
-  /// Replaces this directory's hard links to `other` by copies, as far as they leave `reserveBytes`
-  /// free. Returns the files for which there was no space.
+  /// Replaces this directory's hard links to `other` by copies. They leave `reserveBytes` free, and
+  /// the size of all files once more, so that they do not take the space for future uploads.
+  /// Returns the files for which there was no space.
   public List<StoredFile> separateFrom(FileDirectory other, long reserveBytes) throws IOException {
     List<StoredFile> linked = new ArrayList<>();
-    for (StoredFile file : listAll()) {
+    List<StoredFile> all = listAll();
+    long allBytes = all.stream().mapToLong(StoredFile::size).sum();
+    for (StoredFile file : all) {
       if (!isLinked(other, file)) {
         continue;
       }
-      if (root.toFile().getUsableSpace() - file.size() < reserveBytes) {
+      if (root.toFile().getUsableSpace() - file.size() - allBytes < reserveBytes) {
         linked.add(file);
       } else {
         // A corrupt file stays linked, because a second copy of it would be no better.

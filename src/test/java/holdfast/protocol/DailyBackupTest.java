@@ -187,6 +187,8 @@ final class DailyBackupTest {
         RawClient client = servers.client(1)) {
       await().until(() -> lastBackup(client) > 0 && warning(client).contains("monday.backup"));
       assertFalse(warning(client).contains("lacks files"));
+      String status = status();
+      assertTrue(status.contains("monday.backup") && !status.contains("same disk"), status);
     }
     assertTrue(FileClient.copyIn(backups, id).isPresent());
     assertTrue(Files.exists(possiblyReferenced));
@@ -219,16 +221,20 @@ final class DailyBackupTest {
     try (TestServers servers = startWithBackups();
         RawClient client = servers.client(1)) {
       await().until(() -> lastBackup(client) > 0);
-      StringWriter output = new StringWriter();
-      HoldfastCommand.commandLine()
-          .setOut(new PrintWriter(output))
-          .execute(
-              "status",
-              "--config=" + tempDir.resolve("servers.properties"),
-              "--set=backup.dir=backups");
-      assertTrue(output.toString().replaceAll("\\s+", " ").contains("same disk"), output::toString);
+      await().until(() -> status().contains("same disk"));
       assertFalse(warning(client).contains("backup"));
     }
+  }
+
+  private String status() {
+    StringWriter output = new StringWriter();
+    HoldfastCommand.commandLine()
+        .setOut(new PrintWriter(output))
+        .execute(
+            "status",
+            "--config=" + tempDir.resolve("servers.properties"),
+            "--set=backup.dir=backups");
+    return output.toString().replaceAll("\\s+", " ");
   }
 
   private static List<Path> dailyBackups(Path directory) throws Exception {
