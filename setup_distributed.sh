@@ -310,6 +310,16 @@ for argument in "$@"; do
     *) say "setup_distributed.sh: unknown option $argument"; usage >&2; exit 2 ;;
   esac
 done
+# The program checks the arguments of all other commands.
+case $verb in
+  build | package | rehearse)
+    if [ $# -gt 1 ]; then
+      say "setup_distributed.sh: $verb takes no arguments"
+      usage >&2
+      exit 2
+    fi
+    ;;
+esac
 starts_servers=no
 case $verb in
   "")

@@ -26,17 +26,12 @@ abstract class ConfiguredCommand implements Callable<Integer> {
 
   @Spec protected CommandSpec spec;
 
-  /// Returns the usage error for a command that was called without a valid subcommand.
-  ///
-  /// @param arguments the unmatched arguments: an unknown word, or options that the launcher added
-  protected final ParameterException missingSubcommand(List<String> arguments) {
-    String known = String.join(", ", spec.subcommands().keySet());
-    boolean isUnknown = !arguments.isEmpty() && !arguments.getFirst().startsWith("-");
+  /// Returns the usage error for a command that was called without a subcommand.
+  protected final ParameterException missingSubcommand() {
     return new ParameterException(
         spec.commandLine(),
-        isUnknown
-            ? "unknown operation %s; expected one of: %s".formatted(arguments.getFirst(), known)
-            : "no operation was given; expected one of: " + known);
+        "no operation was given; expected one of: "
+            + String.join(", ", spec.subcommands().keySet()));
   }
 
   /// Prints a line, expanding commands in backquotes so that they can be pasted into a shell.

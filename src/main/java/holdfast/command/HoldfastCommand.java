@@ -145,6 +145,10 @@ public final class HoldfastCommand implements Runnable {
     line.setExecutionStrategy(HoldfastCommand::execute);
     line.setExecutionExceptionHandler(HoldfastCommand::onFailure);
     line.setParameterExceptionHandler(HoldfastCommand::onUsageError);
+    // `@bob` is a user, even if a file is named `bob`.
+    line.setExpandAtFiles(false);
+    // In `--room --dry-run`, the value is missing.
+    line.setUnmatchedOptionsAllowedAsOptionParameters(false);
     line.setUsageHelpAutoWidth(true);
     line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, _ -> "");
     line.getHelpSectionMap()
@@ -252,7 +256,8 @@ public final class HoldfastCommand implements Runnable {
     CommandLine command = failure.getCommandLine();
     String problem = failure.getMessage();
     List<String> suggestions = List.of();
-    if (failure instanceof UnmatchedArgumentException unmatched) {
+    if (failure instanceof UnmatchedArgumentException unmatched
+        && !unmatched.getUnmatched().isEmpty()) {
       problem = "unknown argument or command: " + unmatched.getUnmatched().getFirst();
       suggestions = unmatched.getSuggestions();
     }

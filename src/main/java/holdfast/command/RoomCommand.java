@@ -16,7 +16,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Unmatched;
 
 /// The `room` commands, with which operators list and delete rooms.
 @Command(
@@ -35,11 +34,9 @@ final class RoomCommand extends ConfiguredCommand {
   /// Number of rooms requested per page.
   private static final int PAGE = 50;
 
-  @Unmatched private List<String> arguments = new ArrayList<>();
-
   @Override
   public Integer call() {
-    throw missingSubcommand(arguments);
+    throw missingSubcommand();
   }
 
   /// Returns all rooms whose names match `pattern`, ordered by name.

@@ -16,15 +16,12 @@ import holdfast.replication.log.Timeline;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Unmatched;
 
 /// The `survivor` commands, which apply only to clusters with `survivor.takeover`.
 @Command(
@@ -43,11 +40,9 @@ final class SurvivorCommand extends ConfiguredCommand {
   /// error message arrives first.
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
-  @Unmatched private List<String> arguments = new ArrayList<>();
-
   @Override
   public Integer call() {
-    throw missingSubcommand(arguments);
+    throw missingSubcommand();
   }
 
   @Command(

@@ -28,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -37,7 +36,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Unmatched;
 
 /// The `user` commands, with which operators manage accounts. Any server accepts their requests, so
 /// if one server fails, the request is retried on another. Names and numbers are validated by the
@@ -61,11 +59,9 @@ final class UserCommand extends ConfiguredCommand {
   static final String ONE_TIME =
       "It is valid for 24 hours, and can only be used to choose a new password or to link single sign-on.";
 
-  @Unmatched private List<String> arguments = new ArrayList<>();
-
   @Override
   public Integer call() {
-    throw missingSubcommand(arguments);
+    throw missingSubcommand();
   }
 
   private int change(UserAdmin.Change request, String done) throws Exception {
