@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The value of `oidc.allow`, which controls who may sign in through single sign-on.
@@ -12,6 +13,9 @@ import java.util.stream.Stream;
 /// @param rules the rules, of which a user must match at least one. If the list is empty, every
 ///   user authenticated by the provider may sign in
 public record AllowList(List<Rule> rules) {
+  /// Matches a second `=`, or a second rule that follows without a comma.
+  private static final Pattern OTHER_RULE = Pattern.compile("^=|[\\s;|&]\\w++=");
+
   public AllowList {
     rules = List.copyOf(rules);
   }
@@ -59,7 +63,14 @@ public record AllowList(List<Rule> rules) {
       if (parts.length < 2 || parts[0].isBlank() || parts[1].isBlank()) {
         return Optional.empty();
       }
-      rules.add(new Rule(parts[0].strip(), parts[1].strip()));
+      String claim = parts[0].strip();
+      String value = parts[1].strip();
+      if (ConfigSpelling.isQuoted(claim)
+          || ConfigSpelling.isQuoted(value)
+          || OTHER_RULE.matcher(value).find()) {
+        return Optional.empty();
+      }
+      rules.add(new Rule(claim, value));
     }
     return Optional.of(new AllowList(rules));
   }

@@ -110,6 +110,10 @@ enum ConfigKey {
     return key;
   }
 
+  Kind kind() {
+    return kind;
+  }
+
   /// Returns the default value, or an empty string if there is none.
   String defaultValue() {
     return defaultValue;

@@ -85,7 +85,7 @@ final class ConfigReader {
       throws ConfigException {
     Map<String, ConfigValue> given = new LinkedHashMap<>();
     int number = 0;
-    for (String raw : text.split("\n", -1)) {
+    for (String raw : text.lines().toList()) {
       number++;
       if (ConfigLine.isIgnored(raw)) {
         continue;

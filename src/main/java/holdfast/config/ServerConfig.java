@@ -91,10 +91,8 @@ public record ServerConfig(
 
   private static final Logger log = LoggerFactory.getLogger(ServerConfig.class);
 
-  private static final Pattern SHELL_PREFIX = Pattern.compile("[~$\"']");
   private static final Pattern URL =
       Pattern.compile("https?://([a-z0-9.-]+|\\[[0-9a-f:.]+])(:\\d{1,5})?");
-  private static final Pattern COMMENT = Pattern.compile("\\s+#");
 
   /// The minimum of `survivor.takeover`, as a multiple of the longest election timeout.
   private static final int TAKEOVER_ELECTIONS_MIN = 3;
@@ -298,6 +296,9 @@ public record ServerConfig(
     }
 
     ServerConfig config() throws ConfigException {
+      for (Map.Entry<String, ConfigValue> entry : all.entrySet()) {
+        entry.setValue(ConfigSpelling.canonical(entry.getValue()));
+      }
       Path secretFile = secretFile();
       // Check only that a secret exists, because a chat client may not be allowed to read it.
       boolean hasSecret =
@@ -609,30 +610,10 @@ public record ServerConfig(
       return new ClusterSecret(text);
     }
 
-    /// Resolves a path relative to the config file's directory. Rejects shell syntax such as a
-    /// leading `~` or `$`, because Holdfast does not expand it. If such a path were accepted, data
-    /// would be written to an unintended directory, and would seem lost once the operator corrected
-    /// the setting.
+    /// Resolves a path relative to the config file's directory.
     private Path path(ConfigValue entry) throws ConfigException {
-      String value = entry.value();
-      if (value.isEmpty()) {
-        throw entry.invalid("must be " + ConfigKey.DATA_DIR.allowed());
-      }
-      if (SHELL_PREFIX.matcher(value).lookingAt()) {
-        throw entry.invalid(
-            "~, $ and quotes are not expanded in paths; write the full path, or ./"
-                + value
-                + " to use the name literally");
-      }
-      if (COMMENT.matcher(value).find()) {
-        throw entry.invalid("a comment needs a line of its own");
-      }
-      return resolve(entry, value);
-    }
-
-    private Path resolve(ConfigValue entry, String value) throws ConfigException {
       try {
-        return file.toAbsolutePath().resolveSibling(value).normalize();
+        return file.toAbsolutePath().resolveSibling(entry.value()).normalize();
       } catch (InvalidPathException e) {
         throw entry.invalid(TextFile.invalidPathMessage(e));
       }

@@ -404,8 +404,8 @@ final class ServerConfigTest {
         load(ONE + certificate + "tls.key=b.pem\nclient.plaintext=yes\n" + secret).encryption();
     assertTrue(encryption.certificate().isPresent() && encryption.plainClients());
     assertEquals(
-        "servers.properties:2: client.plaintext=true: must be yes or no",
-        errorOf(ONE + "client.plaintext=true\n"));
+        "servers.properties:2: client.plaintext=maybe: must be yes or no",
+        errorOf(ONE + "client.plaintext=maybe\n"));
   }
 
   @Test
