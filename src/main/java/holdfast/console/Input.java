@@ -71,8 +71,16 @@ final class Input {
     if (line.isEmpty() && entered.isPresent()) {
       return Optional.of(held);
     }
+    if (!held.isEmpty() && Questions.isYes(line)) {
+      pasted = held;
+      ui.info("Not sent yet. Enter sends the text, Ctrl-C discards it.");
+      return Optional.of("");
+    }
     if (!held.isEmpty()) {
       lock.run(() -> questions.onPasteAbandoned(held));
+      if (Questions.isNo(line)) {
+        return Optional.of("");
+      }
     }
     int characters = line.codePointCount(0, line.length());
     if (characters > CHARACTERS_MAX || line.lines().count() > LINES_MAX) {

@@ -13,6 +13,7 @@ final class InputLine {
   private Optional<Runnable> action = Optional.empty();
   private Words answer = Words.of("");
   private boolean isAbandoned;
+  private boolean hasAsked;
 
   InputLine(String text) {
     this.text = text.strip();
@@ -29,9 +30,22 @@ final class InputLine {
 
   /// Stores the action, and the line that confirms it. Returns false if this line was abandoned.
   synchronized boolean awaitConfirmation(String expected, Runnable confirmed) {
+    hasAsked = true;
     answer = Words.of(expected);
     action = Optional.of(confirmed).filter(_ -> !isAbandoned);
     return action.isPresent();
+  }
+
+  /// Returns true if this line has raised a question, even one that can no longer be confirmed.
+  synchronized boolean hasAsked() {
+    return hasAsked;
+  }
+
+  /// Returns the line that would confirm the question, if it is still open.
+  synchronized Optional<String> expectedAnswer() {
+    return action
+        .filter(_ -> !isAbandoned)
+        .map(_ -> (answer.first() + " " + answer.rest()).strip());
   }
 
   synchronized boolean awaitsConfirmation() {

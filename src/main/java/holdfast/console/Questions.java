@@ -1,9 +1,14 @@
 package holdfast.console;
 
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Asks the user to confirm a command with `/yes` as the next line.
 final class Questions {
+  private static final Pattern YES =
+      Pattern.compile("(?i)\\\\?(y|yes|yeah|yep|ok|okay|sure|confirm)( +#\\S+)?[.!]*");
+  private static final Pattern NO = Pattern.compile("(?i)/?(n|no|nope|cancel|abort)[.!]*");
+
   private final UserInterface ui;
   private final LastSent lastSent;
 
@@ -19,16 +24,44 @@ final class Questions {
     return line;
   }
 
-  /// Records a new input line. Returns the action that it confirms, if any, or else reports the
-  /// abandoned line.
+  /// Records a new input line. If it answers a question, returns what to do instead of executing
+  /// it. Reports a line whose question it abandons.
   Optional<Runnable> onLine(String text) {
+    boolean isAnswer = line.hasAsked() && (isYes(text) || isNo(text));
+    Optional<String> expected = line.expectedAnswer();
+    if (isYes(text) && expected.isPresent()) {
+      // The word may be meant for a colleague, so it neither confirms nor closes the question.
+      return Optional.of(() -> ui.info("Not sent. " + howToAnswer(expected.get())));
+    }
     Optional<Runnable> confirmed = line.onNextLine(text);
     if (confirmed.isEmpty() && line.awaitsConfirmation() && !line.text().equals(text.strip())) {
       // The line is printed in full, because the input history ends with the console.
       ui.info("Not done: " + line.text());
     }
+    boolean isCancelled = expected.isPresent();
     line = new InputLine(text);
-    return confirmed;
+    if (!isAnswer) {
+      return confirmed;
+    }
+    return Optional.of(() -> {
+      if (!isCancelled) {
+        ui.info("Not sent, because it may answer the question above: " + text.strip());
+      }
+    });
+  }
+
+  /// Returns true if `text` is a plain yes, which must not be posted after a question.
+  static boolean isYes(String text) {
+    return YES.matcher(text.strip()).matches();
+  }
+
+  /// Returns true if `text` is a plain no, which must not be posted after a question.
+  static boolean isNo(String text) {
+    return NO.matcher(text.strip()).matches();
+  }
+
+  private static String howToAnswer(String answer) {
+    return "Type " + answer + " to confirm, or no to cancel.";
   }
 
   /// Returns the error for a `/yes` that confirms nothing.
@@ -54,7 +87,7 @@ final class Questions {
     // A line that was entered before the question appeared cannot confirm it.
     ui.info(() ->
         !ui.screen().hasUnreadInput() && asked.awaitConfirmation(answer, action)
-            ? question + "\nType " + answer + " to confirm."
+            ? question + "\n" + howToAnswer(answer)
             : question
                 + "\nNot done: you had moved on before this question appeared. You typed: "
                 + asked.text());

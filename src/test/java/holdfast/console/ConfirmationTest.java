@@ -95,6 +95,25 @@ final class ConfirmationTest {
 
   @ParameterizedTest
   @EnumSource(names = {"TERMINAL", "PLAIN"})
+  void answerIsNotPostedAndOnlyTheCommandConfirms(Mode mode) throws Exception {
+    start(mode);
+    for (String no : List.of("no", "N", "/no")) {
+      assertMentions(enter("/delete 2", QUESTION), "no to cancel");
+      enter(no, "Not done");
+    }
+    enter("/yes", "no question");
+    enter("/delete 2", QUESTION);
+    for (String yes : List.of("y", "yes", " Yes! ")) {
+      enter(yes, QUESTION);
+    }
+    assertEquals(List.of("rules", "morning"), texts(bob));
+    enter("/yes", "Deleted");
+    say("yes");
+    awaitTexts("rules", "", "yes");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TERMINAL", "PLAIN"})
   void hidingAsksAndAMissingTargetChangesNothing(Mode mode) throws Exception {
     start(mode);
     enter("/delete 1 9", "no message 9");
