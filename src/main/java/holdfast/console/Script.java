@@ -8,6 +8,7 @@ import holdfast.api.ServerEvent;
 import holdfast.client.ChatClient;
 import holdfast.client.ChatException;
 import holdfast.client.ClientSettings;
+import holdfast.util.ProcessEnd;
 import holdfast.wire.ClientCodec;
 import java.io.IOException;
 import java.io.LineNumberReader;
@@ -20,6 +21,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Runs the console without prompts, for scripts. Each line is finished before the next one is
@@ -39,6 +42,11 @@ record Script(
   /// access.
   private static final Set<ErrorCode> LOGIN_ERRORS =
       Set.of(ErrorCode.BAD_CREDENTIALS, ErrorCode.PASSWORD_EXPIRED, ErrorCode.FORBIDDEN);
+
+  /// After a signal, how long input is still read, and how long it may then take to send it.
+  private static final long LAST_INPUT_MS = 200;
+
+  private static final long LAST_SEND_MS = 5_000;
 
   /// Executes the input. Returns the exit status, one of the constants of [Console].
   int run(String user, String password) {
@@ -83,8 +91,11 @@ record Script(
 
   /// Sends the input. Stops at the first failure, so that no message in between is missing.
   private void post(ChatClient client, String to, Output output) {
-    try {
-      var input = new VerbatimText(in, ClientRequest.TEXT_CHARACTERS_MAX);
+    CountDownLatch finished = new CountDownLatch(1);
+    try (var input =
+            new VerbatimText(
+                in, ClientRequest.TEXT_CHARACTERS_MAX, VerbatimText.PAUSE, VerbatimText.HOLD_MAX);
+        var _ = ProcessEnd.onShutdown("post-rest", () -> awaitRest(input, finished))) {
       for (var text = input.next(); text.isPresent(); text = input.next()) {
         var message =
             new ClientRequest.Send(RequestHeader.PLAIN, to, text.get(), Optional.empty())
@@ -95,6 +106,25 @@ record Script(
       output.error("Stopped sending to " + to + ". " + ConsoleTexts.failure(e));
     } catch (IOException e) {
       output.error("Cannot read the input: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      output.error("Stopped sending to " + to + ".");
+    } finally {
+      finished.countDown();
+    }
+  }
+
+  /// Delays the exit after Ctrl-C or SIGTERM until the input that has arrived is sent.
+  private void awaitRest(VerbatimText input, CountDownLatch finished) {
+    try {
+      if (!finished.await(LAST_INPUT_MS, TimeUnit.MILLISECONDS)) {
+        input.end();
+        if (!finished.await(LAST_SEND_MS, TimeUnit.MILLISECONDS)) {
+          err.println("Interrupted: the last lines may not have been sent.");
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -2,49 +2,128 @@ package holdfast.console;
 
 import java.io.IOException;
 import java.io.Reader;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// Splits a text of any length into messages, at line ends where possible. Nothing in it is a
 /// command. Only control characters and the blank lines around a message are dropped.
-final class VerbatimText {
-  private final Reader in;
+///
+/// A text that arrives at once stays together. Input that does not end, as from `tail -f`, is
+/// returned after a pause, or after it has been held for a while. A thread of its own reads it.
+final class VerbatimText implements AutoCloseable {
+  /// The pause in the input after which whole lines are returned.
+  static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /// Maximum time for which input is held, even an unfinished line.
+  static final Duration HOLD_MAX = Duration.ofSeconds(5);
+
   private final int charactersMax;
+  private final long pauseNanos;
+  private final long holdNanos;
+  private final Thread reader;
+
+  // Guarded by `this`.
 
   /// What has been read, but not returned yet.
   private final StringBuilder buffer = new StringBuilder();
 
+  private long heldSinceNanos;
+  private long lastReadNanos;
   private boolean hasEnded;
+  private Optional<IOException> failure = Optional.empty();
 
-  VerbatimText(Reader in, int charactersMax) {
-    this.in = in;
+  VerbatimText(Reader in, int charactersMax, Duration pause, Duration holdMax) {
     this.charactersMax = charactersMax;
+    pauseNanos = pause.toNanos();
+    holdNanos = holdMax.toNanos();
+    reader = Thread.ofPlatform().name("console-input").daemon().start(() -> read(in));
   }
 
-  /// Returns the next message, or empty at the end of the input.
-  Optional<String> next() throws IOException {
-    while (fill()) {
-      int end = buffer.length() > charactersMax ? cut() : buffer.length();
+  private void read(Reader in) {
+    try {
+      for (int c = in.read(); c >= 0; c = in.read()) {
+        append((char) c);
+      }
+    } catch (IOException e) {
+      synchronized (this) {
+        failure = Optional.of(e);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      end();
+    }
+  }
+
+  private synchronized void append(char c) throws InterruptedException {
+    while (isFull()) {
+      wait();
+    }
+    lastReadNanos = System.nanoTime();
+    if (buffer.isEmpty()) {
+      heldSinceNanos = lastReadNanos;
+    }
+    buffer.append(c);
+    if (buffer.length() == 1 || c == '\n' || isFull()) {
+      notifyAll();
+    }
+  }
+
+  /// The buffer reaches beyond the limit, so that a cut can see the next character.
+  private boolean isFull() {
+    return buffer.length() >= charactersMax + 2;
+  }
+
+  /// Stops waiting for more input: [#next] returns what has been read.
+  synchronized void end() {
+    hasEnded = true;
+    notifyAll();
+  }
+
+  @Override
+  public void close() {
+    reader.interrupt();
+  }
+
+  /// Waits for the next message. Returns empty at the end of the input.
+  synchronized Optional<String> next() throws IOException, InterruptedException {
+    for (int end = awaitMessage(); end > 0; end = awaitMessage()) {
       String text = TerminalSanitizer.typed(buffer.substring(0, end)).stripTrailing();
       buffer.delete(0, end);
+      heldSinceNanos = System.nanoTime();
+      lastReadNanos = heldSinceNanos;
+      notifyAll();
       if (!text.isEmpty()) {
         int indent = text.length() - text.stripLeading().length();
         return Optional.of(text.substring(text.lastIndexOf('\n', indent) + 1));
       }
     }
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
     return Optional.empty();
   }
 
-  /// Reads beyond the limit, so that a cut can see the next character. Returns false if nothing is
-  /// left.
-  private boolean fill() throws IOException {
-    while (!hasEnded && buffer.length() < charactersMax + 2) {
-      int c = in.read();
-      hasEnded = c < 0;
-      if (!hasEnded) {
-        buffer.append((char) c);
+  /// Waits until the start of the buffer is due, and returns its length, or 0 if nothing is left.
+  private int awaitMessage() throws InterruptedException {
+    while (!hasEnded && !isFull()) {
+      if (buffer.isEmpty()) {
+        wait();
+        continue;
       }
+      long now = System.nanoTime();
+      int lines = buffer.lastIndexOf("\n") + 1;
+      long left = holdNanos - (now - heldSinceNanos);
+      if (lines > 0) {
+        left = Math.min(left, pauseNanos - (now - lastReadNanos));
+      }
+      if (left <= 0) {
+        return buffer.length() > charactersMax ? cut() : lines > 0 ? lines : buffer.length();
+      }
+      TimeUnit.NANOSECONDS.timedWait(this, left);
     }
-    return !buffer.isEmpty();
+    return buffer.length() > charactersMax ? cut() : buffer.length();
   }
 
   /// Returns the last line end within the limit, or else the last border between graphemes.

@@ -1,0 +1,80 @@
+package holdfast.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.Reader;
+import java.io.StringReader;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class VerbatimTextTest {
+  private static final Duration SOON = Duration.ofMillis(10);
+  private static final Duration NEVER = Duration.ofDays(1);
+
+  /// Delivers a text, and then blocks, like `tail -f`.
+  private static final class OpenPipe extends Reader {
+    private final String text;
+    private final CountDownLatch drained = new CountDownLatch(1);
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private int position;
+
+    OpenPipe(String text) {
+      this.text = text;
+    }
+
+    @Override
+    public int read(char[] into, int offset, int length) {
+      if (position < text.length()) {
+        into[offset] = text.charAt(position++);
+        return 1;
+      }
+      drained.countDown();
+      try {
+        closed.await();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      return -1;
+    }
+
+    @Override
+    public void close() {
+      closed.countDown();
+    }
+  }
+
+  @Test
+  void pauseReleasesWholeLinesAndTheEndTheRest() throws Exception {
+    try (var pipe = new OpenPipe("one\ntwo\nthr");
+        var text = new VerbatimText(pipe, 100, SOON, NEVER)) {
+      pipe.drained.await();
+      assertEquals(Optional.of("one\ntwo"), text.next());
+      text.end();
+      assertEquals(Optional.of("thr"), text.next());
+      assertEquals(Optional.empty(), text.next());
+    }
+  }
+
+  @Test
+  void inputWithoutPauseIsNotHeldForEver() throws Exception {
+    try (var pipe = new OpenPipe("one\ntw");
+        var text = new VerbatimText(pipe, 100, NEVER, SOON)) {
+      pipe.drained.await();
+      assertEquals(Optional.of("one"), text.next());
+      assertEquals(Optional.of("tw"), text.next());
+    }
+  }
+
+  @Test
+  void reportIsSplitOnlyAtTheLimit() throws Exception {
+    try (var text = new VerbatimText(new StringReader("a\nb\nc\nd\ne\n"), 6, NEVER, NEVER)) {
+      assertEquals(Optional.of("a\nb\nc"), text.next());
+      assertEquals(Optional.of("d\ne"), text.next());
+      assertEquals(Optional.empty(), text.next());
+    }
+  }
+}
