@@ -83,7 +83,11 @@ final class RequiredSsoTest {
   /// Signs in at the provider as `subject`, and sends SSO_TOKEN with the additional `fields`.
   private static TestUser signOn(String subject, String fields) throws Exception {
     try (RawClient browser = servers.client(1)) {
-      String url = browser.ok("SSO_URL", "{'state':'s',%s}".formatted(FLOW)).path("url").asString();
+      String url =
+          browser
+              .ok("SSO_URL", "{'state':'s','reauthenticate':true,%s}".formatted(FLOW))
+              .path("url")
+              .asString();
       String code = provider.authorize(url, Map.of("sub", subject, "preferred_username", subject));
       JsonNode ok = browser.ok("SSO_TOKEN", "{'code':'%s',%s%s}".formatted(code, FLOW, fields));
       return new TestUser(ok.path("username").asString(), ok.path("token").asString());

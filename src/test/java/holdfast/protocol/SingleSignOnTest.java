@@ -409,6 +409,22 @@ final class SingleSignOnTest {
   }
 
   @Test
+  void withoutAuthTimeOnlyAReauthenticationIsRecent() throws Exception {
+    Map<String, Object> claims = staff("silent");
+    try (RawClient browser = servers.as(finish(visit(claims)), 3)) {
+      for (String type : List.of("TICKET", "APP_PASSWORD", "DELETE_ACCOUNT")) {
+        browser.error("SIGN_IN_AGAIN", type, "{}");
+      }
+      String flow = FLOW.formatted("verifier-" + UUID.randomUUID());
+      String request = "{'state':'s','reauthenticate':true,%s}".formatted(flow);
+      String url = browser.ok("SSO_URL", request).path("url").asString();
+      String code = provider.authorize(url, claims, Map.of(), Signature.VALID);
+      browser.ok("LOGIN", token(finish("'code':'%s',%s".formatted(code, flow))));
+      browser.ok("APP_PASSWORD", "{}");
+    }
+  }
+
+  @Test
   void administratorMustReauthenticateAndCannotResetSingleSignOnAccounts() throws Exception {
     Map<String, Object> claims = staff("chief");
     claims.put("auth_time", clock.instant().getEpochSecond() - 3_600);
@@ -431,7 +447,9 @@ final class SingleSignOnTest {
 
   @Test
   void appPasswordCanBeRevokedAndExpiresWithTheSignInAfterTwoWeeks() throws Exception {
-    TestUser user = finish(visit(staff("irc.user")));
+    Map<String, Object> claims = staff("irc.user");
+    claims.put("auth_time", clock.instant().getEpochSecond());
+    TestUser user = finish(visit(claims));
     TestUser withPassword = servers.newUser("lasting");
     try (RawClient browser = servers.as(user, 3);
         RawClient lasting = servers.as(withPassword, 3);

@@ -58,8 +58,8 @@ final class IdTokenVerifier {
     this.clock = clock;
   }
 
-  /// Verifies a token and returns its claims, which always include `sub`.
-  Map<String, Object> verify(String token, String nonce, List<JsonWebKey> keys)
+  /// Verifies a token and returns its claims, which always include `sub`, and one of `nonces`.
+  Map<String, Object> verify(String token, List<String> nonces, List<JsonWebKey> keys)
       throws InvalidTokenException {
     JwksVerificationKeyResolver resolver = new JwksVerificationKeyResolver(keys);
     resolver.setDisambiguateWithVerifySignature(true);
@@ -80,7 +80,7 @@ final class IdTokenVerifier {
     } catch (InvalidJwtException e) {
       throw withoutToken(e);
     }
-    if (!nonce.equals(claims.getClaimValue("nonce"))) {
+    if (!(claims.getClaimValue("nonce") instanceof String nonce && nonces.contains(nonce))) {
       throw new InvalidTokenException("the token's nonce belongs to another sign-in");
     }
     if (claims.hasClaim("azp") && !config.clientId().equals(claims.getClaimValue("azp"))) {

@@ -124,7 +124,7 @@ public final class OidcProvider implements Workers.Work {
     query.put("redirect_uri", request.redirectUri());
     query.put("scope", "openid profile email" + (needsGroups ? " groups" : ""));
     query.put("state", request.state());
-    query.put("nonce", nonce(request.verifier()));
+    query.put("nonce", nonce(request.verifier(), request.reauthenticate()));
     query.put("code_challenge", sha256(request.verifier()));
     query.put("code_challenge_method", "S256");
     if (request.reauthenticate()) {
@@ -151,8 +151,15 @@ public final class OidcProvider implements Workers.Work {
     try {
       Metadata metadata = discovery.metadata(METADATA_LIFETIME);
       Tokens tokens = exchange(metadata.token(), request);
-      Map<String, Object> claims = verify(tokens.id(), nonce(request.verifier()), metadata);
-      Person person = admit(claims, metadata, tokens.access());
+      String reauthentication = nonce(request.verifier(), true);
+      Map<String, Object> claims =
+          verify(
+              tokens.id(), List.of(nonce(request.verifier(), false), reauthentication), metadata);
+      Person person =
+          Person.of(
+              config.issuer(),
+              admit(claims, metadata, tokens.access()),
+              reauthentication.equals(claims.get("nonce")));
       warning = Optional.empty();
       return person;
     } catch (ProviderException e) {
@@ -218,21 +225,23 @@ public final class OidcProvider implements Workers.Work {
   /// Verifies an ID token. If no cached key matches its signature, fetches the keys again, because
   /// the provider may have rotated them. Clients cannot abuse this to force fetches, because the
   /// token comes directly from the provider.
-  private Map<String, Object> verify(String idToken, String nonce, Metadata metadata)
+  private Map<String, Object> verify(String idToken, List<String> nonces, Metadata metadata)
       throws InvalidTokenException, ProviderException, InterruptedException {
     try {
-      return idTokens.verify(idToken, nonce, metadata.keys());
+      return idTokens.verify(idToken, nonces, metadata.keys());
     } catch (InvalidTokenException e) {
       if (!e.isBadSignature()) {
         throw e;
       }
-      return idTokens.verify(idToken, nonce, discovery.metadata(Duration.ZERO).keys());
+      return idTokens.verify(idToken, nonces, discovery.metadata(Duration.ZERO).keys());
     }
   }
 
-  /// Returns the user if `oidc.allow` admits them, and throws otherwise. Also queries the UserInfo
-  /// endpoint if necessary, because some providers leave names and groups out of the ID token.
-  private Person admit(Map<String, Object> idClaims, Metadata metadata, String accessToken)
+  /// Returns the user's claims if `oidc.allow` admits them, and throws otherwise. Also queries the
+  /// UserInfo endpoint if necessary, because some providers leave names and groups out of the ID
+  /// token.
+  private Map<String, Object> admit(
+      Map<String, Object> idClaims, Metadata metadata, String accessToken)
       throws RequestRejectedException, ProviderException, InterruptedException {
     Map<String, Object> claims = new HashMap<>();
     boolean isAllowed = config.allow().admits(idClaims);
@@ -264,7 +273,7 @@ public final class OidcProvider implements Workers.Work {
                       : " (claims that the provider did not send: %s)"
                           .formatted(String.join(", ", missing))));
     }
-    return Person.of(config.issuer(), claims);
+    return claims;
   }
 
   /// Returns the values of the claims that `oidc.allow` names, such as `groups=["/staff"]`.
@@ -320,8 +329,9 @@ public final class OidcProvider implements Workers.Work {
     http.close();
   }
 
-  private static String nonce(String verifier) {
-    return sha256("nonce " + verifier);
+  /// Derives the nonce. It returns in the ID token, and tells any server what was asked for.
+  private static String nonce(String verifier, boolean isReauthentication) {
+    return sha256((isReauthentication ? "reauthenticate " : "nonce ") + verifier);
   }
 
   private static String sha256(String text) {
