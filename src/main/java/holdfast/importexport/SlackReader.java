@@ -52,7 +52,6 @@ final class SlackReader {
 
   private static final int LISTED_CHARACTERS_MAX = 400;
   private static final Pattern TIME = Pattern.compile("(\\d{1,11})(?:\\.(\\d{0,6})\\d*)?");
-  private static final Pattern MARKUP = Pattern.compile("<([^<>|]++)(?:\\|([^<>]*+))?+>");
 
   /// Matches a user or channel ID with its leading `@` or `#`, unless the ID is already part of a
   /// placeholder created by `Texts.reference`.
@@ -60,7 +59,13 @@ final class SlackReader {
 
   private static final Pattern LINK_TOKEN = Pattern.compile("[?&]t=xox[a-z]-[\\w-]++");
 
-  private static final Pattern CHANNEL_MARKUP = Pattern.compile("<#([^<>|]++)(?:\\|[^<>]*+)?+>");
+  private static final Pattern CHANNEL_MARKUP =
+      Pattern.compile("<#([A-Z0-9]++(?=>)|[^<>|\\s]++(?=\\|))(?:\\|[^<>]*+)?+>");
+
+  /// Matches the text of an automatic link that is surely an address, unlike `logging.INFO`.
+  private static final Pattern WEB_ADDRESS =
+      Pattern.compile("(?s)www\\..*|[^/]++/.*|[\\w.-]+\\.(com|org|net|edu|gov)(:\\d++)?");
+
   private static final Pattern SCHEME = Pattern.compile("^(mailto:|tel:|https?://)");
   private static final Pattern NOT_ALPHANUMERIC = Pattern.compile("[^\\p{L}\\p{N}]++");
   private static final Pattern TEAM_LIST =
@@ -491,10 +496,13 @@ final class SlackReader {
     BitSet code = text.indexOf('<') < 0 ? new BitSet() : Texts.codePositions(text);
     String converted =
         Texts.replace(
-            MARKUP,
+            SlackFormat.MARKUP,
             text,
             found -> {
               String target = found.group(1);
+              if (target.startsWith("#") && !CHANNEL_MARKUP.matcher(found.group()).matches()) {
+                return found.group();
+              }
               String label = Objects.toString(found.group(2), "");
               boolean isCode = code.get(found.start());
               String shown = linkOrMention(target, label, isCode);
@@ -527,11 +535,16 @@ final class SlackReader {
   /// label would not do, because Holdfast recognizes a link only if it includes the scheme.
   ///
   /// Inside code, a label that repeats the URL is returned unchanged. Slack turns text such as
-  /// `example.org` into a link even in code, and the label is what the user originally typed.
+  /// `example.org` into a link even in code, and the label is what the user originally typed. The
+  /// same holds for a word such as `setup.py` anywhere.
   private static String link(String target, String label, boolean isCode) {
     String address = SCHEME.matcher(target).replaceFirst("");
     if (label.equals(address) || label.equals(target) || (label + "/").equals(address)) {
-      return isCode || !target.startsWith("http") ? label : target;
+      boolean mayBeCode =
+          target.startsWith("http://")
+              && !label.equals(target)
+              && !WEB_ADDRESS.matcher(label).matches();
+      return isCode || mayBeCode || !target.startsWith("http") ? label : target;
     }
     int gap = label.indexOf("[…]");
     boolean isAbbreviated = gap > 0 && target.startsWith(label.substring(0, gap));

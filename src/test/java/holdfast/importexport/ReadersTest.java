@@ -108,6 +108,11 @@ final class ReadersTest {
           'files':[{'name':'IMG_1.jpg','title':'The new kiln'},{'name':'IMG_2.jpg','title':'IMG 2'}] ^ The new kiln
           'files':[{'name':'a.txt','initial_comment':{'comment':'read this'}}] ^ read this
           'subtype':'file_share','file':{'name':'a'},'text':'shared a file: a and commented: nice' ^ nice
+          'text':'at <900 degrees, never > 1200, is < or >= right?'           ^ at <900 degrees, never > 1200, is < or >= right?
+          'text':'<!DOCTYPE html><!-- x --><xs:all> `run <NAME>` Map<A|B> <#if>' ^ <!DOCTYPE html><!-- x --><xs:all> `run <NAME>` Map<A|B> <#if>
+          'attachments':[{'text':'<!DOCTYPE html> a <# b > c'}]               ^ <!DOCTYPE html> a <# b > c
+          'text':'<!here> a < b <tel:123|123> <ftp://example.org/a>'          ^ @here a < b 123 ftp://example.org/a
+          'text':'level=<http://logging.INFO|logging.INFO> in <http://setup.py|setup.py>' ^ level=logging.INFO in setup.py
           'file':null,'text':'plain'                                          ^ plain
           """)
   void slackMessageKeepsItsContentAndHidesPrivateNames(String fields, String text)

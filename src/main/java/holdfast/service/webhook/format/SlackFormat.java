@@ -19,10 +19,20 @@ import tools.jackson.databind.JsonNode;
 /// Formats Slack's incoming webhooks, which Mattermost and Rocket.Chat also use: `text`, Block Kit
 /// and attachments. An instance reads one body.
 public final class SlackFormat {
-  /// Matches links and mentions: `<target>` or `<target|label>`. A match never scans past the next
-  /// `<`, which keeps the time linear.
-  private static final Pattern MARKUP =
-      Pattern.compile("<((?:https?://|mailto:|[!@#])[^<>|]*+)(?:\\|([^<>]*+))?+>");
+  /// Matches links and mentions: `<target>` or `<target|label>`. Other brackets are text, because
+  /// not even Slack escapes them all. A match never scans past the next `<`, which keeps the time
+  /// linear.
+  public static final Pattern MARKUP =
+      Pattern.compile(
+          """
+          <( (?:[a-zA-Z][\\w+.-]*+://|(?:mailto|tel|sms|sip|callto|skype):)[^<>|]++  # URL
+           | [\\w-]++\\.[^<>|\\s]++(?=\\|)                # labelled URL without a scheme
+           | [@\\#][\\p{L}\\p{N}_.-]++                    # user or channel
+           | !(?:channel|here|everyone|group)
+           | ![a-z]++(?:\\^[^<>|]*+|(?=\\|))              # user group, date or other command
+           ) (?:\\|([^<>]*+))?+>
+          """,
+          Pattern.COMMENTS);
 
   private static final Set<String> BROADCASTS = Set.of("!channel", "!here", "!everyone");
 
