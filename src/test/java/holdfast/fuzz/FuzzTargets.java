@@ -92,7 +92,7 @@ final class FuzzTargets {
   /// steers the fuzzer into the right one. The allocation limit is high, because a list element of
   /// two bytes can produce 3 KB of garbage.
   private static FuzzTarget webhook(String format, FuzzTarget.Parser parser) {
-    return new FuzzTarget("webhook-" + format, WebhookPost.BODY_BYTES_MAX, 2_000, parser);
+    return new FuzzTarget("webhook-" + format, WebhookPost.FORMATTED_BYTES_MAX, 2_000, parser);
   }
 
   /// Uses the input up to the first `|` as the value of a header, and the rest as the body.
@@ -108,8 +108,10 @@ final class FuzzTargets {
 
   private static void post(Map<String, String> headers, byte[] body) {
     try {
+      WebhookHeaders given = WebhookHeaders.of(name -> Optional.ofNullable(headers.get(name)));
+      // Half of the inputs count as the start of a larger body.
       WebhookMessage message =
-          WebhookBody.read(WebhookHeaders.of(name -> Optional.ofNullable(headers.get(name))), body);
+          body.length % 2 == 0 ? WebhookBody.read(given, body) : WebhookBody.readStart(given, body);
       assertTrue(message.text().codePoints().count() <= ClientRequest.TEXT_CHARACTERS_MAX);
       message.toRequest(RequestHeader.PLAIN, "s".repeat(32));
     } catch (RequestRejectedException expected) {

@@ -131,6 +131,19 @@ final class WebhookTest {
   }
 
   @Test
+  void largeBodyIsPostedShortened() throws Exception {
+    String alert = "{\"status\":\"firing\",\"labels\":{\"alertname\":\"DiskFull\"}},";
+    assertOk(post(1, "{\"alerts\":[" + alert.repeat(40_000) + "{}]}"));
+    String text = messages(1).path(0).path("text").asString();
+    assertTrue(text.contains("DiskFull") && text.contains("shortened"), text);
+  }
+
+  @Test
+  void discordsFormatSuffixIsNotPartOfTheSecret() throws Exception {
+    await().until(() -> statusForHeaders(secret + "/slack").equals("HTTP/1.1 100"));
+  }
+
+  @Test
   void invalidBodyIsRejected() throws Exception {
     assertTrue(post(1, "{\"text\":").startsWith("HTTP/1.1 400 "));
     assertTrue(post(1, "GIF89a", "Content-Type: image/gif\r\n").startsWith("HTTP/1.1 415 "));

@@ -233,7 +233,7 @@ class TidyTest {
   @Test
   void onlyTheseClassesSubclassJettyOrJackson() {
     assertEquals(
-        "ClientEndPoint ErrorMessages Exchange FieldLimitParser Form Http1Factory"
+        "ClientEndPoint ErrorMessages Exchange FieldLimitParser Form Http1Factory Http2Factory"
             + " IsolatedJsonFactory JettyServer RequestChecks TlsFactories WebSocketChannel WireModule",
         classesWith(
             type -> type.getRawSuperclass().stream(),
@@ -245,7 +245,7 @@ class TidyTest {
   @Test
   void onlyTheseClassesUseInternalsOfJettyOrJackson() {
     assertEquals(
-        "ClientEndPoint Http1Factory Http2Backlog IsolatedJsonFactory JettyServer JsonValues",
+        "ClientEndPoint Http1Factory Http2Backlog Http2Factory IsolatedJsonFactory JettyServer JsonValues",
         classesWith(
             type -> type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass),
             "org\\.eclipse\\.jetty\\..*(\\.internal\\.|Selector|ChannelEndPoint|HTTP2(Session|Stream)).*"

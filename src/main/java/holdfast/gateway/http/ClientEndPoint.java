@@ -132,6 +132,10 @@ public final class ClientEndPoint extends SocketChannelEndPoint {
     return getConnection() instanceof SslConnection;
   }
 
+  Optional<Http2Backlog> backlog() {
+    return backlog;
+  }
+
   boolean isHttp2() {
     return backlog.isPresent();
   }

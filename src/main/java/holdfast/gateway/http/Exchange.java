@@ -42,7 +42,12 @@ public final class Exchange {
   private final ClientEndPoint connection;
   private final boolean isHttp2;
   private final CountDownLatch ended = new CountDownLatch(1);
-  private volatile boolean hasFailed;
+  private final CompletableFuture<Void> failed = new CompletableFuture<>();
+
+  /// The id of the HTTP/2 stream, or 0.
+  private final int stream;
+
+  private final Optional<Http2Body> http2Body;
 
   // Guarded by `this`.
   private Sender sender = Sender.NONE;
@@ -79,10 +84,23 @@ public final class Exchange {
     transport = request.getConnectionMetaData().getConnection().getEndPoint();
     connection = ClientEndPoint.of(request.getConnectionMetaData().getConnection());
     isHttp2 = connection.isHttp2();
+    stream = isHttp2 ? Integer.parseInt(request.getId()) : 0;
     connection.beginRequest();
     putSecurityHeaders();
-    request.addFailureListener(_ -> hasFailed = true);
+    request.addFailureListener(_ -> onFailure());
+    // For a POST, `Http2Factory` gets here before any of the body is parsed.
+    http2Body =
+        connection
+            .backlog()
+            .filter(_ -> method().equals("POST") && request.getLength() != 0)
+            .map(backlog -> backlog.beginBody(stream));
     request.addIdleTimeoutListener(_ -> onIdleTimeout());
+  }
+
+  private void onFailure() {
+    // Flow control no longer bounds the copy, because Jetty discards further data.
+    connection.backlog().ifPresent(backlog -> backlog.endBody(stream));
+    failed.complete(null);
   }
 
   private void putSecurityHeaders() {
@@ -152,19 +170,33 @@ public final class Exchange {
     }
   }
 
-  /// Waits for the whole body, and charges its memory as it arrives.
+  /// The start of a request body, or all of it.
+  @SuppressWarnings("ArrayRecordComponent")
+  public record Body(byte[] bytes, boolean isCut) {}
+
+  /// Returns true if the whole body of an HTTP/2 request has arrived. It can then be read even
+  /// after the request was aborted.
+  public boolean keepsWholeBody() {
+    return http2Body.filter(body -> body.isComplete(request.getLength())).isPresent();
+  }
+
+  /// Waits for the whole body. Keeps its first `keptBytesMax` bytes, and charges their memory as
+  /// they arrive. If only the part to be discarded is too slow, returns without it.
   ///
   /// @throws BodyException if the body is too long, too slow, malformed or truncated, or if the
   ///   exchange has ended
-  public byte[] readBody(int bytesMax, Duration timeMax)
+  public Body readBody(int keptBytesMax, int bytesMax, Duration timeMax)
       throws BodyException, InterruptedException {
-    BodyReader reader = new BodyReader(bytesMax);
+    BodyReader reader = new BodyReader(keptBytesMax, bytesMax);
     try {
       request.demand(reader);
       return reader.result.get(timeMax.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      throw new BodyException(
-          408, "the body did not arrive within %d s".formatted(timeMax.toSeconds()));
+      return reader
+          .start()
+          .orElseThrow(() ->
+              new BodyException(
+                  408, "the body did not arrive within %d s".formatted(timeMax.toSeconds())));
     } catch (ExecutionException e) {
       throw (BodyException) e.getCause();
     } catch (IllegalStateException e) {
@@ -182,13 +214,18 @@ public final class Exchange {
   /// Collects a request body on the threads of the [ReadScheduler], so that no virtual thread has
   /// to decrypt or parse it.
   private final class BodyReader implements Runnable {
+    private final int keptBytesMax;
     private final int bytesMax;
-    private final CompletableFuture<byte[]> result = new CompletableFuture<>();
+    private final CompletableFuture<Body> result = new CompletableFuture<>();
 
     /// Guarded by `this`.
     private ByteArrayOutputStream body = new ByteArrayOutputStream();
 
-    BodyReader(int bytesMax) {
+    /// Includes the discarded bytes. Guarded by `this`.
+    private long readBytes;
+
+    BodyReader(int keptBytesMax, int bytesMax) {
+      this.keptBytesMax = keptBytesMax;
       this.bytesMax = bytesMax;
     }
 
@@ -218,17 +255,35 @@ public final class Exchange {
     }
 
     private void append(Content.Chunk chunk) throws BodyException {
-      if (Content.Chunk.isFailure(chunk)) {
+      if (chunk.isLast() && keepsWholeBody()) {
+        // After a reset, Jetty has discarded the data before this chunk.
+        keep(http2Body.orElseThrow().unread());
+      } else if (Content.Chunk.isFailure(chunk) || (chunk.isLast() && http2Body.isPresent())) {
         throw new BodyException(400, "the body is malformed or incomplete");
+      } else {
+        keep(BufferUtil.toArray(chunk.getByteBuffer()));
+        http2Body.ifPresent(copy ->
+            connection.backlog().orElseThrow().onRead(stream, copy.onRead(chunk.remaining())));
       }
-      byte[] bytes = BufferUtil.toArray(chunk.getByteBuffer());
-      checkLength((long) body.size() + bytes.length, bytesMax);
-      body.writeBytes(bytes);
-      // Charge twice the chunk's size to the memory budget, because the buffer grows by doubling.
-      connection.memory().add(2L * bytes.length);
       if (chunk.isLast()) {
-        result.complete(body.toByteArray());
+        result.complete(new Body(body.toByteArray(), readBytes > body.size()));
       }
+    }
+
+    private void keep(byte[] bytes) throws BodyException {
+      readBytes += bytes.length;
+      checkLength(readBytes, bytesMax);
+      int count = Math.min(bytes.length, keptBytesMax - body.size());
+      body.write(bytes, 0, count);
+      // Charge twice the size to the memory budget, because the buffer grows by doubling.
+      connection.memory().add(2L * count);
+    }
+
+    /// Returns the body if all that is kept of it has arrived.
+    synchronized Optional<Body> start() {
+      return readBytes > body.size()
+          ? Optional.of(new Body(body.toByteArray(), true))
+          : Optional.empty();
     }
 
     synchronized void close() {
@@ -244,7 +299,7 @@ public final class Exchange {
   /// This method therefore reads from the socket itself, and discards what it reads. Call it only
   /// after the body has been read, and only if the response will close the connection.
   public synchronized boolean isAbandoned() {
-    if (isEnded || hasFailed || !connection.isOpen()) {
+    if (isEnded || failed.isDone() || !connection.isOpen()) {
       return true;
     }
     try {
@@ -258,7 +313,7 @@ public final class Exchange {
   /// Runs `action` if the request fails, or its connection closes. The action must not block. On
   /// HTTP/1, the response must close the connection, which keeps the action until then.
   public void whenAborted(Runnable action) {
-    request.addFailureListener(_ -> action.run());
+    CompletableFuture<Void> _ = failed.thenRun(action);
     if (!isHttp2) {
       connection.whenClosed(action);
     }
@@ -465,6 +520,7 @@ public final class Exchange {
       }
       isEnded = true;
     }
+    connection.backlog().ifPresent(backlog -> backlog.endBody(stream));
     connection.endRequest();
     ended.countDown();
     if (failure.isEmpty()) {

@@ -14,9 +14,10 @@ import org.eclipse.jetty.http2.frames.Frame;
 import org.eclipse.jetty.http2.frames.HeadersFrame;
 
 /// Charges the memory budget for each frame received on an HTTP/2 connection. A charge is released
-/// when the response to the frame is written, or when the frame's stream has ended. A fixed charge
-/// per connection would not be enough: if a client stops reading, Jetty still accepts its frames
-/// and queues them without limit. The charges are generous upper bounds. Thread-safe.
+/// when the response to the frame is written, when its data is read, or when the frame's stream has
+/// ended. A fixed charge per connection would not be enough: if a client stops reading, Jetty still
+/// accepts its frames and queues them without limit. The charges are generous upper bounds.
+/// Thread-safe.
 final class Http2Backlog implements HTTP2Session.FrameListener {
   /// The bytes charged to the memory budget for a control frame or a header field.
   static final int ITEM_BYTES = 256;
@@ -40,6 +41,9 @@ final class Http2Backlog implements HTTP2Session.FrameListener {
   /// the current write to the socket has finished.
   private final Map<Integer, Long> bytesByStream = new HashMap<>();
 
+  /// The bodies of the POST requests that have not ended, by stream id.
+  private final Map<Integer, Http2Body> bodies = new HashMap<>();
+
   private boolean isClosed;
 
   Http2Backlog(Session session, ClientChannel.Memory memory) {
@@ -55,6 +59,32 @@ final class Http2Backlog implements HTTP2Session.FrameListener {
       // frame is read.
       case DataFrame data -> add(data.getStreamId(), JettyServer.INPUT_BUFFER_BYTES);
       default -> add(NO_STREAM, ITEM_BYTES);
+    }
+    if (frame instanceof DataFrame data && bodies.containsKey(data.getStreamId())) {
+      bodies.get(data.getStreamId()).onData(data.getByteBuffer());
+      if (data.isEndStream()) {
+        bodies.get(data.getStreamId()).onEnd();
+      }
+    } else if (frame instanceof HeadersFrame trailers
+        && trailers.isEndStream()
+        && bodies.containsKey(trailers.getStreamId())) {
+      bodies.get(trailers.getStreamId()).onEnd();
+    }
+  }
+
+  /// Begins to copy the body of a request. Call this before its first data frame is parsed.
+  synchronized Http2Body beginBody(int stream) {
+    return bodies.computeIfAbsent(stream, _ -> new Http2Body());
+  }
+
+  synchronized void endBody(int stream) {
+    bodies.remove(stream);
+  }
+
+  /// Releases the charges for data frames that have been read.
+  synchronized void onRead(int stream, int frames) {
+    if (bytesByStream.containsKey(stream)) {
+      add(stream, (long) -frames * JettyServer.INPUT_BUFFER_BYTES);
     }
   }
 

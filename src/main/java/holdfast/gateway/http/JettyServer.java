@@ -171,7 +171,7 @@ final class JettyServer {
   }
 
   private static ConnectionFactory http2() {
-    HTTP2ServerConnectionFactory factory = new HTTP2ServerConnectionFactory(configuration());
+    HTTP2ServerConnectionFactory factory = new Http2Factory(configuration());
     factory.setInputBufferSize(INPUT_BUFFER_BYTES);
     factory.setInitialSessionRecvWindow(RECEIVE_WINDOW_BYTES);
     factory.setInitialStreamRecvWindow(RECEIVE_WINDOW_BYTES);

@@ -13,6 +13,7 @@ import holdfast.util.LogThrottle;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -51,6 +52,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
   private final BooleanSupplier showsOwnCertificate;
   private final WebFiles files;
   private final WorkerPool webhookParsers = WebhookPost.newParsers();
+  private final Semaphore abortedPosts = new Semaphore(WebhookPost.ABORTED_POSTS_MAX);
   private final LogThrottle rejectionLog = new LogThrottle(REJECTION_LOG_INTERVAL);
 
   /// @param idleMax the time after which a silent WebSocket is closed
@@ -81,7 +83,7 @@ public final class WebSite implements HttpServer.Handler, AutoCloseable {
     if (path.equals("/ws")) {
       upgrade(exchange);
     } else if (exchange.method().equals("POST") && path.startsWith(WebhookPost.PREFIX)) {
-      new WebhookPost(exchange, webhookParsers).run(chat);
+      new WebhookPost(exchange, webhookParsers, abortedPosts).run(chat);
     } else if (!exchange.rejectUnlessRead()) {
       get(exchange, path);
     }

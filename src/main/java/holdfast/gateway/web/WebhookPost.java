@@ -24,7 +24,9 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /// Handles one `POST /hooks/SECRET` as a session with a single request, no login and no events. The
 /// body is read only after the secret and the rate limit have been checked. Thread-safe.
@@ -32,8 +34,18 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   /// The path prefix of a webhook. The secret follows it.
   static final String PREFIX = "/hooks/";
 
-  /// Maximum size of a body.
-  public static final int BODY_BYTES_MAX = 256 << 10;
+  /// Maximum size of a body, as at GitHub.
+  private static final int BODY_BYTES_MAX = 25 << 20;
+
+  /// The size of the start of a body that makes the message. The rest is discarded.
+  public static final int FORMATTED_BYTES_MAX = 256 << 10;
+
+  /// Maximum number of posts that continue after their HTTP/2 stream has ended. No connection limit
+  /// counts them.
+  static final int ABORTED_POSTS_MAX = 128;
+
+  /// Matches the suffixes by which Discord selects a format. Here the body decides.
+  private static final Pattern FORMAT_SUFFIX = Pattern.compile("/(slack|github)\\z");
 
   /// Time allowed for a body to arrive.
   private static final Duration BODY_TIMEOUT = Duration.ofSeconds(10);
@@ -64,6 +76,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
 
   private final Exchange exchange;
   private final WorkerPool parsers;
+  private final Semaphore abortedPosts;
   private final String secret;
   private final RequestHeader header;
   private final LifeCycle lifeCycle = new LifeCycle();
@@ -81,10 +94,11 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
     return new WorkerPool("webhook-parser", PARSER_THREADS, WAITING_BODIES_MAX, PARSE_TIMEOUT);
   }
 
-  WebhookPost(Exchange exchange, WorkerPool parsers) {
+  WebhookPost(Exchange exchange, WorkerPool parsers, Semaphore abortedPosts) {
+    this.abortedPosts = abortedPosts;
     this.exchange = exchange;
     this.parsers = parsers;
-    secret = exchange.path().substring(PREFIX.length());
+    secret = FORMAT_SUFFIX.matcher(exchange.path().substring(PREFIX.length())).replaceFirst("");
     header =
         DELIVERY_IDS.stream()
             .flatMap(name -> exchange.header(name).stream())
@@ -108,7 +122,7 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
       return;
     }
     lifeCycle.when(LifeCycle.State.CLOSING, () -> result.complete(CLOSED));
-    exchange.whenAborted(this::close);
+    exchange.whenAborted(this::onAborted);
     try {
       exchange.connection().memory().onRequest();
       if (quota().awaitInput(lifeCycle, LifeCycle.State.CLOSING, secret.length())) {
@@ -121,14 +135,24 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
     }
   }
 
+  /// Lets a complete post continue, because some senders never retry. Over HTTP/1, a hang-up aborts
+  /// nothing before the body is read.
+  private void onAborted() {
+    if (exchange.keepsWholeBody() && abortedPosts.tryAcquire()) {
+      lifeCycle.when(LifeCycle.State.CLOSED, abortedPosts::release);
+    } else {
+      close();
+    }
+  }
+
   private ClientRequest.PostWebhook readPost()
       throws RequestRejectedException, InterruptedException {
     try {
-      byte[] body = exchange.readBody(BODY_BYTES_MAX, BODY_TIMEOUT);
-      if (body.length == 0) {
+      Exchange.Body body = exchange.readBody(FORMATTED_BYTES_MAX, BODY_BYTES_MAX, BODY_TIMEOUT);
+      if (body.bytes().length == 0) {
         throw new RequestRejectedException(ErrorCode.BAD_REQUEST, "the request has no body");
       }
-      bodyBytes = body.length;
+      bodyBytes = body.bytes().length;
       return parse(WebhookHeaders.of(exchange::header), body);
     } catch (Exchange.BodyException e) {
       badRequestStatus = e.status();
@@ -137,16 +161,21 @@ public final class WebhookPost implements ClientChannel, ClientProtocol {
   }
 
   /// Parses a body in the pool, which serves webhooks round-robin.
-  private ClientRequest.PostWebhook parse(WebhookHeaders headers, byte[] body)
+  private ClientRequest.PostWebhook parse(WebhookHeaders headers, Exchange.Body body)
       throws RequestRejectedException, InterruptedException {
     // The text stays in memory until the response, and may wait long for the creator's quota.
-    int bytes = body.length;
+    int bytes = body.bytes().length;
     memory().add(bytes);
     lifeCycle.when(LifeCycle.State.CLOSED, () -> memory().add(-bytes));
     Quota creator = Quota.current().orElseThrow();
     return parsers.call(
         secret,
-        () -> creator.timed(() -> WebhookBody.read(headers, body).toRequest(header, secret)));
+        () ->
+            creator.timed(() ->
+                (body.isCut()
+                        ? WebhookBody.readStart(headers, body.bytes())
+                        : WebhookBody.read(headers, body.bytes()))
+                    .toRequest(header, secret)));
   }
 
   private byte[] onResponse(Response response) {

@@ -4,6 +4,7 @@ import static holdfast.gateway.http.TestHttpServer.ask;
 import static holdfast.gateway.http.TestHttpServer.send;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLParameters;
@@ -64,7 +66,9 @@ final class HttpServerTest {
   private void echo(Exchange exchange) throws InterruptedException {
     try {
       exchange.checkBodyLength(BODY_BYTES_MAX);
-      exchange.closing().respond(200, exchange.readBody(BODY_BYTES_MAX, bodyTimeMax));
+      exchange
+          .closing()
+          .respond(200, exchange.readBody(BODY_BYTES_MAX, BODY_BYTES_MAX, bodyTimeMax).bytes());
     } catch (Exchange.BodyException e) {
       exchange.reject(e.status(), e.getMessage());
     }
@@ -272,6 +276,52 @@ final class HttpServerTest {
     }
   }
 
+  @Test
+  void discardedPartOfAnHttp2BodyTakesNoMemory() throws Exception {
+    int bytes = 4 << 20;
+    AtomicLong used = new AtomicLong();
+    HttpServer.Handler handler =
+        exchange -> {
+          Exchange.Body body = assertDoesNotThrow(() -> exchange.readBody(3, bytes, MINUTE));
+          used.set(server.budget().used());
+          exchange.respond(body.isCut() ? 200 : 500, body.bytes());
+        };
+    server = new TestHttpServer(handler, Limits.AMPLE, true);
+    try (HttpClient client = server.client()) {
+      var body = HttpRequest.BodyPublishers.ofString("abcd".repeat(bytes / 4));
+      var response =
+          client.send(server.request("/").POST(body).build(), HttpResponse.BodyHandlers.ofString());
+      assertEquals("200 abc", response.statusCode() + " " + response.body());
+    }
+    assertTrue(used.get() < bytes / 4, used::toString);
+  }
+
+  /// The request and its reset arrive together, as after a pause of the server.
+  @ParameterizedTest
+  @CsvSource({"01, true", "00, false"})
+  void http2BodyOutlivesAResetOnlyIfItIsComplete(String endStream, boolean isComplete)
+      throws Exception {
+    CompletableFuture<Exchange> waiting = new CompletableFuture<>();
+    server = new TestHttpServer(waiting::complete, Limits.AMPLE, true);
+    sockets.add(server.connectHttp2());
+    sendHex(
+        sockets.getLast(),
+        "000000 04 00 00000000"
+            + "000006 01 04 00000001 83 87 84 010161"
+            + "000001 00 00 00000001 61"
+            + "000001 00 %s 00000001 62".formatted(endStream)
+            + "000004 03 00 00000001 00000008");
+    Exchange exchange = waiting.get(1, TimeUnit.MINUTES);
+    await().until(exchange::isAbandoned);
+    assertEquals(isComplete, exchange.keepsWholeBody());
+    if (isComplete) {
+      assertEquals("ab", new String(exchange.readBody(9, 9, MINUTE).bytes(), ISO_8859_1));
+    } else {
+      assertThrows(Exchange.BodyException.class, () -> exchange.readBody(9, 9, MINUTE));
+    }
+    exchange.respondText(200, "ok");
+  }
+
   /// Opens HTTP/2 with the largest windows, and begins a request on stream 1.
   private Socket beginHttp2Request() throws IOException {
     Socket socket = server.connectHttp2();
@@ -423,7 +473,7 @@ final class HttpServerTest {
     assertStatus(503, ask(socket, ""));
     socket.close();
     await().until(() -> server.openConnections() == 0);
-    assertThrows(Exchange.BodyException.class, () -> exchange.readBody(BODY_BYTES_MAX, MINUTE));
+    assertThrows(Exchange.BodyException.class, () -> exchange.readBody(1, 1, MINUTE));
   }
 
   /// Reads the head of a response.

@@ -39,15 +39,26 @@ final class AlertmanagerFormat {
 
   /// Formats a body. Firing alerts are listed first, so that they are not cut off if the message
   /// has to be shortened.
-  static String read(Json body) {
+  ///
+  /// @param isCut whether the body was cut. Its last alert may then be incomplete, and is left out
+  static String read(Json body, boolean isCut) {
+    long count = body.items("alerts").count();
     Map<Boolean, List<Json>> byResolved =
-        body.items("alerts").collect(partitioningBy(AlertmanagerFormat::isResolved));
+        body.items("alerts")
+            .limit(isCut ? Math.max(1, count - 1) : count)
+            .collect(partitioningBy(AlertmanagerFormat::isResolved));
     List<Json> alerts = new ArrayList<>(byResolved.get(false));
     alerts.addAll(byResolved.get(true));
     int resolved = byResolved.get(true).size();
     String truncated = body.text("truncatedAlerts");
     return lines(
-        alerts.size() == 1 ? "" : (alerts.size() - resolved) + " firing, " + resolved + " resolved",
+        alerts.size() == 1
+            ? ""
+            : (isCut ? "At least " : "")
+                + (alerts.size() - resolved)
+                + " firing, "
+                + resolved
+                + " resolved",
         ownTitle(body.text("title"), alerts.getFirst().text("labels.alertname")),
         ownMessage(body.text("message")),
         lines(alerts.stream().map(AlertmanagerFormat::alert)),

@@ -8,6 +8,7 @@ import holdfast.util.CaseMapping;
 import holdfast.util.TextDecoder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -19,6 +20,8 @@ import org.eclipse.jetty.http.HttpField;
 /// @param charset the declared charset, or UTF-8
 /// @param boundary separates the parts of a multipart body; otherwise empty
 record ContentType(Kind kind, Charset charset, String boundary) {
+  private static final int CHARACTER_BYTES_MAX = 4;
+
   enum Kind {
     JSON,
     TEXT,
@@ -71,6 +74,18 @@ record ContentType(Kind kind, Charset charset, String boundary) {
     } catch (CharacterCodingException e) {
       throw invalidText();
     }
+  }
+
+  /// Decodes text whose last character may be cut.
+  String decodeStart(byte[] bytes) throws RequestRejectedException {
+    for (int dropped = 0; dropped < CHARACTER_BYTES_MAX && dropped <= bytes.length; dropped++) {
+      try {
+        return TextDecoder.decode(Arrays.copyOf(bytes, bytes.length - dropped), charset);
+      } catch (CharacterCodingException e) {
+        // Try without one more byte.
+      }
+    }
+    throw invalidText();
   }
 
   RequestRejectedException invalidText() {

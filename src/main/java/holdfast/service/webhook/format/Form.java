@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpFields;
@@ -48,6 +49,12 @@ record Form(Map<String, String> fields, List<String> files) {
 
   private static final Pattern BARE_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
 
+  /// Matches a final UTF-8 sequence, an unfinished escape, or a field that has no `=` yet.
+  private static final Pattern CUT_ESCAPE =
+      Pattern.compile("(?i)(&[^=&]*+|(%[c-f][0-9a-f](%[89ab][0-9a-f]){0,3})?(%[0-9a-f]?)?)\\z");
+
+  private static final int CUT_ESCAPE_CHARACTERS_MAX = 64;
+
   /// Returns the content of the field that wraps the actual body, if there is one.
   Optional<String> wrapped() {
     return WRAPPERS.stream()
@@ -55,6 +62,15 @@ record Form(Map<String, String> fields, List<String> files) {
         .filter(name -> name.equals(PAYLOAD) || fields.get(name).strip().startsWith("{"))
         .map(fields::get)
         .findFirst();
+  }
+
+  /// Returns the start of a URL-encoded form without its last character, if that may be cut.
+  static String withoutCutEscape(String start) {
+    Matcher cut =
+        CUT_ESCAPE
+            .matcher(start)
+            .region(Math.max(0, start.length() - CUT_ESCAPE_CHARACTERS_MAX), start.length());
+    return cut.find() ? start.substring(0, cut.start()) : start;
   }
 
   /// Decodes a URL-encoded form. Returns empty if the text is not one.
@@ -85,8 +101,10 @@ record Form(Map<String, String> fields, List<String> files) {
 
   /// Decodes a `multipart/form-data` body.
   ///
+  /// @param isCut whether `body` is only the start of the form
   /// @throws RequestRejectedException if it is malformed or incomplete, or a field is not text
-  static Form multipart(byte[] body, ContentType type) throws RequestRejectedException {
+  static Form multipart(byte[] body, ContentType type, boolean isCut)
+      throws RequestRejectedException {
     Parts parts = new Parts();
     if (type.boundary().length() > BOUNDARY_CHARACTERS_MAX) {
       throw new RequestRejectedException(
@@ -96,9 +114,12 @@ record Form(Map<String, String> fields, List<String> files) {
     if (!type.boundary().isEmpty()) {
       MultiPart.Parser parser = new MultiPart.Parser(type.boundary(), parts);
       parser.setMaxParts(FIELDS_MAX);
-      parser.parse(Content.Chunk.from(ByteBuffer.wrap(body), true));
+      parser.parse(Content.Chunk.from(ByteBuffer.wrap(body), !isCut));
+      if (isCut) {
+        parser.parse(Content.Chunk.from(UTF_8.encode("\r\n--" + type.boundary() + "--\r\n"), true));
+      }
     }
-    if (!parts.isComplete) {
+    if (!parts.isComplete && (!isCut || parts.all.isEmpty())) {
       throw new RequestRejectedException(
           ErrorCode.BAD_REQUEST,
           "the multipart body is incomplete, does not match its boundary, or has over %d parts"
@@ -109,7 +130,8 @@ record Form(Map<String, String> fields, List<String> files) {
     for (Part part : parts.all) {
       if (part.fileName().isEmpty() || WRAPPERS.contains(part.name())) {
         ContentType own = part.type().isEmpty() ? type : ContentType.parse(part.type());
-        fields.add(Map.entry(part.name(), own.decode(part.content().toByteArray())));
+        byte[] content = part.content().toByteArray();
+        fields.add(Map.entry(part.name(), isCut ? own.decodeStart(content) : own.decode(content)));
       } else {
         files.add(part.fileName());
       }

@@ -18,7 +18,8 @@ final class GitHubFormat {
   static boolean matches(WebhookHeaders headers, Json body) {
     return !headers.gitHubEvent().isEmpty()
         && (body.object("repository", "sender", "hook").isObject()
-            || !body.text("action").isEmpty());
+            || !body.text("action").isEmpty()
+            || body.items("commits").findAny().isPresent());
   }
 
   /// Reads a body.

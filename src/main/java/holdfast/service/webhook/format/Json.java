@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
@@ -20,6 +22,10 @@ import tools.jackson.databind.node.ObjectNode;
 record Json(JsonNode node) {
   private static final int DEPTH_MAX = 64;
   private static final int TOKENS_MAX = 50_000;
+  private static final int ESCAPE_CHARACTERS_MAX = 6;
+
+  /// How far before a cut the parser may report the unfinished number or keyword.
+  private static final int TOKEN_CHARACTERS_MAX = 32;
 
   /// The JSON parser. It accepts unescaped newlines in strings, because scripts that build JSON by
   /// hand often do not escape them.
@@ -48,6 +54,42 @@ record Json(JsonNode node) {
       // does not wrap.
       return Optional.empty();
     }
+  }
+
+  /// Completes the start of a longer JSON text: ends an open string with an ellipsis, drops any
+  /// other unfinished token, and closes the open arrays and objects. Returns `start` if it is not
+  /// JSON.
+  static String completed(String start) {
+    int end = start.length();
+    int escape = start.lastIndexOf('\\');
+    if (escape >= 0 && escape >= end - ESCAPE_CHARACTERS_MAX) {
+      for (end = escape; end > 0 && start.charAt(end - 1) == '\\'; ) {
+        end--;
+      }
+    }
+    String text = start.substring(0, end) + "…\"";
+    StringBuilder closers = new StringBuilder();
+    int valid = 0;
+    try (JsonParser parser = MAPPER.createParser(text.toCharArray())) {
+      // Leave room for the closing tokens.
+      for (int i = 0; i < TOKENS_MAX - 2 * DEPTH_MAX && parser.nextToken() != null; i++) {
+        JsonToken token = parser.currentToken();
+        parser.finishToken();
+        if (token.isStructStart()) {
+          closers.append(token == JsonToken.START_OBJECT ? '}' : ']');
+        } else if (token.isStructEnd()) {
+          closers.setLength(closers.length() - 1);
+        }
+        if (token != JsonToken.PROPERTY_NAME) {
+          valid = (int) parser.currentLocation().getCharOffset();
+        }
+      }
+    } catch (JacksonException e) {
+      if (e.getLocation() == null || e.getLocation().getCharOffset() < end - TOKEN_CHARACTERS_MAX) {
+        return start;
+      }
+    }
+    return text.substring(0, valid) + closers.reverse();
   }
 
   /// Creates an object from the fields of a form.

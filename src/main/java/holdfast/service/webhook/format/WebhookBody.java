@@ -30,7 +30,18 @@ public final class WebhookBody {
   private static final Pattern LINE_END = Pattern.compile("\\r\\n?+");
   private static final Pattern NOT_TEXT = Pattern.compile("[\\p{Cc}\\p{Cs}&&[^\\n\\t]]");
 
-  private WebhookBody() {}
+  /// The last line of a message whose body was cut.
+  private static final String SHORTENED = "… (shortened: the rest was too large to read)";
+
+  private final WebhookHeaders headers;
+
+  /// Whether only the start of the body is known.
+  private final boolean isCut;
+
+  private WebhookBody(WebhookHeaders headers, boolean isCut) {
+    this.headers = headers;
+    this.isCut = isCut;
+  }
 
   /// Returns the message for a body. Its text is valid for POST_WEBHOOK.
   ///
@@ -38,6 +49,17 @@ public final class WebhookBody {
   ///   encoding is not supported; BAD_REQUEST if the body is malformed or has no text
   public static WebhookMessage read(WebhookHeaders headers, byte[] body)
       throws RequestRejectedException {
+    return new WebhookBody(headers, false).message(body);
+  }
+
+  /// Returns the message for the start of a larger body, marked as shortened. Throws like [#read],
+  /// but not for lack of text, which may be in the rest.
+  public static WebhookMessage readStart(WebhookHeaders headers, byte[] start)
+      throws RequestRejectedException {
+    return new WebhookBody(headers, true).message(start);
+  }
+
+  private WebhookMessage message(byte[] body) throws RequestRejectedException {
     String encoding = headers.contentEncoding();
     // Reject the request only if Content-Encoding names a compression method. Other values are
     // ignored, because some scripts mistakenly put the charset in this header.
@@ -48,10 +70,11 @@ public final class WebhookBody {
     ContentType type = ContentType.parse(headers.contentType());
     WebhookMessage message =
         type.kind() == Kind.MULTIPART
-            ? multipart(headers, Form.multipart(body, type))
-            : singlePart(headers, type, type.decode(body).strip());
+            ? multipart(Form.multipart(body, type, isCut))
+            : singlePart(type, (isCut ? type.decodeStart(body) : type.decode(body)).strip());
     String text = LINE_END.matcher(message.text()).replaceAll("\n");
     text = NOT_TEXT.matcher(TERMINAL_COLOUR.matcher(text).replaceAll("")).replaceAll("").strip();
+    text = lines(text, isCut ? SHORTENED : "");
     if (text.isEmpty()) {
       throw noText();
     }
@@ -59,9 +82,8 @@ public final class WebhookBody {
         Texts.shortened(text, ClientRequest.TEXT_CHARACTERS_MAX), message.notifiesRoom());
   }
 
-  private static WebhookMessage multipart(WebhookHeaders headers, Form form)
-      throws RequestRejectedException {
-    WebhookMessage message = form(headers, form);
+  private WebhookMessage multipart(Form form) throws RequestRejectedException {
+    WebhookMessage message = form(form);
     if (message.text().isEmpty() && !form.files().isEmpty()) {
       throw new RequestRejectedException(
           ErrorCode.UNKNOWN_TYPE, "a webhook cannot post files: send a field named text");
@@ -71,16 +93,16 @@ public final class WebhookBody {
         message.notifiesRoom());
   }
 
-  private static WebhookMessage singlePart(WebhookHeaders headers, ContentType type, String content)
+  private WebhookMessage singlePart(ContentType type, String content)
       throws RequestRejectedException {
     Matcher unencoded = UNENCODED_PAYLOAD.matcher(content);
     if (unencoded.lookingAt()) {
-      return textOrJson(headers, Kind.JSON, content.substring(unencoded.end()));
+      return textOrJson(Kind.JSON, content.substring(unencoded.end()));
     }
     boolean hasPayload = content.startsWith(Form.PAYLOAD + "=");
     if (hasPayload || type.kind() == Kind.UNSPECIFIC) {
-      Optional<Form> form = Form.urlEncoded(content, type);
-      WebhookMessage message = form.isPresent() ? form(headers, form.get()) : WebhookMessage.of("");
+      Optional<Form> form = Form.urlEncoded(isCut ? Form.withoutCutEscape(content) : content, type);
+      WebhookMessage message = form.isPresent() ? form(form.get()) : WebhookMessage.of("");
       if (hasPayload && form.isEmpty()) {
         throw new RequestRejectedException(
             ErrorCode.BAD_REQUEST, "the form field `payload` is not URL-encoded");
@@ -91,24 +113,24 @@ public final class WebhookBody {
         return message;
       }
     }
-    return textOrJson(headers, type.kind(), content);
+    return textOrJson(type.kind(), content);
   }
 
-  private static WebhookMessage form(WebhookHeaders headers, Form form)
-      throws RequestRejectedException {
+  private WebhookMessage form(Form form) throws RequestRejectedException {
     Optional<String> wrapped = form.wrapped();
     return wrapped.isPresent()
-        ? textOrJson(headers, Kind.UNSPECIFIC, wrapped.get().strip())
-        : event(headers, Json.of(form.fields()));
+        ? textOrJson(Kind.UNSPECIFIC, wrapped.get().strip())
+        : event(Json.of(form.fields()));
   }
 
   /// Reads content as JSON if it is valid JSON, whatever its declared type, because many senders
   /// label JSON as `text/plain`.
-  private static WebhookMessage textOrJson(WebhookHeaders headers, Kind kind, String content)
-      throws RequestRejectedException {
+  private WebhookMessage textOrJson(Kind kind, String content) throws RequestRejectedException {
     boolean looksLikeJson = JSON_START.matcher(content).lookingAt();
     Optional<List<Json>> events =
-        looksLikeJson || kind == Kind.JSON ? Json.parse(content) : Optional.empty();
+        looksLikeJson || kind == Kind.JSON
+            ? Json.parse(isCut ? Json.completed(content) : content)
+            : Optional.empty();
     if (events.isEmpty()) {
       if (looksLikeJson && kind != Kind.TEXT) {
         throw new RequestRejectedException(
@@ -119,10 +141,10 @@ public final class WebhookBody {
     }
     List<WebhookMessage> messages = new ArrayList<>();
     for (Json event : events.get()) {
-      WebhookMessage message = event(headers, event);
+      WebhookMessage message = event(event);
       // Reject the whole batch if one event is unreadable. Skipping that event could hide the only
       // report of a failure.
-      if (message.text().isEmpty()) {
+      if (message.text().isEmpty() && !isCut) {
         throw noText();
       }
       messages.add(message);
@@ -134,12 +156,12 @@ public final class WebhookBody {
 
   /// Converts one event to a message, using the first format that matches. The message's text is
   /// empty if no format can read the event.
-  private static WebhookMessage event(WebhookHeaders headers, Json event) {
+  private WebhookMessage event(Json event) {
     if (!event.isObject()) {
       return WebhookMessage.of(event.node().isString() ? event.value() : "");
     }
     if (AlertmanagerFormat.matches(event)) {
-      return WebhookMessage.of(AlertmanagerFormat.read(event));
+      return WebhookMessage.of(AlertmanagerFormat.read(event, isCut));
     }
     if (GitLabFormat.matches(headers, event)) {
       return WebhookMessage.of(GitLabFormat.read(event));

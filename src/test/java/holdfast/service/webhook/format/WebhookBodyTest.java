@@ -14,6 +14,8 @@ import holdfast.api.RequestHeader;
 import holdfast.api.service.RequestRejectedException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URLEncoder;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -231,6 +233,59 @@ final class WebhookBodyTest {
     String all =
         resolved + alert.formatted("firing") + "," + resolved + alert.formatted("resolved");
     assertTrue(text("{\"alerts\":[" + all + "]}").startsWith("1 firing, 1001 resolved\n🔴 FIRING"));
+  }
+
+  @Test
+  void bodyThatIsCutAnywhereShowsItsStartAndIsMarked() throws Exception {
+    String json =
+        """
+        {"text":"disk full","n":[-1.5e3,true,null,{},[]],"more":"Grüße 🎉 \\\\ \\n \\u00e4\\"","z":{"a":0}}\
+        """;
+    assertEveryCutShows(json, "disk full", "Content-Type: application/json");
+    assertEveryCutShows(json + "\n" + json, "disk full", "Content-Type: text/plain");
+    assertEveryCutShows("payload=" + URLEncoder.encode(json, UTF_8), "full", FORM);
+    assertEveryCutShows("text=disk+full+%D0%B6%F0%9F%8E%89&title=x", "full", FORM);
+    assertEveryCutShows("disk full: Grüße 🎉 {", "disk full", "Content-Type: text/plain");
+    assertEveryCutShows(
+        part("name=\"payload_json\"", json) + part("name=\"f\"; filename=\"log\"", "🎉"),
+        "disk full",
+        MULTIPART);
+  }
+
+  private static void assertEveryCutShows(String body, String known, String type) throws Exception {
+    byte[] bytes = body.getBytes(UTF_8);
+    for (int end = body.indexOf(known) + known.length(); end <= bytes.length; end++) {
+      String text = start(Arrays.copyOf(bytes, end), type);
+      assertTrue(text.contains("disk full") && text.contains("shortened"), end + ": " + text);
+      assertFalse(text.contains("text") || text.contains("%"), end + ": " + text);
+    }
+  }
+
+  private static String start(byte[] start, String... headers) throws RequestRejectedException {
+    return WebhookBody.readStart(WebhookHeaders.of(name -> header(name, headers)), start).text();
+  }
+
+  @Test
+  void cutBodyClaimsNoMoreThanIsKnown() throws Exception {
+    String alert = "{\"labels\":{\"alertname\":\"DiskFull\"},\"status\":\"resolved\"},";
+    String alerts = "{\"alerts\":[" + alert.repeat(2) + "{\"status\":\"resol";
+    assertTrue(start(alerts.getBytes(UTF_8)).startsWith("At least 0 firing, 2 resolved\n"));
+    String manyTokens = "{\"text\":\"first\",\"ids\":[" + "1,".repeat(100_000);
+    assertTrue(start(manyTokens.getBytes(UTF_8)).startsWith("first\n"));
+    String log = "{not json} " + "line\n".repeat(20);
+    assertTrue(start(log.getBytes(UTF_8), "Content-Type: text/plain").startsWith(log));
+  }
+
+  @Test
+  void discordBodyWithoutEmbedsShowsItsSenderAndTimes() throws Exception {
+    assertEquals(
+        "Kuma: down since 2023-11-14 22:13:20 UTC",
+        text("{\"username\":\"Kuma\",\"tts\":false,\"content\":\"down since <t:1700000000:F>\"}"));
+  }
+
+  @Test
+  void bracketsThatAreNoMarkupStay() throws Exception {
+    assertEquals("got <!DOCTYPE html>", text("{\"text\":\"got <!DOCTYPE html>\"}"));
   }
 
   /// A pattern that backtracks would take minutes for these.
