@@ -143,7 +143,8 @@ public final class Node {
 
   /// Starts the replica thread, and waits until it has recovered.
   public void start() {
-    long committed = store.hasState() ? store.savedCommitIndex() : 0;
+    long committed =
+        store.hasState() ? Math.max(store.savedCommitIndex(), store.replayTarget()) : 0;
     executor.start();
     awaitRecovery(committed);
     store.reads().onFailure(this::onReadFailure);

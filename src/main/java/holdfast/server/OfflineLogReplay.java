@@ -29,7 +29,7 @@ public final class OfflineLogReplay {
             directory, StoreSettings.defaults(), new CommandCodec(), new CommandCodec())) {
       if (!store.hasState()) {
         throw StoreException.rejected(
-            "the directory with the newest log has a corrupt database; retry without that directory");
+            "the directory with the newest log has a corrupt database; start its server, which may repair it; or retry without that directory; or `restore` its holdfast.db");
       }
       Applier applier = new Applier(store, ChatLimits.defaults(), MonotonicClock.SYSTEM);
       applier.applyRemaining();

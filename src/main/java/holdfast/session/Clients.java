@@ -39,7 +39,7 @@ public final class Clients {
       long quotaBytes) {
     this.time = time;
     this.tokenLifetime = tokenLifetime;
-    this.gate = new RequestGate(store.hasState());
+    this.gate = new RequestGate(store.hasState(), () -> store.replayTarget() > 0);
     this.names = new NameCache(store.reads());
     this.diskBudget = new DiskBudget(time, diskFree);
     this.quotas =

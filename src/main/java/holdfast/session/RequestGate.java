@@ -4,6 +4,7 @@ import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// Rejects requests while the server is stopping or its replica thread is stalled, and checks that
 /// a connection is logged in. Thread-safe.
@@ -11,9 +12,12 @@ public final class RequestGate {
   private volatile boolean stopping;
   private volatile boolean stalled;
   private final boolean hasDatabase;
+  private final BooleanSupplier isRebuilding;
 
   /// @param hasDatabase if false, only requests about the server itself are served
-  RequestGate(boolean hasDatabase) {
+  /// @param isRebuilding has the same effect while it is true
+  RequestGate(boolean hasDatabase, BooleanSupplier isRebuilding) {
+    this.isRebuilding = isRebuilding;
     this.hasDatabase = hasDatabase;
   }
 
@@ -42,6 +46,11 @@ public final class RequestGate {
       throw new RequestRejectedException(
           ErrorCode.SHUTTING_DOWN,
           "request not processed: this server is waiting for a copy of the database; use another server");
+    }
+    if (isRebuilding.getAsBoolean()) {
+      throw new RequestRejectedException(
+          ErrorCode.SHUTTING_DOWN,
+          "request not processed: this server is rebuilding its database; retry, or use another server");
     }
   }
 

@@ -1,6 +1,8 @@
 package holdfast.storage;
 
+import static holdfast.storage.sqlite.CorruptionMarker.MIXED;
 import static holdfast.storage.sqlite.CorruptionMarker.REINDEX;
+import static holdfast.storage.sqlite.CorruptionMarker.REPLAYING;
 import static holdfast.storage.sqlite.CorruptionMarker.SUSPECTED;
 import static holdfast.storage.sqlite.CorruptionMarker.UNREADABLE;
 
@@ -22,6 +24,7 @@ import holdfast.storage.sqlite.PageStamp;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
+import holdfast.storage.sqlite.WalCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +67,18 @@ public final class DatabaseFile {
     }
   }
 
+  /// Marks a database whose pages are of different ages, so that the next startup replaces it.
+  /// Returns whether it was marked.
+  static boolean markMixed(Path file, RuntimeException failure) {
+    try {
+      MIXED.create(file);
+      return true;
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+      return false;
+    }
+  }
+
   /// Checks that a directory without a log has no database either. If only the database exists, the
   /// log was lost, and with it the record of this server's votes. The server could then vote twice
   /// in one term, so it must not start.
@@ -87,6 +102,8 @@ public final class DatabaseFile {
     INSTALL_REBUILT,
     /// The database is missing. Create an empty one.
     CREATE_EMPTY,
+    /// The pages are of different ages, so the rows cannot be trusted. Replace the database.
+    REPLACE,
     /// A running server marked the database as corrupt. Rebuild the database if possible, and
     /// otherwise replace it.
     REBUILD_OR_REPLACE,
@@ -97,19 +114,20 @@ public final class DatabaseFile {
   }
 
   /// Recovers the database if necessary. Afterwards it is readable, has at least the base schema
-  /// version, and has no write-ahead log.
+  /// version, and has no write-ahead log. Returns whether recovery has dropped an invalid frame of
+  /// that log, and the database was kept.
   ///
   /// @throws StoreException if the file belongs to another program or has a newer schema version,
   ///   or if this is the cluster's only server and it lacks the disk space to rebuild its corrupt
   ///   database
-  static void prepare(DataDirectory data, MembershipReader memberships, LogReplay replay)
+  static boolean prepare(DataDirectory data, MembershipReader memberships, LogReplay replay)
       throws IOException, StoreException {
     DataDirectory.delete(data.file(DRAFT));
     DataDirectory.delete(data.file(PageConversion.DRAFT));
-    if (Files.exists(data.main()) && Files.exists(DataDirectory.withSuffix(data.main(), "-wal"))) {
-      Sqlite.recoverWal(data.main());
-    }
-    switch (chooseRecovery(data)) {
+    WalCheck.Result wal = recoverWal(data, memberships, replay);
+    Recovery recovery = chooseRecovery(data);
+    switch (recovery) {
+      case REPLACE -> replace(data, "is corrupt (its write-ahead log has a bad frame)");
       case INSTALL_REBUILT -> installRebuilt(data, "is corrupt");
       case CREATE_EMPTY -> replace(data, "is missing");
       case REBUILD_OR_REPLACE -> rebuildOrReplace(data, memberships);
@@ -117,7 +135,31 @@ public final class DatabaseFile {
       case NONE -> {}
     }
     UNREADABLE.delete(data.main());
+    MIXED.delete(data.main());
     checkAndRepair(data, memberships, replay);
+    return wal == WalCheck.Result.TORN && recovery == Recovery.NONE;
+  }
+
+  /// Recovers the write-ahead log of a crashed process. If that would mix pages, marks the database
+  /// instead. A server that could not refill a new database keeps a file that is whole by itself.
+  private static WalCheck.Result recoverWal(
+      DataDirectory data, MembershipReader memberships, LogReplay replay) throws IOException {
+    Path wal = DataDirectory.withSuffix(data.main(), "-wal");
+    WalCheck.Result result = WalCheck.run(data.main());
+    if (result == WalCheck.Result.SUPERSEDED && cannotRefill(data, memberships, replay)) {
+      log.warn("{} is corrupt: continuing from the last checkpoint; check the disk", wal);
+      Files.delete(wal);
+      data.sync();
+    } else if (result.mixesPages()) {
+      MIXED.create(data.main());
+      data.sync();
+    } else if (Files.exists(data.main()) && Files.exists(wal)) {
+      if (result == WalCheck.Result.TORN) {
+        WalCheck.dropBadStamp(data.main());
+      }
+      Sqlite.recoverWal(data.main());
+    }
+    return result;
   }
 
   private static Recovery chooseRecovery(DataDirectory data) {
@@ -126,6 +168,9 @@ public final class DatabaseFile {
     }
     if (!Files.exists(data.main())) {
       return Recovery.CREATE_EMPTY;
+    }
+    if (MIXED.exists(data.main())) {
+      return Recovery.REPLACE;
     }
     if (UNREADABLE.exists(data.main())) {
       return Recovery.REBUILD_OR_REPLACE;
@@ -188,10 +233,15 @@ public final class DatabaseFile {
       DataDirectory data, MembershipReader memberships, LogReplay replay)
       throws IOException, StoreException {
     return PageStamp.isInUse(data.main())
-        && inspectLog(data, memberships)
-            .filter(entries -> LogReplay.isOnlyMember(entries) && !replay.isPossible(entries, data))
-            .isPresent()
+        && cannotRefill(data, memberships, replay)
         && findCorruption(data, PageCheck.NEVER).isEmpty();
+  }
+
+  private static boolean cannotRefill(
+      DataDirectory data, MembershipReader memberships, LogReplay replay) throws IOException {
+    return inspectLog(data, memberships)
+        .filter(entries -> LogReplay.isOnlyMember(entries) && !replay.isPossible(entries, data))
+        .isPresent();
   }
 
   /// Returns whether this server is the cluster's only member according to its log. If it is, no
@@ -467,6 +517,7 @@ public final class DatabaseFile {
     quarantine(data, reason);
     DataDirectory.delete(data.search());
     new DatabaseTrust(data).clearCorruption();
+    REPLAYING.create(data.main());
     PageStamp.createDatabase(data.main());
     data.sync();
   }

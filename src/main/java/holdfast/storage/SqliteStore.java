@@ -87,6 +87,13 @@ public final class SqliteStore implements Store, AutoCloseable {
   /// True if this start could not repair a database that was suspected of being corrupt.
   private final boolean isKeptSuspected;
 
+  /// The last entry that may have been applied before a crash that left an invalid frame in the
+  /// write-ahead log, or 0 if this start did not follow such a crash.
+  private final long reappliedUpTo;
+
+  /// The index that a replaced database must reach before it may be served, or 0.
+  private volatile long replayTarget;
+
   private final long commitDelayNanos;
 
   /// The resources to close, most recently opened first.
@@ -185,7 +192,7 @@ public final class SqliteStore implements Store, AutoCloseable {
       DatabaseFile.requireAbsent(data);
       LogFiles.create(directory, settings.log(), LogFiles.Cluster.UNKNOWN, 0, LogPosition.NONE);
     }
-    DatabaseFile.prepare(data, memberships, replay);
+    boolean hasDroppedFrames = DatabaseFile.prepare(data, memberships, replay);
     isKeptSuspected = CorruptionMarker.SUSPECTED.exists(data.main());
     logFiles = openLog(settings.log(), memberships, writes);
     opened.push(logFiles);
@@ -204,6 +211,11 @@ public final class SqliteStore implements Store, AutoCloseable {
     opened.push(logFiles::awaitBackground);
     state = new AppliedState(main);
     hasState = state.appliedIndex() >= logFiles.start().index();
+    reappliedUpTo = hasDroppedFrames ? lastIndex() : 0;
+    if (CorruptionMarker.REPLAYING.exists(data.main())) {
+      replayTarget = lastAcknowledged();
+      endReplayIfDone();
+    }
     recordCluster();
     rescuedWrites = register(new SqliteRescuedWrites(data, state::timelines, writes));
     index = DatabaseFile.openIndex(main, settings.indexTailMax());
@@ -260,6 +272,33 @@ public final class SqliteStore implements Store, AutoCloseable {
         .clusterId()
         .ifPresent(
             id -> logFiles.setCluster(new LogFiles.Cluster(id, state.keySalt().orElseThrow())));
+  }
+
+  /// Returns the last entry that is known to be final. The saved commit index lags after a crash,
+  /// but an only member commits its whole log, unless it has to wait for an operator.
+  private long lastAcknowledged() {
+    boolean commitsAll =
+        LogReplay.isOnlyMember(logFiles)
+            && storedLog(new Membership(0, List.of())).lostTailTerm() == 0
+            && !rollbackState().isPending();
+    return commitsAll ? lastIndex() : savedCommitIndex();
+  }
+
+  private void endReplayIfDone() {
+    if (state.committedIndex() >= replayTarget) {
+      replayTarget = 0;
+      try {
+        CorruptionMarker.REPLAYING.delete(data.main());
+      } catch (IOException e) {
+        log.warn("cannot delete a marker, so the next start will: {}", e.toString());
+      }
+    }
+  }
+
+  /// Returns the index that the database must reach before clients may read it, or 0 if it has.
+  /// Until then, a database that was replaced shows the past. Thread-safe.
+  public long replayTarget() {
+    return replayTarget;
   }
 
   // ---- the log
@@ -377,20 +416,25 @@ public final class SqliteStore implements Store, AutoCloseable {
     return true;
   }
 
-  /// Marks the database as corrupt if a faulty index is the likely cause of `failure`, and returns
-  /// whether it was marked.
+  /// Marks the database as corrupt if a faulty index or a recovery is the likely cause of
+  /// `failure`, and returns whether it was marked.
   ///
   /// `failure` is a broken invariant or a constraint violation that occurred while applying a
   /// command. If an index is already known to disagree with its rows, the same failure would recur
-  /// after every restart unless the database is rebuilt or replaced.
+  /// after every restart unless the database is rebuilt or replaced. So would a failure to apply an
+  /// entry again after recovery has dropped an invalid frame. Any other failure is probably a bug,
+  /// which must not cost every server its database.
   public boolean discardSuspected(RuntimeException failure) {
     boolean isDiskFailure =
         failure instanceof DiskFailedException && !Sqlite.isConstraintViolation(failure);
-    if (isDiskFailure || index.corruption().fault().isEmpty()) {
+    boolean isReapplied = state.committedIndex() < reappliedUpTo;
+    if (isDiskFailure || !(isReapplied || index.corruption().fault().isPresent())) {
       return false;
     }
     log.warn("cannot apply a command to the corrupt database", failure);
-    return DatabaseFile.markIfCorrupt(new DiskFailedException(data.main(), failure.toString()));
+    return isReapplied
+        ? DatabaseFile.markMixed(data.main(), failure)
+        : DatabaseFile.markIfCorrupt(new DiskFailedException(data.main(), failure.toString()));
   }
 
   @Override
@@ -505,6 +549,9 @@ public final class SqliteStore implements Store, AutoCloseable {
     state.committed();
     chat.committed();
     recordCluster();
+    if (replayTarget > 0) {
+      endReplayIfDone();
+    }
     reads.published(state.appliedId(), state.timelines());
     checkpointer.afterCommit(main);
   }

@@ -13,6 +13,7 @@ import holdfast.server.Server;
 import holdfast.server.StartException;
 import holdfast.storage.RawSql;
 import holdfast.storage.sqlite.DataDirectory;
+import holdfast.storage.sqlite.Sqlite;
 import holdfast.util.Directories;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,6 +60,7 @@ final class BitFlipCluster {
   private final Map<Integer, FutureTask<Integer>> exits = new HashMap<>();
   private final Map<Integer, String> failures = new HashMap<>();
   private String clusterId = "";
+  private boolean isCrashed;
 
   /// A conversation of two users. All its messages contain the word `secret`. One flipped bit
   /// cannot turn that word into the secret of another conversation.
@@ -79,10 +81,22 @@ final class BitFlipCluster {
 
   /// Starts `size` servers, fills them with data, and stops them.
   static BitFlipCluster prepare(Path tempDir, int size) throws Exception {
+    return prepare(tempDir, size, false);
+  }
+
+  /// Like `prepare`, but keeps the databases as a crash after a checkpoint leaves them. The log of
+  /// a single server is not compacted.
+  static BitFlipCluster prepareCrashed(Path tempDir, int size) throws Exception {
+    return prepare(tempDir, size, true);
+  }
+
+  private static BitFlipCluster prepare(Path tempDir, int size, boolean isCrashed)
+      throws Exception {
     try (TestServers servers =
         TestServers.startWithScrub(
             tempDir, size, SCRUB, "log.keep=1MiB", "web.address=127.0.0.1:0")) {
       BitFlipCluster cluster = new BitFlipCluster(servers, tempDir.resolve("original"));
+      cluster.isCrashed = isCrashed;
       cluster.fill();
       for (int number = 1; number <= size; number++) {
         int each = number;
@@ -90,12 +104,43 @@ final class BitFlipCluster {
             .until(() ->
                 cluster.textsAt(each).containsAll(cluster.texts) && cluster.deliversFiles(each));
       }
+      Map<Path, byte[]> crashed = isCrashed ? cluster.openDatabases() : Map.of();
       servers.closeAll();
       Path database = cluster.directory(1).resolve(DataDirectory.MAIN);
       cluster.clusterId = RawSql.strings(database, "SELECT cluster_id FROM state").getFirst();
+      for (Map.Entry<Path, byte[]> file : crashed.entrySet()) {
+        Files.write(file.getKey(), file.getValue());
+      }
       copy(servers.config().dataDir(), cluster.original);
       return cluster;
     }
+  }
+
+  /// Returns the content of each database and its write-ahead log, after a checkpoint.
+  private Map<Path, byte[]> openDatabases() throws IOException {
+    Map<Path, byte[]> contents = new HashMap<>();
+    for (int number = 1; number <= size(); number++) {
+      Path database = directory(number).resolve(DataDirectory.MAIN);
+      try (Sqlite writer = Sqlite.open(database, 100);
+          Sqlite checkpointer = Sqlite.open(database, 100)) {
+        // Keep the server from writing.
+        writer.begin();
+        await()
+            .until(() -> {
+              Sqlite.WalState wal = checkpointer.checkpoint(Sqlite.CheckpointMode.PASSIVE);
+              return wal.pages() > 0 && wal.pages() == wal.copied();
+            });
+        for (Path file : List.of(database, DataDirectory.withSuffix(database, "-wal"))) {
+          contents.put(file, Files.readAllBytes(file));
+        }
+        writer.rollBack();
+      }
+    }
+    return contents;
+  }
+
+  boolean isCrashed() {
+    return isCrashed;
   }
 
   private void fill() throws Exception {
@@ -108,7 +153,9 @@ final class BitFlipCluster {
     conversations.add(new Conversation(Optional.empty(), ann, users.get(1), "cucumber"));
     conversations.add(new Conversation(Optional.empty(), ann, users.get(2), "dandelion"));
     try (RawClient client = servers.as(ann, 1)) {
-      forceCompaction(client, "@" + ann.name());
+      if (!isCrashed || size() > 1) {
+        forceCompaction(client, "@" + ann.name());
+      }
       for (Conversation conversation : conversations.subList(0, 2)) {
         client.ok("CREATE_ROOM", "{'room':'%s'}".formatted(conversation.nameFor(ann)));
         try (RawClient other = servers.as(conversation.other, 1)) {

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Flips one bit in a file of a stopped server, then starts the server. The seed selects the kind
-/// of file, the server and the bit. `-Dflips.from=100 -Dflips.count=400` runs other seeds.
+/// Flips one bit in a file of a stopped or crashed server, then starts the server. The seed selects
+/// the kind of file, the server and the bit. `-Dflips.from=100 -Dflips.count=400` runs other seeds.
 ///
 /// A seed hits the same database field in every run, but timestamps and keys differ between runs. A
 /// failure therefore also reports the offset and the surrounding bytes.
@@ -74,7 +74,7 @@ final class BitFlipTest {
     static Flip draw(BitFlipCluster cluster, int seed) throws IOException {
       RandomGenerator random = new SplittableRandom(seed);
       int victim = 1 + random.nextInt(cluster.size());
-      String kind = KINDS.get(seed % KINDS.size());
+      String kind = cluster.isCrashed() ? "holdfast.db-wal" : KINDS.get(seed % KINDS.size());
       Path directory = cluster.directory(victim);
       List<Path> files = new ArrayList<>();
       for (Path file : BitFlipCluster.filesIn(directory)) {
@@ -133,6 +133,22 @@ final class BitFlipTest {
   @TestFactory
   Stream<DynamicTest> singleServerDestroysNoReadableData(@TempDir Path tempDir) throws Exception {
     return trials(BitFlipCluster.prepare(tempDir, 1), BitFlipTest::singleServer);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> oneOfThreeServersIsRepairedAfterACrash(@TempDir Path tempDir)
+      throws Exception {
+    return trials(BitFlipCluster.prepareCrashed(tempDir, 3), BitFlipTest::oneOfThree);
+  }
+
+  @TestFactory
+  Stream<DynamicTest> singleServerLosesNothingAfterACrash(@TempDir Path tempDir) throws Exception {
+    return trials(
+        BitFlipCluster.prepareCrashed(tempDir, 1),
+        (cluster, _) -> {
+          await("the start").until(() -> cluster.isServing(1));
+          assertTrue(cluster.textsAt(1).containsAll(cluster.texts()));
+        });
   }
 
   private static Stream<DynamicTest> trials(BitFlipCluster cluster, Trial trial) {

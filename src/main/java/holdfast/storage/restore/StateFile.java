@@ -9,6 +9,7 @@ import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.StoreException.Kind;
+import holdfast.storage.sqlite.WalCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,6 +45,11 @@ public record StateFile(
     }
     if (file.endsWith(DataDirectory.MAIN)) {
       DirectorySeeder.checkStopped(file.toAbsolutePath().getParent());
+    }
+    if (WalCheck.run(file).mixesPages()) {
+      throw StoreException.rejected(
+          "%s is corrupt: its write-ahead log has a bad frame. Its server repairs it when it starts; otherwise `restore` salvages it"
+              .formatted(file));
     }
     try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {
       Schema.MAIN.verifyKnown(sqlite, file);

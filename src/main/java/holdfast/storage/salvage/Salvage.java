@@ -8,6 +8,7 @@ import holdfast.chat.model.RejectionCode;
 import holdfast.chat.model.RoomOptions.Posting;
 import holdfast.chat.model.Webhook;
 import holdfast.storage.index.IndexCheck;
+import holdfast.storage.snapshot.SnapshotFiles;
 import holdfast.storage.sqlite.CorruptionMarker;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
@@ -20,6 +21,7 @@ import holdfast.storage.sqlite.SpareSpace;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
 import holdfast.storage.sqlite.Tables;
+import holdfast.storage.sqlite.WalCheck;
 import holdfast.util.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,7 +139,8 @@ public final class Salvage {
       return false;
     }
     if (file.getFileName().toString().startsWith(DataDirectory.QUARANTINE_PREFIX)
-        || CorruptionMarker.SUSPECTED.exists(file)) {
+        || CorruptionMarker.SUSPECTED.exists(file)
+        || WalCheck.run(file).mixesPages()) {
       return true;
     }
     try (Sqlite sqlite = Sqlite.openReadOnly(file, CACHE_KIB)) {
@@ -155,6 +158,27 @@ public final class Salvage {
   /// @throws StoreException if nothing can be read, or there is not enough disk space for two
   ///   copies
   public static List<String> run(Path source, Path target) throws IOException, StoreException {
+    WalCheck.Result wal = WalCheck.run(source);
+    if (!wal.mixesPages()) {
+      return salvage(source, target);
+    }
+    // Leave the write-ahead log behind, because it would put old pages over new ones.
+    Path alone = DataDirectory.withSuffix(target, ".alone");
+    try {
+      DataDirectory.delete(alone);
+      SnapshotFiles.copy(source, alone);
+      List<String> losses = new ArrayList<>(salvage(alone, target));
+      losses.addFirst(
+          wal == WalCheck.Result.SUPERSEDED
+              ? "the write-ahead log is corrupt, so writes after its last checkpoint are missing"
+              : "the write-ahead log is corrupt, so any of the latest writes may be missing");
+      return losses;
+    } finally {
+      DataDirectory.delete(alone);
+    }
+  }
+
+  private static List<String> salvage(Path source, Path target) throws IOException, StoreException {
     int version =
         Schema.MAIN
             .versionOfCorrupt(source)

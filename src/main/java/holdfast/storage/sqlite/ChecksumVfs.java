@@ -16,8 +16,10 @@ import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteErrorCode;
@@ -72,6 +74,11 @@ final class ChecksumVfs {
 
   /// SQLite reads the file header before page 1, which then verifies it.
   private static final int HEADER_BYTES = 100;
+
+  /// `xOpen` holds no lock, so it reads a page 1 that may be torn this often, at this interval.
+  private static final int HEAD_READS_MAX = 10;
+
+  private static final Duration HEAD_READ_INTERVAL = Duration.ofMillis(2);
 
   // Pointers are passed as numbers, so that the JVM allocates nothing outside the `try` blocks.
   private static final FunctionDescriptor OPEN_TYPE =
@@ -197,13 +204,28 @@ final class ChecksumVfs {
       }
       // Java must not open the file itself: closing it would drop the process's locks (POSIX).
       MemorySegment head = arena.allocate(PageStamp.HEAD_BYTES);
-      result = read(file, head.address(), PageStamp.HEAD_BYTES, 0);
+      return checkHead(head, () -> read(file, head.address(), PageStamp.HEAD_BYTES, 0));
+    } catch (Throwable e) {
+      return IOERR;
+    }
+  }
+
+  /// Fills a buffer, and returns SQLite's result code.
+  interface Read {
+    int run() throws Throwable;
+  }
+
+  /// Returns `OK` if the file's stamps are in use. `read` fills `head` from the start of the file.
+  static int checkHead(MemorySegment head, Read read) throws Throwable {
+    for (int reads = 1; ; reads++) {
+      int result = read.run();
       if (result != OK && result != IOERR_SHORT_READ) {
         return result;
       }
-      return PageStamp.isInUse(head.asByteBuffer()) ? OK : NO_STAMPS.code;
-    } catch (Throwable e) {
-      return IOERR;
+      if (reads == HEAD_READS_MAX || !PageStamp.mayBeTorn(head.asByteBuffer())) {
+        return PageStamp.isInUse(head.asByteBuffer()) ? OK : NO_STAMPS.code;
+      }
+      LockSupport.parkNanos(HEAD_READ_INTERVAL.toNanos());
     }
   }
 

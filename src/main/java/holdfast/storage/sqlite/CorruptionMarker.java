@@ -11,16 +11,20 @@ import java.nio.file.Path;
 /// | `UNREADABLE` | a read fails | startup rebuilds or replaces the database | that is done |
 /// | `SUSPECTED` | an index is faulty | startup checks the whole database | that is done |
 /// | `REINDEX` | peers confirm the rows | startup rebuilds the indexes | that is done |
+/// | `MIXED` | pages differ in age ([WalCheck]) | startup replaces the database | that is done |
+/// | `REPLAYING` | the database is replaced | no client is served | the log is applied |
 /// | `UNTRUSTED` | a scrub rejects the rows | a snapshot is needed | they are replaced or accepted |
 /// | `UNCONFIRMED` | a snapshot is installed | the old database is kept | peers confirm the rows |
 ///
-/// `DatabaseFile` acts on the first three. `DatabaseTrust` describes the last two, which exclude
-/// the server from checksum voting. `UNREADABLE` and `UNTRUSTED` contain the reason, and the others
-/// are empty. A caller that needs a change to be durable fsyncs the directory.
+/// `DatabaseFile` acts on the first five. `DatabaseTrust` describes the last two, which exclude the
+/// server from checksum voting. `UNREADABLE` and `UNTRUSTED` contain the reason, and the others are
+/// empty. A caller that needs a change to be durable fsyncs the directory.
 public enum CorruptionMarker {
   UNREADABLE("%s-damaged"),
   SUSPECTED("%s-suspected"),
   REINDEX("%s-reindex"),
+  MIXED("%s-mixed"),
+  REPLAYING("%s-replaying"),
   UNTRUSTED("%s-untrusted"),
   UNCONFIRMED("snapshot.unverified");
 

@@ -34,7 +34,10 @@ public final class PageStamp {
   /// Has two bits set, so that one flipped bit cannot turn it into 0, or 0 into it.
   private static final byte STAMP_BYTES = 20;
 
-  private static final int COUNTER_COPY_AT = PAGE_BYTES - STAMP_BYTES;
+  /// The number of bytes before the stamp.
+  static final int CONTENT_BYTES = PAGE_BYTES - STAMP_BYTES;
+
+  private static final int COUNTER_COPY_AT = CONTENT_BYTES;
   private static final int NUMBER_AT = COUNTER_COPY_AT + Integer.BYTES;
   private static final int CRC_AT = NUMBER_AT + Integer.BYTES;
   private static final int BALANCE_AT = CRC_AT + Integer.BYTES;
@@ -86,6 +89,10 @@ public final class PageStamp {
         && (stamped == number || stamped == UNNUMBERED || number == UNNUMBERED);
   }
 
+  static boolean isNumbered(ByteBuffer page) {
+    return page.getInt(NUMBER_AT) != UNNUMBERED;
+  }
+
   private static int crc(ByteBuffer page) {
     CRC32 crc = new CRC32();
     crc.update(page.slice(0, CRC_AT));
@@ -99,6 +106,12 @@ public final class PageStamp {
   /// @param head the first `HEAD_BYTES` of the file, padded with zeros
   static boolean isInUse(ByteBuffer head) {
     return hasSpace(head) && !isOutdated(head);
+  }
+
+  /// Returns whether a checkpoint may have been writing page 1 while `head` was read. A new header
+  /// with an old stamp looks like the write of another program.
+  static boolean mayBeTorn(ByteBuffer head) {
+    return hasSpace(head) && isOutdated(head);
   }
 
   /// Returns whether the pages reserve space for stamps, even if that field of the header is

@@ -86,7 +86,7 @@ public final class Sqlite implements AutoCloseable {
     config.setGetGeneratedKeys(false);
     // Used by one thread at a time, so SQLite need not lock the connection.
     config.setOpenMode(SQLiteOpenMode.NOMUTEX);
-    Sqlite sqlite = connectVerified(file, config, exclusive);
+    Sqlite sqlite = connectVerified(file, config, exclusive, "");
     try {
       // Otherwise the driver would try to begin a transaction after each statement.
       sqlite.connection.unwrap(SQLiteConnection.class).getConnectionConfig().setAutoCommit(false);
@@ -121,7 +121,13 @@ public final class Sqlite implements AutoCloseable {
   /// to checkpoint the write-ahead log of a crashed process. Large results spill to temporary
   /// files.
   public static Sqlite openReadOnly(Path file, int cacheKib) {
-    return connectVerified(file, readOnly(), false).with("cache_size=-" + cacheKib);
+    return connectVerified(file, readOnly(), false, "").with("cache_size=-" + cacheKib);
+  }
+
+  /// Opens `file` like `openReadOnly`, but ignores its write-ahead log. Tolerates a file that is
+  /// shorter than its header says, as in the middle of a checkpoint.
+  static Sqlite openWithoutWal(Path file) {
+    return connectVerified(file, readOnly(), false, "&immutable=1").with("writable_schema=ON");
   }
 
   /// Opens `file` like `openReadOnly`, but verifies no checksums, and tolerates invalid table and
@@ -158,7 +164,7 @@ public final class Sqlite implements AutoCloseable {
 
   /// Copies the write-ahead log of a crashed process into `file`, with the checksums as they are.
   /// Only then does the file show whether that process kept them up to date. Does nothing if the
-  /// file is unreadable or in use.
+  /// file is unreadable or in use. Run [WalCheck] first.
   public static void recoverWal(Path file) {
     String url = isOnCopyOnWriteFileSystem(file) ? url(file, EXCLUSIVE_VFS) : url(file);
     // The last connection that closes runs a checkpoint.
@@ -175,19 +181,23 @@ public final class Sqlite implements AutoCloseable {
   }
 
   /// Connects through `ChecksumVfs`, unless the file has no checksums or the platform lacks them.
-  private static Sqlite connectVerified(Path file, SQLiteConfig config, boolean exclusive) {
+  ///
+  /// @param parameters appended to the URL
+  private static Sqlite connectVerified(
+      Path file, SQLiteConfig config, boolean exclusive, String parameters) {
     loadLibrary(file);
+    String vfs = exclusive ? EXCLUSIVE_VFS : VFS;
     if (PageChecksums.failure(file).isEmpty()) {
-      String vfs = ChecksumVfs.PREFIX + (exclusive ? EXCLUSIVE_VFS : VFS);
+      String url = url(file, ChecksumVfs.PREFIX + vfs) + parameters;
       try {
-        return new Sqlite(file, config.createConnection(url(file, vfs)), true);
+        return new Sqlite(file, config.createConnection(url), true);
       } catch (SQLException e) {
         if (e.getErrorCode() != ChecksumVfs.NO_STAMPS.code) {
           throw failure(file, e);
         }
       }
     }
-    return connect(file, config, exclusive ? url(file, EXCLUSIVE_VFS) : url(file));
+    return connect(file, config, url(file, vfs) + parameters);
   }
 
   private static Sqlite connect(Path file, SQLiteConfig config, String url) {

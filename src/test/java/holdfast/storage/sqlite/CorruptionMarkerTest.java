@@ -16,6 +16,8 @@ final class CorruptionMarkerTest {
             "data/holdfast.db-damaged",
             "data/holdfast.db-suspected",
             "data/holdfast.db-reindex",
+            "data/holdfast.db-mixed",
+            "data/holdfast.db-replaying",
             "data/holdfast.db-untrusted",
             "data/snapshot.unverified"),
         Stream.of(CorruptionMarker.values())
