@@ -1,6 +1,7 @@
 package holdfast.chat;
 
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.LoginSession;
@@ -404,7 +405,8 @@ final class AccountRules {
             0,
             0,
             uninvited,
-            Optional.empty()));
+            Optional.empty(),
+            AccountKind.ORDINARY));
   }
 
   Outcome logoutAll(ChatChange change, long account) {

@@ -3,6 +3,7 @@ package holdfast.chat;
 import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
@@ -82,7 +83,7 @@ public interface ChatState {
     return SsoPolicy.ofPreference(preference(0, SsoPolicy.PREFERENCE));
   }
 
-  /// Adds an account. It must not be linked to a single sign-on identity yet.
+  /// Adds an account. It must be ordinary, and not be linked to a single sign-on identity yet.
   void addAccount(Account account);
 
   /// Records that a webhook of `creator` has created the account `bot`. Requires command version 3.
@@ -168,6 +169,9 @@ public interface ChatState {
 
   /// Disables the account as of `time`, or enables it if `time` is 0.
   void setDisabled(long account, long time);
+
+  /// Requires command version 6.
+  void setKind(long account, AccountKind kind);
 
   /// Clears the account's `uninvited` flag. Called when an operator has admitted the user, or the
   /// user has redeemed an invitation.

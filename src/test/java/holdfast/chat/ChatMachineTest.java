@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.chat.ChatEvent.RoomChange;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.ChatLimits;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Outcome;
@@ -44,7 +45,8 @@ final class ChatMachineTest {
                 0,
                 0,
                 true,
-                Optional.empty())),
+                Optional.empty(),
+                AccountKind.ORDINARY)),
         chat.state.accountNamed("carol"));
     assertEquals(List.of(), applied.events());
   }

@@ -3,6 +3,7 @@ package holdfast.chat;
 import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
@@ -415,7 +416,8 @@ public final class MemoryChatState implements ChatState {
             old.disabled(),
             0,
             old.uninvited(),
-            Optional.empty()));
+            Optional.empty(),
+            old.kind()));
     removeBlocksAgainst(account);
   }
 
@@ -467,7 +469,14 @@ public final class MemoryChatState implements ChatState {
             disabled,
             reset,
             old.uninvited(),
-            old.identity().filter(_ -> passwordHash.equals(old.passwordHash()))));
+            old.identity().filter(_ -> passwordHash.equals(old.passwordHash())),
+            old.kind()));
+  }
+
+  @Override
+  public void setKind(long account, AccountKind kind) {
+    Check.that(commandVersion() >= Command.VERSION_1_6, "kinds need command version 6");
+    put(accounts, account, active(account).withKind(kind));
   }
 
   @Override
@@ -487,7 +496,8 @@ public final class MemoryChatState implements ChatState {
             old.disabled(),
             old.reset(),
             false,
-            old.identity()));
+            old.identity(),
+            old.kind()));
   }
 
   @Override
@@ -507,7 +517,8 @@ public final class MemoryChatState implements ChatState {
             old.disabled(),
             0,
             old.uninvited(),
-            Optional.of(identity)));
+            Optional.of(identity),
+            old.kind()));
   }
 
   @Override
@@ -539,7 +550,8 @@ public final class MemoryChatState implements ChatState {
             old.disabled(),
             0,
             old.uninvited(),
-            Optional.empty()));
+            Optional.empty(),
+            old.kind()));
     removeAllOf(account);
   }
 

@@ -32,7 +32,8 @@ public record Account(
     long disabled,
     long reset,
     boolean uninvited,
-    Optional<Identity> identity) {
+    Optional<Identity> identity,
+    AccountKind kind) {
   /// Separates a former guest's name from the suffix that makes it unique. No other name contains
   /// this character.
   private static final char FORMER_GUEST_SEPARATOR = '~';
@@ -90,13 +91,30 @@ public record Account(
         0,
         0,
         false,
-        Optional.empty());
+        Optional.empty(),
+        AccountKind.ORDINARY);
   }
 
   /// Creates an account that is neither disabled nor deleted. Its `uninvited` flag is false.
   public Account(
       long id, String username, String passwordHash, long generation, long created, long lastSeen) {
     this(id, username, passwordHash, generation, created, lastSeen, 0);
+  }
+
+  public Account withKind(AccountKind newKind) {
+    return new Account(
+        id,
+        username,
+        passwordHash,
+        generation,
+        created,
+        lastSeen,
+        deleted,
+        disabled,
+        reset,
+        uninvited,
+        identity,
+        newKind);
   }
 
   public boolean isDeleted() {

@@ -1,6 +1,7 @@
 package holdfast.storage.chat;
 
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Digest;
 import holdfast.chat.model.Identity;
@@ -55,6 +56,8 @@ public final class ChatRows {
   /// Selects a message's column `deleted`. That column is stored behind the text, so reading it
   /// directly would load every page of a long text. A deleted message has no text.
   static final String IS_DELETED = "iif(octet_length(text) > 0, 0, deleted)";
+
+  private static final int ACCOUNT_COLUMNS_BEFORE_6 = 13;
 
   // The number of columns before schema version 3.
   private static final int ACCOUNT_COLUMNS_BEFORE_3 = 10;
@@ -367,8 +370,9 @@ public final class ChatRows {
 
   static Account readAccount(ResultSet row) throws SQLException {
     String passwordHash = row.getString(3);
+    int columns = row.getMetaData().getColumnCount();
     Optional<Identity> identity =
-        row.getMetaData().getColumnCount() > ACCOUNT_COLUMNS_BEFORE_3
+        columns > ACCOUNT_COLUMNS_BEFORE_3
             ? Identity.ofText(row.getString(11))
             : Identity.ofCredential(passwordHash);
     return new Account(
@@ -382,7 +386,10 @@ public final class ChatRows {
         row.getLong(8),
         row.getLong(9),
         row.getBoolean(10),
-        identity);
+        identity,
+        columns > ACCOUNT_COLUMNS_BEFORE_6
+            ? AccountKind.valueOf(row.getString(14))
+            : AccountKind.ORDINARY);
   }
 
   static Room readRoom(ResultSet row) throws SQLException {

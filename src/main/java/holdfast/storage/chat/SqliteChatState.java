@@ -7,6 +7,7 @@ import holdfast.chat.Command;
 import holdfast.chat.dedup.DedupEntry;
 import holdfast.chat.dedup.DedupFreeze;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import holdfast.chat.model.AdminAction;
 import holdfast.chat.model.Attachment;
 import holdfast.chat.model.ConversationId;
@@ -410,6 +411,11 @@ public final class SqliteChatState implements ChatState {
   @Override
   public void setDisabled(long account, long time) {
     updateOneRow(updateAccount(account, "disabled = ?2").set(2, time));
+  }
+
+  @Override
+  public void setKind(long account, AccountKind kind) {
+    updateOneRow(updateAccount(account, "kind = ?2").set(2, kind.name()));
   }
 
   @Override

@@ -245,7 +245,15 @@ final class SchemaSteps {
           """);
 
   /// Schema version 6, from release 1.6. Each of its tables and columns also belongs in [Tables].
-  private static final Migration MAIN_6 = new Migration(Command.VERSION_1_6, List.of(), "");
+  private static final Migration MAIN_6 =
+      new Migration(
+          Command.VERSION_1_6,
+          List.of(
+              // The name of an AccountKind. ChatRows reads it as the first of the new columns.
+              new Column("account", "kind", "TEXT", "'ORDINARY'"),
+              // The account that is responsible for a bot, or 0.
+              new Column("account", "responsible", "INTEGER", "0")),
+          "");
 
   private static final String SEARCH_1 =
       """

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import holdfast.api.ErrorCode;
 import holdfast.api.service.RequestRejectedException;
 import holdfast.chat.model.Account;
+import holdfast.chat.model.AccountKind;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -22,11 +23,13 @@ final class DiskBudgetTest {
   private final DiskBudget budget = new DiskBudget(() -> now, () -> diskFree);
 
   private static Account guest(long id) {
-    return new Account(id, "g" + id, "", 0, 1, 1, 0, 0, 0, true, Optional.empty());
+    return new Account(
+        id, "g" + id, "", 0, 1, 1, 0, 0, 0, true, Optional.empty(), AccountKind.ORDINARY);
   }
 
   private static Account member(long id, boolean uninvited) {
-    return new Account(id, "m" + id, "hash", 0, 1, 1, 0, 0, 0, uninvited, Optional.empty());
+    return new Account(
+        id, "m" + id, "hash", 0, 1, 1, 0, 0, 0, uninvited, Optional.empty(), AccountKind.ORDINARY);
   }
 
   private void write(Account account, int bytes) {
