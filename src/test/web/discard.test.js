@@ -24,7 +24,7 @@ async function pending() {
   return { ...scenario, key, arrive, deletion };
 }
 
-const outbox = browser => [...browser.stored].filter(([name]) => name.includes('outbox')).map(([, value]) => value).join();
+const outbox = browser => [...browser.stored].filter(([name]) => name.includes('unsent')).map(([, value]) => value).join();
 
 const sends = cluster => cluster.requests.filter(request => request.type === 'SEND').length;
 
@@ -42,7 +42,7 @@ test('a discarded message that was never sent leaves no notice and no record', a
   await clock.advance(100);
   alice.send(TEXT);
   const page = alice.reload();
-  await page.discard(page.state.unsent[ROOM].key);
+  await page.discard(page.state.unsent[ROOM][0].key);
   assert.equal(page.state.notice, null);
   assert.equal(outbox(browsers.alice), '');
   cluster.servers.forEach(server => server.start());
@@ -112,30 +112,30 @@ test('a discarded message is deleted after the servers have forgotten its reques
 });
 
 test('a message that release 1.4 has stored as discarded is deleted', async () => {
-  const { browsers, alice, arrive, deletion } = await pending();
+  const { browsers, alice, key, arrive, deletion } = await pending();
   alice.end();
-  const [name, stored] = [...browsers.alice.stored].find(([one]) => one.includes('outbox'));
-  const records = JSON.parse(stored).map(record => ({ ...record, payload: { to: ROOM }, isUnwanted: true }));
-  browsers.alice.stored.set(name, JSON.stringify(records));
+  browsers.alice.stored.delete(`holdfast.unsent.${key}`);
+  const record = { key, requestId: key, since: '0', type: 'SEND', payload: { to: ROOM }, time: 0, isUnwanted: true };
+  browsers.alice.stored.set('holdfast.outbox.closed.alice', JSON.stringify([record]));
   arrive();
   browsers.alice.open('http://s2');
   await deletion();
 });
 
-test('a withdrawal waits for the end of an upgrade, and says so once', async () => {
-  const { clock, cluster, alice, key, arrive, deletion } = await pending();
-  cluster.chat.isUpgrading = true;
-  await alice.discard(key);
-  alice.dismissNotice();
-  arrive();
-  await clock.advance(10_000);
-  assert.ok(alice.state.notice.text.includes(ROOM));
-  const page = alice.reload();
-  await clock.advance(30_000);
-  assert.deepEqual([page.state.notice, textsInChat(cluster)], [null, [TEXT]]);
-  cluster.chat.isUpgrading = false;
-  await deletion();
-});
+for (const isReloaded of [false, true]) {
+  test(`a message that is discarded on a silent connection reaches no server${isReloaded ? ' after a reload' : ''}`, async () => {
+    const { clock, cluster, browsers, alice } = await twoPeople();
+    cluster.servers.forEach(server => server.hang());
+    await clock.until(() => alice.state.connection.status === 'connecting', 'the silence');
+    alice.send(TEXT);
+    alice.send('later');
+    const page = isReloaded ? alice.reload() : alice;
+    await page.discard(page.state.unsent[ROOM][0].key);
+    cluster.servers.forEach(server => server.start());
+    await clock.advance(10_000);
+    assert.deepEqual([textsInChat(cluster), sends(cluster), page.state.notice, outbox(browsers.alice)], [['later'], 1, null, '']);
+  });
+}
 
 for (const code of ['FORBIDDEN', 'FORGOTTEN']) {
   for (const isReloaded of [false, true]) {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { editOf, onEvent } from '../../main/resources/holdfast/web/core/state.js';
+import { onEvent } from '../../main/resources/holdfast/web/core/state.js';
+import { editOf } from '../../main/resources/holdfast/web/core/unsent.js';
 import { ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
 
 const FORBIDDEN = { code: 'FORBIDDEN', message: '', retry: false };
@@ -19,15 +20,15 @@ test('an edit that waits for a server and fails after a reload keeps its text un
   cluster.servers.forEach(server => server.kill());
   alice.edit(ROOM, 1, 'bad');
   const page = alice.reload();
-  assert.equal(editOf(page.state, ROOM, 1).error, null);
+  assert.deepEqual(page.state.unsent[ROOM].map(({ payload, error }) => [payload.text, error]), [['bad', null]]);
   cluster.servers.forEach(server => server.start());
   await clock.until(() => page.state.notice, 'the notice');
   assert.ok(page.state.notice.text.includes(ROOM));
   const last = page.reload();
   const { payload, error } = editOf(last.state, ROOM, 1);
   assert.deepEqual([payload.text, error.code], ['bad', 'FORBIDDEN']);
-  last.dismissEdit(ROOM, 1);
-  assert.deepEqual(last.state.edits, {});
+  last.discard(editOf(last.state, ROOM, 1).key);
+  assert.deepEqual(last.state.unsent, {});
 });
 
 test('a later edit replaces one that has failed or is about to fail', async () => {
@@ -35,7 +36,7 @@ test('a later edit replaces one that has failed or is about to fail', async () =
   await within(alice.edit(ROOM, 1, 'bad'));
   alice.edit(ROOM, 1, 'bad');
   await within(alice.edit(ROOM, 1, 'good'));
-  assert.deepEqual(alice.state.edits, {});
+  assert.deepEqual(alice.state.unsent, {});
   assert.deepEqual(textsInChat(cluster), ['good']);
 });
 
@@ -45,7 +46,7 @@ for (const isUpgrading of [false, true]) {
     cluster.chat.isUpgrading = isUpgrading;
     alice.edit(ROOM, 1, 'second', 'first');
     await within(alice.edit(ROOM, 1, 'third', 'second'));
-    assert.deepEqual([alice.state.edits, textsInChat(cluster)], [{}, ['third']]);
+    assert.deepEqual([alice.state.unsent, textsInChat(cluster)], [{}, ['third']]);
   });
 }
 
@@ -64,8 +65,8 @@ test('a confirmed edit is shown before its event arrives', async () => {
   const { cluster, alice, within } = await withMessage();
   cluster.holdsEvents = true;
   await within(alice.edit(ROOM, 1, 'second', 'first'));
-  const { edits, open, conversations } = alice.state;
-  assert.deepEqual([edits, texts(alice), conversations[0].last.text], [{}, ['second'], 'second']);
+  const { unsent, open, conversations } = alice.state;
+  assert.deepEqual([unsent, texts(alice), conversations[0].last.text], [{}, ['second'], 'second']);
   assert.ok(open.messages[0].edited);
 });
 
@@ -97,7 +98,7 @@ for (const [type, text] of [['EDIT', 'first'], ['DELETE', null]]) {
     };
     await within(alice.edit(ROOM, 1, 'second', 'first'));
     await clock.advance(100);
-    assert.deepEqual([alice.state.edits, texts(alice)], [{}, [text]]);
+    assert.deepEqual([alice.state.unsent, texts(alice)], [{}, [text]]);
   });
 }
 
@@ -124,7 +125,7 @@ test('any request that exceeds a frame is rejected without being sent', async ()
     await assert.rejects(within(alice.request('ROOMS', { pattern: HUGE }, options)), { code: 'FRAME_TOO_LARGE' });
   }
   await within(alice.edit(ROOM, 1, 'x'.repeat(261_000)));
-  assert.deepEqual(alice.state.edits, {});
+  assert.deepEqual(alice.state.unsent, {});
 });
 
 test('a message that was deleted for this user does not return when its sender edits it', async () => {

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { isSent, ROOM, texts, textsInChat, twoPeople } from './fakes/scenario.js';
 
+const draft = (page, to, text) => page.compose(undefined, { to, payload: { text } });
+const unsent = (page, name) => page.state.unsent[name].map(record => record.payload.text);
+
 test('a reload in the middle of sending neither loses nor duplicates messages', async () => {
   const { clock, cluster, browsers, alice } = await twoPeople();
   let page = alice;
@@ -16,7 +19,7 @@ test('a reload in the middle of sending neither loses nor duplicates messages', 
   await clock.advance(5_000);
   assert.deepEqual(textsInChat(cluster), Array.from({ length: written }, (_, i) => `m${i + 1}`));
   assert.deepEqual(texts(page), textsInChat(cluster).slice(-texts(page).length));
-  assert.deepEqual([...browsers.alice.stored.keys()].filter(key => key.includes('outbox')), []);
+  assert.deepEqual([...browsers.alice.stored.keys()].filter(key => key.includes('unsent')), []);
 });
 
 test('another tab sends the unsent messages of a closed tab', async () => {
@@ -66,11 +69,11 @@ test('a tab does not resend the pending messages of a live tab', async () => {
 test('without storage everything works until the page is closed', async () => {
   const { clock, cluster, browsers, alice, bob } = await twoPeople();
   browsers.alice.isStorageFull = true;
-  alice.setDraft(ROOM, 'half a sent');
+  draft(alice, ROOM, 'half a sent');
   alice.send('hello');
   cluster.server(1).kill();
   await clock.until(() => isSent(alice) && texts(bob).length === 1, 'the message');
-  assert.equal(alice.draft(alice.state.open.name), 'half a sent');
+  assert.deepEqual(unsent(alice, ROOM), ['half a sent']);
   const forbidden = browsers.bob.open('http://s3', { storage: () => { throw new Error('SecurityError'); } });
   const signedIn = forbidden.signIn('bob', 'correct horse');
   await clock.advance(200);
@@ -80,20 +83,19 @@ test('without storage everything works until the page is closed', async () => {
 
 test('a draft belongs to its conversation and survives a reload', async () => {
   const { clock, alice } = await twoPeople();
-  alice.setDraft(ROOM, 'half a sent');
-  alice.setDraft('@bob', 'psst');
+  draft(alice, ROOM, 'half a sent');
+  draft(alice, '@bob', 'psst');
   const page = alice.reload();
   page.open('@bob');
   await clock.advance(200);
-  assert.equal(page.draft(page.state.open.name), 'psst');
-  assert.equal(page.state.conversations.find(each => each.name === ROOM).draft, 'half a sent');
+  assert.deepEqual([unsent(page, '@bob'), unsent(page, ROOM)], [['psst'], ['half a sent']]);
 });
 
 test('signing out revokes the token in all tabs and leaves nothing behind', async () => {
   const { clock, cluster, browsers, alice, within } = await twoPeople();
   const second = browsers.alice.open('http://s2');
   await clock.advance(100);
-  alice.setDraft(ROOM, 'secret');
+  draft(alice, ROOM, 'secret');
   await within(alice.signOut());
   await clock.advance(500);
   assert.equal(alice.state.phase, 'signedOut');
@@ -108,12 +110,12 @@ test('a draft that is saved after its author has signed out is discarded', async
   await clock.advance(100);
   await within(alice.signOut());
   assert.equal(asleep.state.me, 'alice');
-  asleep.setDraft(ROOM, 'secret', 'alice');
-  alice.setDraft(ROOM, 'secret', 'alice');
+  draft(asleep, ROOM, 'secret');
+  draft(alice, ROOM, 'secret');
   await within(alice.signIn('bob', 'correct horse'));
-  alice.setDraft(ROOM, 'secret', 'alice');
+  draft(asleep, ROOM, 'secret');
   alice.reload();
-  assert.deepEqual([...browsers.alice.stored.keys()].filter(key => key.includes('draft')), []);
+  assert.deepEqual([...browsers.alice.stored.keys()].filter(key => key.includes('unsent')), []);
 });
 
 test('signing out while offline revokes the token when the network returns', async () => {

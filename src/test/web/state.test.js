@@ -22,7 +22,7 @@ test('an unsent message is never dated before the message above it, although the
 });
 
 test('a duplicate event changes nothing', () => {
-  const conversation = { name: ROOM, lastSeq: 0, readSeq: 0, recentSeqs: [], last: null, peerReadSeq: null, draft: '' };
+  const conversation = { name: ROOM, lastSeq: 0, readSeq: 0, recentSeqs: [], last: null, peerReadSeq: null };
   const events = [
     ['MESSAGE', { conversation: ROOM, seq: 1, sender: 'bob', text: 'hi @alice', time: 1 }],
     ['MESSAGE', { conversation: ROOM, seq: 2, sender: 'bob', text: 'there', time: 2, reply_to: 1, root: 1, broadcast: true }],
@@ -44,7 +44,7 @@ test('a duplicate event changes nothing', () => {
 
 test('a reused name starts a new conversation, but a duplicate event does not', () => {
   const message = (seq, text, time) => ['MESSAGE', { conversation: '@anna', seq, sender: 'anna', text, time }];
-  const conversation = { name: '@anna', lastSeq: 0, readSeq: 0, recentSeqs: [], last: null, peerReadSeq: null, draft: '' };
+  const conversation = { name: '@anna', lastSeq: 0, readSeq: 0, recentSeqs: [], last: null, peerReadSeq: null };
   const start = { ...INITIAL, me: 'alice', conversations: [conversation], open: opened('@anna', 1) };
   const apply = (state, [type, event]) => onEvent(state, type, event, true);
   const first = [message(1, 'one', 1), message(2, 'two', 2), message(1, 'one', 1)].reduce(apply, start);

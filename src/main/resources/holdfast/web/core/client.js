@@ -1,13 +1,12 @@
 /** @import { Environment } from './environment.js' */
 import { Alerts } from './alerts.js';
+import { Attachments } from './attachments.js';
 import { Connector } from './connector.js';
-import { Drafts } from './drafts.js';
 import { browserEnvironment } from './environment.js';
 import { errorMessage } from './errors.js';
 import { Files } from './files.js';
 import { Mentions } from './mentions.js';
-import { fromServer, isInMainView, own } from './messages.js';
-import { Outbox } from './outbox.js';
+import { fromServer, isInMainView } from './messages.js';
 import { Profiles } from './profiles.js';
 import { Requests } from './requests.js';
 import { Room } from './room.js';
@@ -22,6 +21,8 @@ import { Thread } from './thread.js';
 import { MainView } from './main-view.js';
 import { Timers } from './timers.js';
 import { firstUnreadSeq, markedUnread, positionAfter, unreadMentions, unreadOf } from './unread.js';
+import { isMessage, unsentIn } from './unsent.js';
+import { UNSENT_PREFIX, UnsentRecords } from './unsent-records.js';
 import { Writes } from './writes.js';
 
 const READ_TIMEOUT_MS = 15_000;
@@ -56,8 +57,8 @@ class Client {
   #servers;
   #requests;
   #connector;
-  #outbox;
-  #drafts;
+  #attachments;
+  #unsent;
   #sync;
   #files;
   #writes;
@@ -89,26 +90,30 @@ class Client {
     this.#timers = new Timers(env);
     this.#session = new Session(storage);
     this.#servers = new Servers(env, storage);
-    this.#drafts = new Drafts(env, storage, this.#store);
     this.#requests = new Requests(env, {
       onWritten: index => this.#session.wrote(index),
       onLeave: () => this.#connector.leave(),
       onNotLoggedIn: error => this.#onLoginRejected(error),
     });
-    this.#sync = new Sync({
-      env,
-      store: this.#store,
-      requests: this.#requests,
-      timers: this.#timers,
-      drafts: this.#drafts,
-    });
+    this.#sync = new Sync({ env, store: this.#store, requests: this.#requests, timers: this.#timers });
     const read = (type, payload, apply) => this.#sync.read(type, payload, apply);
     const write = (type, payload) => this.#writes.write(type, payload);
-    this.#outbox = new Outbox(env, storage, new Storage(env.tabStorage), records => this.#writes.resume(records));
-    this.#files = new Files(env, this.#store, this.#requests);
-    this.#writes = new Writes(env, this.#store, this.#outbox, this.#requests, read, this.#files, (record, error) =>
-      this.#onWriteFailed(record, error),
-    );
+    this.#attachments = new Attachments(env);
+    this.#unsent = new UnsentRecords(env, storage, this.#store, this.#attachments, {
+      onAdopted: record => this.#writes.onAdopted(record),
+      onChanged: (before, after) => this.#writes.onChanged(before, after),
+    });
+    this.#files = new Files(env, this.#store, this.#requests, this.#attachments);
+    this.#writes = new Writes({
+      env,
+      store: this.#store,
+      records: this.#unsent,
+      attachments: this.#attachments,
+      requests: this.#requests,
+      read,
+      files: this.#files,
+      onFailed: (record, error) => this.#onWriteFailed(record, error),
+    });
     this.#mainView = new MainView(
       this.#store,
       read,
@@ -124,15 +129,16 @@ class Client {
       onRejected: why => this.#showRejection(`The server rejected this page: ${why}. Contact the server operator.`),
       onSearching: () => this.#showConnection('connecting'),
       onDraining: () => this.#requests.pause(),
-      onRecovered: () => this.#showConnection('connected'),
+      onRecovered: isKept => {
+        if (isKept) this.#showConnection('connected');
+        this.#requests.sendDue();
+      },
       onLost: () => this.#onLost(),
       onLoggingIn: connection => this.#hasLoggedIn || this.#requests.readAhead(connection),
       onConnected: (connection, login) => this.#onConnected(connection, login),
       onLoginRejected: error => this.#onLoginRejected(error),
       onEvent: (type, event) => this.#onEvent(type, event),
     });
-    env.onHide(() => this.#outbox.leave());
-    env.onWake(() => this.#outbox.comeBack());
     env.attention.subscribe(() => env.attention.isPresent && this.#refreshBestEffortState());
     env.onStorage(key => this.#onStored(Storage.nameOf(key)));
     this.#store.change({ phase: 'signedOut', servers: this.#servers.list });
@@ -280,7 +286,7 @@ class Client {
     while (this.#requests.hasWrites && this.#env.monotonic() < end) {
       await new Promise(resolve => this.#env.setTimeout(resolve, 20));
     }
-    this.#drafts.clear(this.state.me);
+    this.#unsent.discardDrafts();
     this.#session.end(false);
     this.#endAccount();
     this.#connector.restart();
@@ -299,12 +305,12 @@ class Client {
 
   #beginAccount() {
     this.#changeAccount({ phase: 'signedIn', me: this.#session.username, isGuest: this.#session.isGuest });
-    this.#outbox.open(this.#session.username);
+    this.#unsent.open(this.#session.username);
     this.#load();
   }
 
   #endAccount(notice = null) {
-    this.#outbox.close();
+    this.#unsent.close();
     this.#requests.clear({ code: 'NOT_LOGGED_IN', message: 'You are signed out.' });
     this.#changeAccount({ phase: 'signedOut', notice });
   }
@@ -336,7 +342,7 @@ class Client {
     this.#session.read();
     if (this.#session.token === token) {
       const text = this.#session.isGuest ? 'Your guest session has ended.' : `You were signed out: ${error.message}`;
-      if (this.#session.isGuest) this.#drafts.clear(this.state.me); // Another user can take a guest's name.
+      if (this.#session.isGuest) this.#unsent.discardDrafts(); // Another user can take a guest's name.
       this.#session.end(true);
       this.#endAccount({ id: ++this.#noticeId, kind: 'info', text });
     }
@@ -346,8 +352,7 @@ class Client {
   // Handles a storage change by another tab. `name` is null if the storage was cleared or the key belongs to another
   // application.
   #onStored(name) {
-    if (name?.startsWith('outbox.')) this.#outbox.claimOthers();
-    else if (name?.startsWith('draft.')) this.#drafts.onStored(name);
+    if (name?.startsWith(UNSENT_PREFIX)) this.#unsent.get(name.slice(UNSENT_PREFIX.length));
     else if (name === null || name === 'session') this.#onSessionStored();
   }
 
@@ -555,7 +560,7 @@ class Client {
     const mark = markedUnread(this.state.preferences, name);
     if (mark === null) return;
     // An unsent reply will move the servers' position, so the mark is still needed.
-    if (position >= conversationOf(this.state, name)?.readSeq && !own(this.state.unsent, name))
+    if (position >= conversationOf(this.state, name)?.readSeq && !unsentIn(this.state, name).some(isMessage))
       this.clearUnreadMark(name);
     else if (position >= mark) this.#holdUnread(name, position + 1);
   }
@@ -604,8 +609,8 @@ class Client {
     return this.#connector.connection?.address ?? this.#env.origin;
   }
 
-  unsentFile(id) {
-    return this.#files.local(id);
+  get attachments() {
+    return this.#attachments;
   }
 
   loadMembers() {
@@ -629,17 +634,17 @@ class Client {
 
   // ---- writing
 
-  // Sends a message. The text may be empty if there are `attachments` (see Files.keep). With `inThread`, the main view
+  // Sends a message. `draft` has the `key` and `revealed` of its record, if it has one. With `inThread`, the main view
   // does not scroll. With `isBroadcast`, a reply in a room also appears in the main view.
   async send(
     text,
-    { replyTo = null, isBroadcast = false, attachments = [], inThread = false, to = this.state.open.name } = {},
+    { replyTo = null, isBroadcast = false, draft = {}, inThread = false, to = this.state.open.name } = {},
   ) {
     // A user who writes while catching up stays in place.
     const isCatchingUp = firstUnreadSeq(this.state, to) !== null;
     const keepsPlace = isCatchingUp || !isInMainView(to, { replyTo, isBroadcast });
     if (!isCatchingUp && replyTo === null) this.clearUnreadMark(to);
-    this.#writes.send(to, text, { replyTo, isBroadcast, attachments });
+    this.#writes.send(to, text, { replyTo, isBroadcast, ...draft });
     this.#typedAt = -Infinity;
     if (to !== this.state.open?.name) return;
     if (inThread) await this.#thread.showNewest();
@@ -667,16 +672,14 @@ class Client {
     );
   }
 
-  #onWriteFailed({ type, payload, to }, error) {
+  #onWriteFailed({ type, to }, error) {
     if (type === 'SET_PREFERENCE') this.#warn('A setting could not be stored.', error);
-    else if (type === 'EDIT') this.#warn(`Your edit in ${payload.conversation} was not saved.`, error);
-    else if (type === 'WITHDRAW' && error.code === 'UNKNOWN_TYPE')
-      this.#store.change({
-        notice: { text: `A message that you discarded may be in ${to} until the servers’ upgrade is complete.` },
-      });
+    else if (type === 'EDIT') this.#warn(`Your edit in ${to} was not saved.`, error);
+    else if (error.code === 'NOT_PREPARED')
+      this.#store.change({ notice: { text: `Your message to ${to} is still a draft. ${error.message}` } });
     else if (type === 'WITHDRAW') this.#warn(`A message that you discarded may still be in ${to}.`, error);
     else if (type === 'DELETE' && error.code !== 'NO_SUCH_MESSAGE')
-      this.#warn(`A message that you deleted is still in ${payload.conversation}.`, error);
+      this.#warn(`A message that you deleted is still in ${to}.`, error);
   }
 
   #warn(text, error) {
@@ -693,16 +696,10 @@ class Client {
     if (this.#writes.discard(key)) this.#store.change({ notice: { text } });
   }
 
-  // Edits a message. The edit is in `state.edits` until a server confirms it. If it fails, it stays there with its error.
-  // It fails with CONFLICT if the message no longer has `oldText`.
-  async edit(conversation, seq, text, oldText = undefined) {
-    this.dismissEdit(conversation, seq);
-    const edit = { type: 'EDIT', payload: { conversation, seq, text, old_text: oldText }, to: conversation };
-    await this.#writes.write(edit.type, edit.payload).catch(error => this.#onWriteFailed(edit, error));
-  }
-
-  dismissEdit(conversation, seq) {
-    this.#writes.dismissEdit(conversation, seq);
+  // Edits a message. A rejected edit becomes a draft with its error, which is CONFLICT if the message no longer has
+  // `oldText`.
+  edit(conversation, seq, text, oldText = undefined) {
+    return this.#writes.edit(conversation, { seq, text, old_text: oldText });
   }
 
   async remove(conversation, seq, whom = 'everyone') {
@@ -721,21 +718,15 @@ class Client {
     this.#connector.connection?.send('TYPING', { conversation: this.state.open.name }, {}, () => {});
   }
 
-  draft(name) {
-    return this.#drafts.get(name);
+  // Changes a draft as `UnsentRecords.compose` does, unless the user has signed out. A tab that was asleep may not know
+  // that yet.
+  compose(key, changes) {
+    return this.state.me && this.state.me === this.#session.storedUsername ? this.#unsent.compose(key, changes) : key;
   }
 
-  // Stores a draft, unless its `author` has signed out. A tab that was asleep may not know that yet.
-  setDraft(name, text, author = this.state.me) {
-    if (author === this.state.me && author === this.#session.storedUsername) this.#drafts.set(name, text);
-  }
-
-  draftFiles(name) {
-    return this.#drafts.files(name);
-  }
-
-  setDraftFiles(name, files, author) {
-    if (author === this.state.me && author === this.#session.storedUsername) this.#drafts.setFiles(name, files);
+  // Moves the drafts and unconfirmed writes of a conversation to its new name.
+  renameUnsent(from, to) {
+    this.#unsent.rename(from, to);
   }
 
   loadTitle(room) {

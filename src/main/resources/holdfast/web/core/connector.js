@@ -55,7 +55,7 @@ export class Connector {
 
   // The listener receives these calls:
   // - onSearching(): a search for a server has started.
-  // - onRecovered(): the search was cancelled, because the current server responds again.
+  // - onRecovered(isKept): the current server responds again. With `isKept`, that has cancelled the search.
   // - onDraining(): no more requests should be sent on the current connection.
   // - onLoggingIn(connection): LOGIN was sent on a connection that may still turn out to be unusable.
   // - onConnected(connection, login) and onLost(): a connection is ready, or has closed.
@@ -248,10 +248,12 @@ export class Connector {
   }
 
   #onRecovered() {
-    if (this.#search?.reason !== SILENT) return;
-    this.#cancelSearch();
-    this.#servers.succeeded(this.connection.address);
-    this.#listener.onRecovered();
+    const isKept = this.#search?.reason === SILENT;
+    if (isKept) {
+      this.#cancelSearch();
+      this.#servers.succeeded(this.connection.address);
+    }
+    this.#listener.onRecovered(isKept);
   }
 
   #onClosed(connection) {

@@ -3,6 +3,7 @@ import { onEvent } from './state.js';
 
 /**
  * @typedef {object} Edit
+ * @property {string} [key] The key of its record.
  * @property {string} conversation
  * @property {number} seq
  * @property {string} text
@@ -40,14 +41,14 @@ export class ConfirmedEdits {
    * @param {number} time
    */
   onConfirmed(edit, time) {
-    const entry = this.#awaited.find(each => each.edit === edit);
+    const entry = this.#awaited.find(each => each.edit.key === edit.key);
     if (entry) entry.edited = time;
     this.#show(edit);
   }
 
   /** @param {Edit} edit */
   onRejected(edit) {
-    this.#awaited = this.#awaited.filter(each => each.edit !== edit);
+    this.#awaited = this.#awaited.filter(each => each.edit.key !== edit.key);
   }
 
   /**

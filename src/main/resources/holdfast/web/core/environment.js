@@ -1,5 +1,6 @@
 import { Attention } from './attention.js';
 import { blobStore } from './files.js';
+import { prepare } from './images.js';
 
 // The browser APIs that the client uses. Tests replace the clock, the network and the storage here.
 
@@ -17,6 +18,7 @@ export function browserEnvironment() {
     storage: () => localStorage,
     tabStorage: () => sessionStorage,
     blobs: blobStore(),
+    prepare,
     locks: navigator.locks,
     randomId,
     random: Math.random,
@@ -32,7 +34,7 @@ export function browserEnvironment() {
     onWake(callback) {
       document.addEventListener('visibilitychange', () => document.visibilityState === 'visible' && callback());
       addEventListener('pageshow', event => event.persisted && callback());
-      addEventListener('online', callback);
+      for (const type of ['online', 'offline']) addEventListener(type, callback);
     },
     onHide: callback => addEventListener('pagehide', callback),
     onStorage: callback => addEventListener('storage', event => callback(event.key)),

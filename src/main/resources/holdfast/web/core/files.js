@@ -28,56 +28,24 @@ const partsOf = files =>
     { id: file, size },
   ]);
 
-// Manages attachments: stores them until they are sent, uploads them, and requests download links.
+// Uploads files, and requests download links.
 export class Files {
   #env;
   #store;
   #requests;
-  #blobs = new Map();
+  #attachments;
   #uploading = Promise.resolve();
   #links = new Map();
   #wanted = null;
 
-  constructor(env, store, requests) {
+  constructor(env, store, requests, attachments) {
     this.#env = env;
     this.#store = store;
     this.#requests = requests;
+    this.#attachments = attachments;
   }
 
   // ---- uploads
-
-  // Stores attachments ({ blob, name, preview, width, height }) so that they survive a reload. Returns their
-  // metadata, including the ids under which they are stored.
-  /** @returns {FileInfo[]} */
-  keep(attachments) {
-    const put = blob => {
-      const id = this.#env.randomId();
-      this.#blobs.set(id, blob);
-      this.#env.blobs?.put(id, blob);
-      return id;
-    };
-    return attachments.map(({ blob, name, preview, width, height }) => ({
-      file: put(blob),
-      name,
-      type: blob.type,
-      size: blob.size,
-      width,
-      height,
-      ...(preview && { preview: put(preview), previewSize: preview.size }),
-    }));
-  }
-
-  // Resolves with the content of an unsent file, or with undefined.
-  async local(id) {
-    return this.#blobs.get(id) ?? this.#env.blobs?.get(id);
-  }
-
-  forget(files = []) {
-    for (const { id } of partsOf(files)) {
-      this.#blobs.delete(id);
-      this.#env.blobs?.remove(id);
-    }
-  }
 
   // Uploads the files of the message `key`, and resolves once a majority of the servers has them. Uploads for different
   // messages run one after another. `check` is called before each request, and cancels the upload by throwing.
@@ -99,7 +67,7 @@ export class Files {
   // Uploads one file. Each response gives the offset to continue from, so a failover needs no special handling.
   async #send(key, parts, part, check, isDone) {
     const { id: file, size } = part;
-    const blob = await this.local(file);
+    const blob = await this.#attachments.get(file);
     let length = 2 * CHUNK_BYTES_MIN;
     let fastest = Infinity;
     while (!isDone()) {

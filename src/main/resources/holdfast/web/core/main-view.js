@@ -4,6 +4,7 @@ import { CONTEXT, trim, fromServer, merge, sentMessages, withUnsent } from './me
 import { opened, UNREAD_LISTED_MAX } from './model.js';
 import { conversationOf, inAllMessages, inMessages, isListed, loadedOf, onEvent } from './state.js';
 import { firstUnreadSeq, isIgnored, positionOf, unreadOf } from './unread.js';
+import { unsentIn } from './unsent.js';
 
 const PAGE = 50;
 const PAGE_MAX = 200; // The most that servers return.
@@ -137,7 +138,7 @@ export class MainView {
   }
 
   // Loads the message that is quoted in a reply. Also drops cached quoted messages that are no longer needed by any
-  // loaded reply.
+  // loaded reply or draft.
   async loadQuoted(seq) {
     if (!this.#open) return;
     const { name, visit } = this.#open;
@@ -145,6 +146,7 @@ export class MainView {
       const { open } = state;
       if (open?.visit !== visit) return state;
       const needed = new Set([...open.messages, ...(open.thread?.messages ?? [])].map(message => message.replyTo));
+      unsentIn(state, name).forEach(({ payload }) => needed.add(payload.reply_to));
       const others = open.quoted.filter(message => message.seq !== seq && needed.has(message.seq));
       const loaded = page.messages.filter(message => message.seq === seq).map(fromServer);
       return { ...state, open: { ...open, quoted: [...others, ...loaded] } };

@@ -1,4 +1,6 @@
 /** @import { FileInfo } from './files.js' */
+/** @import { Unsent } from './unsent.js' */
+import { namesOf } from './files.js';
 
 // Pure functions on the message list of the open conversation. The list is sorted by seq, with the user's unsent
 // messages at the end.
@@ -46,31 +48,14 @@ export function fromServer(message) {
   };
 }
 
-export function fromOutbox(record, me) {
-  return {
-    key: record.key,
-    seq: null,
-    requestId: record.requestId,
-    sender: me,
-    text: record.payload.text,
-    time: record.time,
-    afterSeq: record.error ? record.afterSeq : null,
-    edited: null,
-    deleted: false,
-    replyTo: record.payload.reply_to ?? null,
-    root: null,
-    isBroadcast: record.payload.broadcast === true,
-    thread: null,
-    notifies: [],
-    notifiesAll: false,
-    mentions: [],
-    reactions: {},
-    files: record.payload.files ?? [],
-    senderDeleted: false,
-    isGuest: false,
-    status: record.error ? (record.error.code === 'FORGOTTEN' ? 'unknown' : 'rejected') : 'sending',
-    error: record.error ?? null,
-  };
+// Returns the row for a record of unsent.js. Files that are still being prepared are shown by their names.
+/** @param {Unsent} record @returns {Message} */
+export function fromUnsent({ key, requestId, account, payload, attachments, root, time, afterSeq, error }) {
+  const files = payload.files ?? attachments.map(({ id, name, size = 0 }) => ({ file: id, name, type: '', size }));
+  const text = payload.text || namesOf(files);
+  const message = fromServer({ ...payload, reply_to: payload.reply_to ?? root, seq: null, sender: account, time });
+  const status = error ? (error.code === 'FORGOTTEN' ? 'unknown' : 'rejected') : 'sending';
+  return { ...message, key, requestId, text, files, root, afterSeq: error ? afterSeq : null, status, error };
 }
 
 // Returns whether a room message notifies this account, as decided by the server that accepted the message.
@@ -142,7 +127,8 @@ export function withUnsent(messages, unsent) {
 }
 
 function isSame(a, b) {
-  return a && ['seq', 'status', 'requestId', 'error', 'time'].every(field => a[field] === b[field]);
+  const fields = ['seq', 'status', 'requestId', 'time'];
+  return a && fields.every(field => a[field] === b[field]) && JSON.stringify(a.files) === JSON.stringify(b.files);
 }
 
 export function change(messages, seq, changes) {

@@ -1,6 +1,7 @@
 // The types and initial values of the client's state. state.js has the functions that change it.
 
 /** @import { Message } from './messages.js' */
+/** @import { Unsent } from './unsent.js' */
 
 // Servers list at most this many unread messages per main view. If a list reaches this limit, older unread
 // messages may be missing from it.
@@ -50,11 +51,8 @@ export const INITIAL = {
   // The titles of rooms that are not in `conversations`, by room name. The value is '' if a room has no title.
   /** @type {Record<string, string>} */
   titles: {},
-  /** @type {Record<string, Message>} Each conversation's last failed message, or else its last pending one. */
+  /** @type {Record<string, Unsent[]>} Each conversation's drafts and unconfirmed changes, oldest first. */
   unsent: {},
-  // The outbox record of each message's latest edit that is unconfirmed or has failed, by `conversation/seq`.
-  /** @type {Record<string, { key: string, payload: { conversation: string, seq: number, text: string }, error: any }>} */
-  edits: {},
   // Upload progress by message key: bytes uploaded, and the number of servers that have a copy.
   /** @type {Record<string, { held: number, size: number, copies: number, needed: number }>} */
   uploads: {},
@@ -156,7 +154,7 @@ export function openedThread(root, visit) {
 
 /** @typedef {ReturnType<typeof fromConversation>} Conversation */
 
-export function fromConversation(item, draft) {
+export function fromConversation(item) {
   const { last } = item;
   return {
     name: item.conversation,
@@ -181,6 +179,5 @@ export function fromConversation(item, draft) {
     isGroup: item.group === true,
     title: item.title ?? '',
     posting: item.posting ?? 'members',
-    draft,
   };
 }

@@ -122,12 +122,8 @@ export class Requests {
     this.#isPaused = true;
   }
 
-  resume() {
-    this.#isPaused = false;
-    this.sendDue();
-  }
-
-  // Sends the requests that need not wait.
+  // Sends the requests that need not wait. A silent connection gets none: its socket would deliver them when the
+  // network returns, even those that the user has discarded meanwhile.
   sendDue() {
     const connection = this.#connection ?? this.#candidate;
     const isDue = request =>
@@ -135,7 +131,7 @@ export class Requests {
         ? request.state === 'waiting' && !(request.requestId && this.#areWritesPaused)
         : request.isQuery && request.sentOn !== connection;
     for (const request of [...this.#queue]) {
-      if (!connection || this.#isPaused || connection.inFlight >= IN_FLIGHT_MAX) return;
+      if (!connection || connection.isSilent || this.#isPaused || connection.inFlight >= IN_FLIGHT_MAX) return;
       if (isDue(request)) this.#attempt(request, connection);
     }
   }

@@ -76,6 +76,10 @@ export class Connection {
     return this.#isClosed;
   }
 
+  get isSilent() {
+    return this.#isSilent;
+  }
+
   get inFlight() {
     return this.#inFlight.size;
   }

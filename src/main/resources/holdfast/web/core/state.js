@@ -26,7 +26,7 @@ export const oldestReply = ({ root, messages }) => messages.find(message => mess
 
 // Returns whether a message is a reply in the thread. The local copy of the user's own reply has no `root`, because
 // only servers set that field, so it is matched by `replyTo`.
-/** @param {OpenThread} thread @param {Message} message */
+/** @param {Pick<OpenThread, 'root' | 'messages'>} thread @param {Message} message */
 export const belongsTo = (thread, { root, replyTo }) =>
   (root ?? replyTo) === thread.root || (replyTo !== null && thread.messages.some(each => each.seq === replyTo));
 
@@ -61,10 +61,6 @@ export function withReply(state, name, message, isUnwatched = false) {
   return { ...state, open: { ...state.open, thread: { ...next, firstUnread } } };
 }
 
-// Returns the edit of a message that is unconfirmed or has failed, if any.
-/** @param {State} state */
-export const editOf = (state, conversation, seq) => state.edits[`${conversation}/${seq}`];
-
 /** @type {WeakMap<Conversation[], Map<string, Conversation>>} An index, because every row of the list looks up names. */
 const byName = new WeakMap();
 
@@ -96,10 +92,10 @@ export const outdated = state => ({
 // Inserts a page of conversations after those of the earlier pages, whose names are in `earlier`. Local read positions
 // that no server has confirmed yet are kept.
 /** @param {State} state @param {Set<string>} earlier @returns {State} */
-export function conversationsLoaded(state, items, earlier, draftOf) {
+export function conversationsLoaded(state, items, earlier) {
   const loaded = items.map(item => {
     const known = conversationOf(state, item.conversation);
-    const fresh = fromConversation(item, draftOf(item.conversation));
+    const fresh = fromConversation(item);
     return known && known.readSeq > fresh.readSeq ? markedRead(fresh, known.readSeq) : fresh;
   });
   const names = new Set(loaded.map(each => each.name));

@@ -30,7 +30,6 @@ export class Sync {
   #store;
   #requests;
   #timers;
-  #draftOf;
 
   // The running load of the conversation list, or null. `isOutdated` means that another must follow.
   #listing = null;
@@ -49,12 +48,11 @@ export class Sync {
   #lastMessage = null;
   #lastMissed = null;
 
-  constructor({ env, store, requests, timers, drafts }) {
+  constructor({ env, store, requests, timers }) {
     this.#env = env;
     this.#store = store;
     this.#requests = requests;
     this.#timers = timers;
-    this.#draftOf = name => drafts.get(name);
   }
 
   // Sends a read request, replaces the state with apply(state, response), and resolves with the response.
@@ -140,7 +138,7 @@ export class Sync {
   #listAgain(name) {
     return this.read('CONVERSATIONS', { limit: PAGE, timeline: true }, (state, { conversations }) => {
       const wanted = conversations.filter(each => each.conversation === name);
-      const loaded = conversationsLoaded(state, wanted, new Set(), this.#draftOf);
+      const loaded = conversationsLoaded(state, wanted, new Set());
       // A known conversation keeps its place in the list.
       return conversationOf(state, name) ? changeConversation(state, name, () => conversationOf(loaded, name)) : loaded;
     });
@@ -186,7 +184,7 @@ export class Sync {
 
   #readPage(range, listed) {
     return this.read('CONVERSATIONS', { ...range, timeline: true }, (state, { conversations, invited }) => ({
-      ...conversationsLoaded(state, conversations, listed, this.#draftOf),
+      ...conversationsLoaded(state, conversations, listed),
       invitedTo: range.after === undefined ? (invited ?? INITIAL.invitedTo) : state.invitedTo,
     }));
   }

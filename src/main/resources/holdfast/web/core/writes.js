@@ -1,23 +1,29 @@
 import { ConfirmedEdits } from './edits.js';
 import { namesOf } from './files.js';
-import { fromOutbox, fromServer, isInMainView, merge, withUnsent } from './messages.js';
+import { fromUnsent, isInMainView, merge, withUnsent } from './messages.js';
 import { RequestError } from './requests.js';
-import { conversationOf, editOf, inMessages, withReply } from './state.js';
+import { conversationOf, inMessages, withReply } from './state.js';
 import { seenUpTo } from './unread.js';
+import { editOf, isDraft, isMessage, isPending, unsentIn } from './unsent.js';
 
 const UNREACHED_MAX = 20; // Messages.
 const SEARCH_PAGE = 200;
 const SEARCH_PAGES_MAX = 25;
-const UPGRADE_RETRY_MS = 5_000;
 
-// Sends the user's messages and other small writes. Each stays in the outbox and is retried until a server reports its
-// outcome.
-//
-// The outbox record of a message has `isUntried` until a page has sent it.
+// Returns the payload of a record's request.
+function payloadOf({ type, to, sentTo = to, root, payload }) {
+  if (type === 'SEND') return { to: sentTo, ...payload, reply_to: payload.reply_to ?? root ?? undefined };
+  return to && type !== 'WITHDRAW' ? { conversation: sentTo, ...payload } : payload;
+}
+
+const editIn = ({ key, to, payload }) => ({ key, conversation: to, ...payload });
+
+// Sends the records of unsent.js. Each is retried until a server reports its outcome.
 export class Writes {
   #env;
   #store;
-  #outbox;
+  #records;
+  #attachments;
   #requests;
   #read;
   #files;
@@ -28,10 +34,11 @@ export class Writes {
   #awaited = new Map();
 
   // `onFailed(record, error)` is called if a write that nothing waits for is rejected.
-  constructor(env, store, outbox, requests, read, files, onFailed) {
+  constructor({ env, store, records, attachments, requests, read, files, onFailed }) {
     this.#env = env;
     this.#store = store;
-    this.#outbox = outbox;
+    this.#records = records;
+    this.#attachments = attachments;
     this.#requests = requests;
     this.#read = read;
     this.#files = files;
@@ -40,13 +47,7 @@ export class Writes {
   }
 
   unsentOf(name) {
-    return this.#unsent
-      .filter(record => record.payload.to === name)
-      .map(record => fromOutbox(record, this.#store.state.me));
-  }
-
-  get #unsent() {
-    return this.#outbox.records.filter(record => record.type === 'SEND');
+    return unsentIn(this.#store.state, name).filter(isMessage).map(fromUnsent);
   }
 
   // Handles a MESSAGE event. If it is the first for a message that this tab has sent, returns that message's `seen`.
@@ -61,143 +62,116 @@ export class Writes {
     this.#edits.onEdited(event);
   }
 
-  send(name, text, { replyTo, isBroadcast, attachments }) {
-    const afterSeq = conversationOf(this.#store.state, name)?.lastSeq ?? 0;
-    const files = attachments.length > 0 ? this.#files.keep(attachments) : undefined;
-    const payload = {
-      to: name,
-      text: text || namesOf(attachments),
-      reply_to: replyTo ?? undefined,
-      broadcast: isBroadcast || undefined,
-      files,
-    };
-    this.#submit({ ...this.#record('SEND', payload, afterSeq), isUntried: true }).catch(() => {});
+  // Submits the draft `key`, unless another tab has done so. Without a key, submits a new message.
+  send(to, text, { key = null, revealed = [], replyTo, isBroadcast }) {
+    const payload = { reply_to: replyTo ?? undefined, broadcast: isBroadcast || undefined };
+    const draft = key ? this.#records.get(key) : this.#records.create({ to, payload });
+    if (draft && isDraft(draft)) this.#start(this.#submit({ ...draft, revealed, payload: { ...draft.payload, text } }));
+  }
+
+  edit(to, payload) {
+    const draft = editOf(this.#store.state, to, payload.seq) ?? this.#records.create({ type: 'EDIT', to });
+    const record = this.#submit({ ...draft, payload });
+    this.#edits.onSubmitted(editIn(record));
+    return this.#start(record);
   }
 
   // Resolves once a server has confirmed the change.
-  write(type, payload) {
-    return this.#submit(this.#record(type, payload));
+  write(type, { conversation: to = '', ...payload }) {
+    return this.#attempt(this.#submit(this.#records.create({ type, to, payload })));
   }
 
   retry(key) {
-    const record = this.#outbox.records.find(each => each.key === key);
-    if (!record?.error) return;
-    this.#outbox.remove(key);
-    const again = { ...record, error: null, requestId: this.#env.randomId(), since: this.#requests.index };
-    this.#submit(again).catch(() => {});
+    const record = this.#records.get(key);
+    if (record?.stage === 'failed') this.#start(this.#submit(record));
   }
 
-  // Forgets the edit of a message, if it has failed.
-  dismissEdit(conversation, seq) {
-    const edit = editOf(this.#store.state, conversation, seq);
-    if (edit?.error) this.discard(edit.key);
-  }
-
-  // Discards an unsent message or a failed edit. Returns true if a server may have the message, which is then withdrawn.
+  // Discards a draft or a message. Returns true if a server may have the message, which is then withdrawn.
   discard(key) {
-    const record = this.#outbox.records.find(each => each.key === key);
+    const record = this.#records.get(key);
     if (!record) return false;
-    const { type, requestId, since, payload, error, isUntried } = record;
-    const mayArrive = type === 'SEND' && (error ? error.code === 'FORGOTTEN' : !isUntried);
-    this.#requests.withdraw(requestId);
-    if (mayArrive) {
-      const withdrawal = { ...this.#record('WITHDRAW', {}), requestId, since, to: payload.to };
-      this.#submit(withdrawal).catch(failure => this.#onFailed(withdrawal, failure));
-    }
-    this.#end(record);
-    this.show();
+    const { type, stage, to, requestId, since, error } = record;
+    const mayArrive = type === 'SEND' && (stage === 'transmitted' || error?.code === 'FORGOTTEN');
+    this.#records.remove(key);
+    const withdrawal = { type: 'WITHDRAW', stage: 'waiting', to, requestId, since };
+    if (mayArrive) this.#start(this.#records.append(this.#records.create(withdrawal)));
     return mayArrive;
   }
 
-  #end({ key, payload }) {
-    this.#outbox.remove(key);
-    this.#files.forget(payload.files);
+  // Resumes a record that a reload or another tab has left behind.
+  onAdopted(record) {
+    if (isPending(record)) this.#start(record);
   }
 
-  #has = key => this.#outbox.records.some(record => record.key === key);
-
-  // Resends the writes left behind by a reload or by another tab.
-  resume(records) {
-    for (const stored of records.filter(one => !one.error)) {
-      // Release 1.4 stored a withdrawal as a SEND with this flag.
-      const changes = stored.isUnwanted && { type: 'WITHDRAW', payload: {}, to: stored.payload.to, isUnwanted: false };
-      if (changes) this.#outbox.change(stored.key, changes);
-      const record = { ...stored, ...changes };
-      this.#attempt(record).catch(error => this.#onFailed(record, error));
-    }
-    this.show();
+  // Shows the change of a message's record in the open conversation. A message without a record is never sent again,
+  // whichever tab has removed it.
+  onChanged(before, after) {
+    if (![before, after].some(record => record && isMessage(record))) return;
+    if (!after) this.#requests.withdraw(before.requestId);
+    const { state } = this.#store;
+    const name = state.open?.name;
+    if (name) this.#store.set(inMessages(state, name, messages => withUnsent(messages, this.unsentOf(name))));
   }
 
-  show() {
-    const messages = this.#unsent;
-    const failedLast = [...messages, ...messages.filter(record => record.error)];
-    const entries = failedLast.map(record => [record.payload.to, fromOutbox(record, this.#store.state.me)]);
-    const edits = this.#outbox.records
-      .filter(record => record.type === 'EDIT')
-      .map(record => [`${record.payload.conversation}/${record.payload.seq}`, record]);
-    this.#store.change({ unsent: Object.fromEntries(entries), edits: Object.fromEntries(edits) });
-    const { open } = this.#store.state;
-    if (!open) return;
-    this.#store.set(
-      inMessages(this.#store.state, open.name, messages => withUnsent(messages, this.unsentOf(open.name))),
-    );
-  }
-
-  #record(type, payload, afterSeq = null) {
-    const requestId = this.#env.randomId();
-    return {
-      key: requestId,
-      requestId,
-      since: this.#requests.index,
-      type,
-      payload,
-      afterSeq,
-      time: this.#env.now(),
-      error: null,
-    };
-  }
-
+  // Stores a record as a new request. That is one write, so a crash leaves either the draft or the request.
   #submit(record) {
-    const kept = this.#outbox.add(record);
-    if (kept.type === 'EDIT') this.#edits.onSubmitted(kept.payload);
-    this.show();
-    return this.#attempt(kept);
+    return this.#records.append({
+      ...record,
+      stage: record.attachments.length > 0 ? 'preparing' : 'waiting',
+      requestId: record.requestId ? this.#env.randomId() : record.key,
+      since: this.#requests.index,
+      sentTo: undefined,
+      afterSeq: conversationOf(this.#store.state, record.to)?.lastSeq ?? 0,
+      error: null,
+    });
+  }
+
+  #start(record) {
+    const done = record.stage === 'preparing' ? this.#prepare(record) : this.#attempt(record);
+    return done.catch(error => this.#onFailed(record, error));
+  }
+
+  // Prepares a message's files, and then sends it. If a file needs the user's decision, the message becomes a draft.
+  async #prepare(record) {
+    const { key, payload } = record;
+    const { files, error } = await this.#attachments.filesOf(record).then(
+      files => ({ files, error: null }),
+      ({ message }) => ({ files: [], error: { code: 'NOT_PREPARED', message } }),
+    );
+    const now = this.#records.get(key);
+    if (now?.stage !== 'preparing') return this.#attachments.release({ attachments: [], payload: { files } }, record);
+    if (error) return this.#onFailed(this.#records.change(key, { stage: 'draft', error }), error);
+    const prepared = { ...payload, text: payload.text || namesOf(files), files };
+    return this.#attempt(this.#records.change(key, { stage: 'waiting', attachments: [], payload: prepared }));
   }
 
   async #attempt(record) {
-    const { key, type, payload, requestId, since, time, isUntried } = record;
-    const onFirstAttempt = sent =>
-      (isUntried || sent !== since) && this.#outbox.change(key, { since: sent, isUntried: false });
-    // The user may read on while a message waits, so each attempt sends the current `seen`.
+    const { key, type, payload, requestId, since, time } = record;
+    // The conversation may be renamed while the record waits, and the user may read on.
+    let latest = record;
+    const onFirstAttempt = sent => {
+      const { to, sentTo = to } = this.#records.get(key) ?? latest;
+      latest = this.#records.change(key, { stage: 'transmitted', since: sent, sentTo }) ?? latest;
+    };
     const currentPayload = () => {
-      if (type !== 'SEND') return payload;
-      const seen = seenUpTo(this.#store.state, payload.to);
+      if (type !== 'SEND') return payloadOf(latest);
+      const seen = seenUpTo(this.#store.state, latest.to);
       if (!this.#awaited.has(requestId)) this.#awaited.set(requestId, seen);
-      return { ...payload, seen };
+      return { ...payloadOf(latest), seen };
     };
     try {
       const request = () => this.#requests.add({ type, currentPayload, requestId, since, time, onFirstAttempt });
       const response = await (payload.files ? this.#afterUpload(record, request) : request());
-      if (type === 'SEND') this.#onSent(record, response);
-      else this.#outbox.remove(key);
-      if (type === 'EDIT') this.#onEditSaved(payload);
+      if (type === 'SEND') this.#onSent(latest, response);
+      else this.#records.remove(key);
+      if (type === 'EDIT') this.#edits.onConfirmed(editIn(latest), this.#env.now());
       return response;
     } catch (error) {
       this.#awaited.delete(requestId);
-      if (error.code === 'FORGOTTEN' && type !== 'WITHDRAW') return this.#onForgotten(record, error);
-      if (error.code === 'UNKNOWN_TYPE' && type === 'WITHDRAW') return this.#afterUpgrade(record, error);
-      this.#onRejected(record, error);
+      if (error.code === 'FORGOTTEN' && type !== 'WITHDRAW') return this.#onForgotten(latest, error);
+      this.#onRejected(latest, error);
       throw error;
     }
-  }
-
-  // Keeps a withdrawal until the servers' upgrade is complete, which no event reports. The user is told once.
-  async #afterUpgrade(record, error) {
-    if (!record.isPostponed) this.#onFailed(record, error);
-    this.#outbox.change(record.key, { isPostponed: true });
-    await new Promise(resolve => this.#env.setTimeout(resolve, UPGRADE_RETRY_MS));
-    const kept = this.#outbox.records.find(each => each.key === record.key);
-    if (kept) this.#attempt(kept).catch(failure => this.#onFailed(kept, failure));
   }
 
   // Uploads a message's files, waits until they are replicated, and then calls `request` to queue the message. Queuing
@@ -205,7 +179,7 @@ export class Writes {
   async #afterUpload({ key, payload }, request) {
     const check = () => {
       // The user has discarded the message or signed out.
-      if (!this.#has(key)) throw new RequestError({ code: 'NOT_LOGGED_IN', message: '' });
+      if (!this.#records.get(key)) throw new RequestError({ code: 'NOT_LOGGED_IN', message: '' });
     };
     for (;;) {
       await this.#files.upload(key, payload.files, check);
@@ -219,25 +193,15 @@ export class Writes {
     }
   }
 
-  #onEditSaved(edit) {
-    this.#edits.onConfirmed(edit, this.#env.now());
-    this.show();
-  }
-
   #onSent(record, { conversation, seq, time }) {
-    this.#end(record);
-    const message = {
-      ...fromServer({ ...record.payload, seq, time, sender: this.#store.state.me }),
-      key: record.key,
-      requestId: record.requestId,
-    };
+    this.#records.remove(record.key);
+    const message = { ...fromUnsent(record), seq, time, root: null, status: 'sent' };
     const { open } = this.#store.state;
     const isShown = open?.name === conversation && !open.isStale && !open.messages.some(each => each.seq === seq);
     if (isShown && isInMainView(conversation, message) && (!open.hasNewer || open.isGoingToEnd)) {
       this.#store.set(inMessages(this.#store.state, conversation, messages => merge(messages, [message])));
     }
     this.#store.set(withReply(this.#store.state, conversation, message));
-    this.show();
     // Errors are ignored, because the message has been sent anyway.
     this.#checkReach(conversation, message).catch(() => {});
   }
@@ -259,18 +223,19 @@ export class Writes {
     });
   }
 
-  // Handles a rejected write. If the error is NOT_LOGGED_IN, the write stays in the outbox and is resent after the next
-  // sign-in. The user's text is kept with the error, unless it was withdrawn, or a later edit has replaced it.
-  #onRejected(record, error) {
-    const { key, type, payload } = record;
-    if (type === 'EDIT') this.#edits.onRejected(payload);
-    if (error.code === 'NOT_LOGGED_IN') return;
-    const { code, message } = error;
-    const isLatestEdit = editOf(this.#store.state, payload.conversation, payload.seq)?.key === key;
-    if ((type === 'SEND' && code !== 'WITHDRAWN') || isLatestEdit)
-      this.#outbox.change(key, { error: { code, message } });
-    else this.#end(record);
-    this.show();
+  // Handles a rejected write. If the error is NOT_LOGGED_IN, the record stays and is resent after the next sign-in.
+  // The user's text is kept with the error, unless it was withdrawn, or a later edit builds on it.
+  #onRejected(record, { code, message }) {
+    const { key, type, to, payload } = record;
+    if (type === 'EDIT') this.#edits.onRejected(editIn(record));
+    if (code === 'NOT_LOGGED_IN') return;
+    const error = { code, message };
+    if (type === 'SEND' && code !== 'WITHDRAWN') return void this.#records.change(key, { stage: 'failed', error });
+    const isSameEdit = each => type === 'EDIT' && each.type === type && each.payload.seq === payload.seq;
+    const last = unsentIn(this.#store.state, to).findLast(isSameEdit);
+    if (last && (last.key === key || isDraft(last)))
+      this.#records.change(last.key, { stage: 'draft', error, payload: { ...payload, text: last.payload.text } });
+    if (last?.key !== key) this.#records.remove(key);
   }
 
   // Handles FORGOTTEN: the servers no longer know whether an earlier attempt was applied. A message is looked up in the
@@ -278,7 +243,7 @@ export class Writes {
   async #onForgotten(record, error) {
     const found = record.type === 'SEND' ? await this.#find(record) : null;
     if (found) {
-      this.#onSent(record, { conversation: record.payload.to, ...found });
+      this.#onSent(record, { conversation: record.to, ...found });
       return found;
     }
     if (found === undefined) {
@@ -287,20 +252,18 @@ export class Writes {
     }
     // Send a PING to learn the current log `index`. A retry with the old `since` would get FORGOTTEN again.
     await this.#requests.add({ type: 'PING' });
-    if (!this.#has(record.key)) return null; // The user has discarded it meanwhile.
-    const renewed = { requestId: this.#env.randomId(), since: this.#requests.index };
-    this.#outbox.change(record.key, renewed);
-    this.show();
-    return this.#attempt({ ...record, ...renewed });
+    const request = { requestId: this.#env.randomId(), since: this.#requests.index, sentTo: undefined };
+    const renewed = this.#records.change(record.key, { ...request, stage: 'waiting' });
+    return renewed ? this.#attempt(renewed) : null; // The user may have discarded it meanwhile.
   }
 
-  // Searches the conversation's history for the message of an outbox record. Returns the message if it is found, null
+  // Searches the conversation's history for the message of a record. Returns the message if it is found, null
   // if no server applied it, or undefined if the search gives up after SEARCH_PAGES_MAX pages. The read is
   // linearizable, so it waits for a primary: until then, the message may be in a log without being in the history.
   async #find(record) {
     let after = record.afterSeq;
     for (let page = 0; page < SEARCH_PAGES_MAX; page++) {
-      const range = { conversation: record.payload.to, after, limit: SEARCH_PAGE };
+      const range = { conversation: record.to, after, limit: SEARCH_PAGE };
       const { messages, more } = await this.#requests.add({ type: 'HISTORY', payload: range, read: 'linearizable' });
       const found = messages.find(message => message.request_id === record.requestId);
       if (found || !more) return found ?? null;

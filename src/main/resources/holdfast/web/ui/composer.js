@@ -1,125 +1,156 @@
 // The message input box.
 
 /** @import { Message } from '../core/messages.js' */
-import { isInMainView } from '../core/messages.js';
-import { belongsTo, conversationOf, editOf } from '../core/state.js';
+/** @import { Unsent } from '../core/unsent.js' */
+import { fromUnsent, isInMainView } from '../core/messages.js';
+import { belongsTo, conversationOf } from '../core/state.js';
+import { firstUnreadSeq } from '../core/unread.js';
+import { editOf, isDraft, unsentIn } from '../core/unsent.js';
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
-import { canModerate, client, isRoom, onSessionEnd, senderName, title, useChat, useCopies } from './client.js';
+import { canModerate, client, isRoom, senderName, title, useChat } from './client.js';
 import { Completion, complete } from './completion.js';
 import { askToConfirm } from './confirm.js';
 import { EmojiPicker } from './emoji.js';
 import { hasEmojiName, loadEmoji, withEmoji } from './emoji-data.js';
 import { askToReveal, AttachButton, Tray, useAttached } from './files.js';
 import { closePopup, openPopup, toast } from './layers.js';
-import { autoResize, isSendKey } from './message.js';
+import { autoResize, isSendKey, useOriginal } from './message.js';
 import { Icon, IconButton } from './parts.js';
-import { StrandedDraft } from './stranded-draft.js';
 import { plain } from './text.js';
-import { focusMessageBox, REPLY_BOX } from './viewport.js';
+import { insertText } from './typing.js';
+import { UnsentStrip } from './unsent.js';
+import { focusMessageBox, MESSAGE_BOX, REPLY_BOX } from './viewport.js';
 
-const DRAFT_MS = 250; // The draft is saved after this pause in typing.
 const LENGTH_MAX = 8192; // Characters per message.
 const COMMAND = /^\/(?!me\s)[a-z]+(?=\s|$)/i; // A slash command, as in the console, IRC or Slack.
 const LENGTH_SHOWN = 7500; // From this length on, the number of remaining characters is shown.
 
-/** @type {Map<string, { seq: number, text: string, oldText?: string }>} Unfinished edits, by account and conversation or thread. */
-const edits = new Map();
-// Like drafts, they outlast a session that the servers have ended.
-onSessionEnd(() => client.state.notice || edits.clear());
+/** @type {Partial<Unsent>} */
+const NO_DRAFT = { payload: {}, attachments: [] };
 
 /**
- * Tracks which message in a list is being replied to or edited. `box` is the id of the list's message box, `name`
- * is its conversation, and `place` names its conversation or thread. A failed edit is offered again while no other
- * edit is open.
+ * Tracks which records a list of messages has open: the draft in its message box, and the edit in its edit box. `name`
+ * is its conversation, and `root` its thread. An unsaved edit opens again while no other one is open.
  *
  * @param {Message[]} messages
  */
-export function useWriting(messages, box, name, place = name) {
-  const key = `${client.state.me} ${place}`;
-  const [replyTo, setReplyTo] = useState(null);
-  const [quoted, setQuoted] = useCopies([]);
-  const [chosen, setEditing] = useState(edits.get(key)?.seq ?? null);
-  const failed = useChat(state => messages.find(one => editOf(state, name, one.seq)?.error)?.seq ?? null);
-  const editing = chosen ?? failed;
+export function useWriting(messages, name, root = null) {
+  const box = root ? REPLY_BOX : MESSAGE_BOX;
+  const isOwnDraft = one => one.type === 'SEND' && isDraft(one) && one.root === root;
+  // The box keeps its record, so a draft that another tab begins later does not mix with it.
+  const key = useRef(unsentIn(client.state, name).findLast(isOwnDraft)?.key);
+  const [chosen, setEditing] = useState(null);
+  const opensHere = one => {
+    const message = one.type === 'EDIT' && isDraft(one) && messages.find(({ seq }) => seq === one.payload.seq);
+    return message && (one.root === root || !isInMainView(name, message));
+  };
+  const editing = useChat(state => chosen ?? unsentIn(state, name).findLast(opensHere)?.payload.seq ?? null);
   // Memoized, so that a new object does not make every message render again.
-  const actions = useMemo(
-    () => ({
+  const actions = useMemo(() => {
+    const compose = changes => {
+      key.current = client.compose(key.current, { ...changes, to: name, root });
+      client.flush(); // The box must have its new text before the next key.
+    };
+    return {
+      compose,
+      draft: () => unsentIn(client.state, name).find(one => one.key === key.current && isDraft(one)) ?? NO_DRAFT,
+      resume: record => {
+        if (record.root !== root || !isDraft(record)) return;
+        if (record.type === 'EDIT') return setEditing(record.payload.seq);
+        key.current = record.key;
+        compose({});
+      },
       reply: message => {
-        setReplyTo({ ...message, text: null });
-        setQuoted([{ ...message, conversation: name }]);
+        compose({ payload: { reply_to: message.seq } });
         focusMessageBox(box);
       },
       edit: message => {
         client.flush(); // The box takes its text from the row, which can be a frame behind.
         setEditing(message.seq);
+        // An edit box does not take the focus by itself: an unsaved edit can open while the user writes a message.
+        queueMicrotask(() => focusMessageBox(`${box}-edit`));
       },
       editBox: `${box}-edit`,
-      keepEdit: (seq, text, oldText) => {
-        edits.set(key, { seq, text, oldText });
-        setEditing(seq);
+      keepEdit: payload => {
+        client.compose(editOf(client.state, name, payload.seq)?.key, { type: 'EDIT', to: name, root, payload });
+        client.flush();
+        setEditing(payload.seq);
       },
-      keptEdit: seq => (edits.get(key)?.seq === seq ? edits.get(key) : null),
       endEdit: seq => {
-        if (edits.get(key)?.seq === seq) edits.delete(key);
-        client.dismissEdit(name, seq);
+        client.discard(editOf(client.state, name, seq)?.key);
+        client.flush();
         setEditing(null);
         focusMessageBox(box);
       },
-    }),
-    [],
-  );
+    };
+  }, []);
   const editLast = () => {
     // `messages` can be a frame behind, and lack a message that was just written.
     const { me, open } = client.state;
-    const thread = box === REPLY_BOX ? open?.thread : null;
+    const thread = root ? open?.thread : null;
     const view = thread ?? open;
-    if (view?.status !== 'ready' || placeOf(open.name, thread?.root) !== place) return;
-    const isHere = one => (thread ? belongsTo(thread, one) : isInMainView(place, one));
+    if (view?.status !== 'ready' || open.name !== name || (thread?.root ?? null) !== root) return;
+    const isHere = one => (thread ? belongsTo(thread, one) : isInMainView(name, one));
     const last = view.messages.findLast(one => one.sender === me && !one.deleted && one.seq);
     // A failed message stays in the list, also after later ones were sent.
     const isNewer = one => isHere(one) && !(one.error && one.afterSeq < last?.seq);
     const isWaiting = open.messages.some(one => !one.seq && isNewer(one));
     if (isWaiting) toast('You can edit your last message once it has been sent.');
-    else if (last) {
-      actions.edit(last);
-      // The edit box may be open already, or be a failed edit, which does not take the focus by itself.
-      queueMicrotask(() => focusMessageBox(actions.editBox));
-    }
+    else if (last) actions.edit(last);
   };
-  // The message may have been edited or deleted since the user chose to reply to it.
-  const current = replyTo && (messages.find(one => one.seq === replyTo.seq) ?? quoted[0] ?? replyTo);
-  return { replyTo: current, endReply: () => setReplyTo(null), editing, editLast, actions };
-}
-
-/** Returns the name under which the draft of a conversation, or of its thread `root`, is stored. */
-const placeOf = (name, root) => (root ? `${name}/${root}` : name);
-
-/** The message box, or the reason why the user cannot post in the room. */
-export function Composer(props) {
-  const posting = useChat(state => conversationOf(state, props.name)?.posting);
-  // The box is shown until the role is known, or a moderator's first words would be lost.
-  const mayModerate = useChat(({ open }) => open?.name !== props.name || !open.room || canModerate(open.room));
-  const closed = why =>
-    html`<${StrandedDraft} place=${placeOf(props.name, props.root)} /><p class="no-posting">${why}</p>`;
-  if (posting === 'nobody') return closed('This room is archived. You can still read and search it.');
-  if (posting === 'moderators' && !mayModerate) return closed('Only moderators can post here. You can react.');
-  return html`<${MessageBox} ...${props} />`;
+  return { name, root, box, messages, editing, editLast, actions };
 }
 
 /**
- * The message box. With `root`, it sends replies to that thread and has its own draft and attachments.
+ * The message box, or the reason why the user cannot post in the room. `openRoot` is the thread that is open beside it.
  *
- * @param {{ id: string, name: string, root?: number, typing: string[], replyTo: Message, endReply: () => void, editLast: () => void }} props
+ * @param {{ writing: ReturnType<typeof useWriting>, typing?: string[], openRoot?: number, hasList?: boolean }} props
  */
-function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast }) {
+export function Composer({ writing, typing = [], openRoot, hasList = true }) {
+  const { name, root, messages, editing, actions } = writing;
+  const posting = useChat(state => conversationOf(state, name)?.posting);
+  // The box is shown until the role is known, or a moderator's first words would be lost.
+  const mayModerate = useChat(({ open }) => open?.name !== name || !open.room || canModerate(open.room));
+  const isBehind = useChat(state => !root && name in state.unsent && firstUnreadSeq(state, name) !== null);
+  const closed =
+    (posting === 'nobody' && 'This room is archived. You can still read and search it.') ||
+    (posting === 'moderators' && !mayModerate && 'Only moderators can post here. You can react.');
+  const isElsewhere = record => {
+    const { key, type, stage, payload } = record;
+    if (root ? record.root !== root : record.root === openRoot) return true;
+    if (type === 'EDIT')
+      return messages.some(one => one.seq === payload.seq) && (!isDraft(record) || editing === payload.seq);
+    if (isDraft(record)) return !closed && key === actions.draft().key;
+    return hasList && (record.root === root || stage === 'failed' || isInMainView(name, fromUnsent(record)));
+  };
+  return html`
+    <${UnsentStrip} name=${name} isBehind=${isBehind} isElsewhere=${isElsewhere} resume=${closed ? undefined : actions.resume} />
+    ${closed ? html`<p class="no-posting">${closed}</p>` : html`<${MessageBox} writing=${writing} typing=${typing} />`}`;
+}
+
+/** Shows the message to which the draft replies. */
+function Replying({ seq, original, cancel }) {
+  const message = useOriginal(seq, original);
+  return html`
+    <p class="replying"><${Icon} name="reply" size=${14} /><span>Reply to ${message ? html`<bdi class="sender">${senderName(message.sender)}</bdi> <span
+      dir="auto">${message.text === null ? 'Deleted message' : plain(message.text)}</span>` : `message ${seq}`}</span>
+      <${IconButton} icon="close" label="Cancel reply" size=${14} onClick=${cancel} /></p>`;
+}
+
+/**
+ * The message box. It has no text of its own: every key changes the draft's record.
+ *
+ * @param {{ writing: ReturnType<typeof useWriting>, typing: string[] }} props
+ */
+function MessageBox({ writing: { name, root, box: id, messages, editLast, actions }, typing }) {
   const box = useRef();
-  const place = placeOf(name, root);
-  const [text, setText] = useState(() => client.draft(place));
-  const [author] = useState(client.state.me);
-  const keep = useDraft(place, author);
+  const { compose } = actions;
+  const { key, payload } = useChat(actions.draft);
+  const { text = '', reply_to: replyTo, broadcast: isBroadcast = false } = payload;
+  const isOpen = useChat(state => state.open?.name === name);
+  const endReply = () => compose({ payload: { reply_to: undefined } });
   const [choices, setChoices] = useState(null);
-  const [isBroadcast, setBroadcast] = useState(false);
-  const attached = useAttached(place, box);
+  const attached = useAttached(actions, box);
   const isEmpty = !text.trim() && attached.items.length === 0;
   const length = text.length < LENGTH_SHOWN ? 0 : [...text].length;
   const beforeCursor = () => box.current.value.slice(0, box.current.selectionStart);
@@ -141,8 +172,7 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
   }, [choices]);
 
   const write = value => {
-    setText(value);
-    keep(value);
+    compose({ payload: { text: value } });
     if (value && client.state.open?.name === name) client.typing();
   };
   const onInput = ({ target }) => {
@@ -154,12 +184,8 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
   };
   /** Inserts text, replacing the last `replaced` characters before the cursor. */
   const insert = (words, replaced = 0) => {
-    const { selectionStart: at, selectionEnd: end, value } = box.current;
-    box.current.focus();
-    box.current.setRangeText(words, at - replaced, end, 'end');
-    write(box.current.value);
+    insertText(box.current, words, box.current.selectionStart - replaced);
     setChoices(null);
-    return value;
   };
   /** Inserts the selected suggestion, once it is certain that the typed word is not a full name itself. */
   const accept = async () => {
@@ -173,32 +199,19 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
     event?.preventDefault();
     box.current.focus();
     if (isEmpty || length > LENGTH_MAX) return;
-    const revealing = attached.items.filter(item => item.prepared?.isUnchanged).map(item => item.file);
+    const revealing = attached.items.filter(item => item.prepared?.isUnchanged);
     if (COMMAND.test(text) && !(await askToSend(name, text))) return;
     if (revealing.length > 0 && !(await askToReveal(revealing))) return;
-    const words = withEmoji(text.trimEnd());
-    const options = { replyTo: replyTo?.seq ?? root, isBroadcast, to: name, inThread: root !== null };
-    if (attached.items.length === 0) client.send(words, options);
-    else sendWithFiles(words, options, revealing);
-    write('');
+    const draft = { key, revealed: revealing.map(item => item.id) };
+    const options = { replyTo: replyTo ?? root, isBroadcast, to: name, inThread: root !== null, draft };
+    client.send(withEmoji(text.trimEnd()), options);
+    client.flush();
     setChoices(null);
-    setBroadcast(false);
-    endReply();
-  };
-  /** Sends once the files are prepared. Only then is it known whether those that are not `confirmed` need a question. */
-  const sendWithFiles = async (words, options, confirmed) => {
-    const attachments = await attached.take();
-    if (client.state.me !== author) return;
-    const revealing = attachments.filter(one => one.isUnchanged && !confirmed.includes(one.source));
-    const isWanted = revealing.length === 0 || (await askToReveal(revealing.map(one => one.source)));
-    if (client.state.me !== author) return;
-    if (isWanted) return (words || attachments.length > 0) && client.send(words, { ...options, attachments });
-    attached.append(attachments.map(one => one.source));
-    const draft = [words, box.current?.value ?? client.draft(place)].filter(Boolean).join('\n');
-    if (box.current) write(draft);
-    else client.setDraft(place, draft, author);
   };
   const onKeyDown = event => {
+    const { altKey, ctrlKey, metaKey, shiftKey } = event;
+    // With a modifier, an arrow key is a shortcut or moves the caret.
+    if (event.key.startsWith('Arrow') && (altKey || ctrlKey || metaKey || shiftKey)) return;
     if (choices && choices.onKey(event, setChoices, accept)) return;
     if (isSendKey(event)) send(event);
     else if (event.key === 'ArrowUp' && text === '') {
@@ -226,10 +239,7 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
       <${Typing} names=${typing} />
       ${choices && html`<${Completion} choices=${choices} insert=${insert} />`}
       <div class="composer-box">
-        ${replyTo && html`
-          <p class="replying"><${Icon} name="reply" size=${14} /><span>Reply to <bdi class="sender">${senderName(replyTo.sender)}</bdi> <span
-            dir="auto">${replyTo.text === null ? 'Deleted message' : plain(replyTo.text)}</span></span>
-            <${IconButton} icon="close" label="Cancel reply" size=${14} onClick=${endReply} /></p>`}
+        ${replyTo && isOpen && html`<${Replying} seq=${replyTo} original=${messages.find(one => one.seq === replyTo)} cancel=${endReply} />`}
         <${Tray} attached=${attached} />
         <div class="composer-row">
           <${AttachButton} add=${attached.add} />
@@ -244,7 +254,7 @@ function MessageBox({ id, name, root = null, typing, replyTo, endReply, editLast
         </div>
       </div>
       ${root && isRoom(name) && html`<label class="switch broadcast"><input type="checkbox" checked=${isBroadcast}
-        onChange=${event => setBroadcast(event.target.checked)} />Also send to the room</label>`}
+        onChange=${event => compose({ payload: { broadcast: event.target.checked || undefined } })} />Also send to the room</label>`}
       ${length > 0 && html`<p class="length ${length > LENGTH_MAX ? 'bad' : ''}" aria-live="polite">
         ${length > LENGTH_MAX ? `${length - LENGTH_MAX} characters too many` : `${LENGTH_MAX - length} characters left`}
         ${length > LENGTH_MAX && !client.state.isGuest && html` <button type="button" class="link-button"
@@ -261,32 +271,6 @@ function askToSend(name, text) {
     <p>The web client has no slash commands. ${isRoom(name) ? `Everyone in ${title(name)}` : title(name)} would read:</p>
     <p class="removed card" dir="auto">${text}</p>`;
   return askToConfirm('Send this as a message?', content, 'Send');
-}
-
-/** Returns a function that saves the draft after a pause in typing, or when the user leaves. */
-function useDraft(name, author) {
-  const waiting = useRef(null);
-  const timer = useRef();
-  const keepNow = () => {
-    clearTimeout(timer.current);
-    if (waiting.current !== null) client.setDraft(name, waiting.current, author);
-    // Keep a non-empty draft in memory, so that it is saved again when the user leaves. All tabs share the stored
-    // draft, and another tab deletes it when it sends a message in this conversation.
-    waiting.current ||= null;
-  };
-  useEffect(() => {
-    addEventListener('pagehide', keepNow);
-    return () => {
-      removeEventListener('pagehide', keepNow);
-      keepNow();
-    };
-  }, []);
-  return text => {
-    waiting.current = text;
-    clearTimeout(timer.current);
-    if (text === '') keepNow();
-    else timer.current = setTimeout(keepNow, DRAFT_MS);
-  };
 }
 
 function Typing({ names }) {

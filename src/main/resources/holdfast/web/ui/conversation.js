@@ -10,12 +10,12 @@ import { About, ThreadPanel } from './deferred.js';
 import { Head } from './header.js';
 import { toast } from './layers.js';
 import { Log } from './log.js';
-import { attempt, Failure } from './message.js';
+import { attempt } from './message.js';
 import { count } from './parts.js';
 import { Pins } from './pins.js';
 import { ConnectionStatus } from './status.js';
-import { StrandedDraft } from './stranded-draft.js';
-import { focusMessageBox, hasMouse, MESSAGE_BOX } from './viewport.js';
+import { UnsentStrip } from './unsent.js';
+import { focusMessageBox, hasMouse } from './viewport.js';
 
 export function Conversation({ name, address }) {
   const { panel } = address;
@@ -23,7 +23,7 @@ export function Conversation({ name, address }) {
   const isReplaying = useChat(state => state.isReplaying);
   const peerReadSeq = useChat(state => state.conversations.find(one => one.name === name)?.peerReadSeq ?? 0);
   const ignored = useChat(state => state.preferences.ignore ?? '');
-  const { replyTo, endReply, editing, editLast, actions } = useWriting(open?.messages ?? [], MESSAGE_BOX, name);
+  const writing = useWriting(open?.messages ?? [], name);
   const isReady = open?.status === 'ready';
   const isRejected = open?.status === 'rejected';
   const hasThread = panel === 'thread' && open !== null && !isRejected;
@@ -43,13 +43,12 @@ export function Conversation({ name, address }) {
   return html`
     <main class="conversation ${hasThread ? 'with-thread' : ''}">
       <${Head} name=${name} open=${open} panel=${panel} />
-      ${isRejected ? html`<${Rejected} name=${name} error=${open.error} /><${Unsent} open=${open} /><${StrandedDraft} place=${name} />` : html`
+      ${isRejected ? html`<${Rejected} name=${name} error=${open.error} /><${UnsentStrip} name=${name} isElsewhere=${() => false} />` : html`
         ${isReady && html`<${Missed} name=${name} openRoot=${address.root} />`}
         ${open && html`<${Log} key=${isReady} open=${open} address=${address} peerReadSeq=${peerReadSeq} ignored=${ignored}
-          isReplaying=${isReplaying} editing=${editing} actions=${actions} />`}
+          isReplaying=${isReplaying} editing=${writing.editing} actions=${writing.actions} />`}
         <div class="phone-only"><${ConnectionStatus} /></div>
-        <${Composer} id=${MESSAGE_BOX} name=${name} typing=${open?.typing ?? []} replyTo=${replyTo}
-          endReply=${endReply} editLast=${editLast} />`}
+        <${Composer} writing=${writing} typing=${open?.typing} openRoot=${hasThread ? address.root : undefined} />`}
     </main>
     ${isReady && panel === 'pins' && html`<${Pins} open=${open} />`}
     ${isReady && panel === 'about' && html`<${About} open=${open} />`}
@@ -66,18 +65,6 @@ function Missed({ name, openRoot }) {
   if (missed.length === 0) return null;
   const address = messageAddress(name, missed[0].message);
   return html`<a class="missed" href=${address}>${count(missed.length, 'unread message')} for you<b>Show</b></a>`;
-}
-
-/** Shows the messages that the user wrote for a conversation that has since become inaccessible. */
-function Unsent({ open: { name, messages } }) {
-  const unsent = messages.filter(message => message.seq === null);
-  if (unsent.length === 0) return null;
-  return html`
-    <ul class="cards unsent" aria-label="Unsent messages">
-      ${unsent.map(message => html`
-        <li key=${message.key} class="card"><p class="removed" dir="auto">${message.text}</p>
-          <${Failure} message=${message} conversation=${name} /></li>`)}
-    </ul>`;
 }
 
 /** Loads a rejected conversation again, unless the user has opened another one. */

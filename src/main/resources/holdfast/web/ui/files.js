@@ -2,9 +2,11 @@
 
 /** @import { FileInfo } from '../core/files.js' */
 /** @import { Message } from '../core/messages.js' */
-import { isImage, isStrip, prepare } from '../core/images.js';
+import { originalOf } from '../core/attachments.js';
+import { isImage, isStrip } from '../core/images.js';
+import { unsentIn } from '../core/unsent.js';
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
-import { client, onSessionEnd, useChat, useCopies } from './client.js';
+import { client, useChat, useCopies } from './client.js';
 import { askToConfirm, singleClick } from './confirm.js';
 import { hidesConversation } from './address.js';
 import { closeDialog, openDialog, openMenu, toast } from './layers.js';
@@ -12,7 +14,6 @@ import { Icon, IconButton } from './parts.js';
 import { hasMouse } from './viewport.js';
 
 const FILES_MAX = 10;
-const BYTES_MAX = 100 << 20;
 const BOX = { width: 400, height: 280, sideMin: 48, stripMin: 160 }; // Bounds for a single image, in px.
 const SWIPE_MIN = 60; // px
 const RETRY_MS = 2_000;
@@ -45,7 +46,7 @@ export function Attachments({ conversation, message: { key, seq, files, status }
       ? html`<p key=${file.file} class="missing"><bdi>${file.name}</bdi> was removed by an administrator.</p>`
       : html`${isSent && isPlayed(file) && html`<${Player} key=${`player ${file.file}`} file=${file} />`}
         <${FileCard} key=${file.file} file=${file} isSent=${isSent} />`)}
-    ${status === 'sending' && html`<${Progress} id=${key} />`}`;
+    ${status === 'sending' && html`<${Progress} id=${key} conversation=${conversation} />`}`;
 }
 
 /** Returns a file's URL on the connected server, or null until it is known. Changing `attempt` requests it again. */
@@ -81,7 +82,7 @@ function useBlobAddress(load, id) {
 function Image({ file, id, isSent }) {
   const [loaded, setLoaded] = useState(null);
   const [failures, setFailures] = useState(0);
-  const local = useBlobAddress(() => (isSent ? null : client.unsentFile(id)), id);
+  const local = useBlobAddress(() => (isSent ? null : client.attachments.get(id)), id);
   const remote = useAddress(file, id, isSent && !loaded, failures);
   useEffect(() => setFailures(0), [remote]);
   const source = loaded ?? local ?? remote;
@@ -230,10 +231,11 @@ function FileCard({ file, isSent }) {
 }
 
 /** Shows the upload progress of an unsent message. */
-function Progress({ id }) {
+function Progress({ id, conversation }) {
+  const stage = useChat(state => unsentIn(state, conversation).find(one => one.key === id)?.stage);
   const upload = useChat(state => state.uploads[id]);
   const isConnected = useChat(state => state.connection.status === 'connected');
-  const { held = 1, size = 1, copies = 0, needed = 0 } = upload ?? {};
+  const { held = stage === 'preparing' ? 0 : 1, size = 1, copies = 0, needed = 0 } = upload ?? {};
   const why = !isConnected
     ? 'Waiting for a connection'
     : held < size
@@ -242,7 +244,7 @@ function Progress({ id }) {
         ? `Replicating: stored on ${copies} of ${needed} required servers`
         : 'Sending';
   return html`
-    <p class="upload"><progress max=${size} value=${held} aria-label="Upload" /> ${why}
+    <p class="upload"><progress max=${size} value=${held} aria-label="Upload" /> ${stage === 'preparing' ? 'Preparing…' : why}
       <button type="button" class="link-button" onClick=${singleClick(() => client.discard(id))}>Cancel</button></p>`;
 }
 
@@ -253,76 +255,38 @@ const hasFiles = event => event.dataTransfer?.types.includes('Files');
 // Stops the browser from navigating to a dropped file.
 for (const type of ['dragover', 'drop']) addEventListener(type, event => hasFiles(event) && event.preventDefault());
 
-// Attachments that are not sent yet, by account and conversation. Their files are stored with the draft.
-const attachedTo = new Map();
-onSessionEnd(() => attachedTo.clear());
-
-/**
- * Tracks the files that the user has pasted, dropped or chosen. `take()` clears the list, and resolves with the
- * attachments, each with its `source` file.
- */
-export function useAttached(name, box) {
-  const [author] = useState(client.state.me);
-  const place = `${author} ${name}`;
-  const [items, setItems] = useState(attachedTo.get(place) ?? []); // { file, ready: a promise, prepared: its value }
-  const [wantsOriginals, setWantsOriginals] = useState(false);
-  const latest = () => attachedTo.get(place) ?? [];
-  const last = useRef(Promise.resolve(null));
-  const change = next => {
-    if (author !== client.state.me) return;
-    setItems(attachedTo.set(place, next).get(place));
-    client.setDraftFiles(
-      name,
-      next.map(item => item.file),
-      author,
-    );
-  };
-  const remove = file => change(latest().filter(item => item.file !== file));
-  const itemOf = (file, rejections) => {
-    // Prepare files sequentially, because a decoded photo takes 50 MB.
-    const ready = last.current
-      .then(() => prepare(file))
-      .then(prepared => {
-        if (prepared.blob.size === 0) throw new RangeError(`${file.name} is empty or is a folder.`);
-        if (prepared.blob.size > BYTES_MAX) throw new RangeError(`${file.name} is larger than 100 MB.`);
-        change(latest().map(item => (item.file === file ? { ...item, prepared } : item)));
-        return { ...prepared, source: file };
-      })
-      .catch(error => {
-        rejections.push(error instanceof RangeError ? error.message : `${file.name} cannot be read.`);
-        toast(rejections.join(' '));
-        remove(file);
-        return null;
-      });
-    last.current = ready;
-    return { file, ready };
-  };
-  const append = files => {
-    const rejections = [];
-    change([...latest(), ...files.slice(0, FILES_MAX - latest().length).map(file => itemOf(file, rejections))]);
-  };
+/** Tracks the files that the user has pasted, dropped or chosen for the draft of a message box. */
+export function useAttached({ draft, compose }, box) {
+  const { attachments, wantsOriginals = false } = draft();
+  const [prepared, setPrepared] = useState({});
+  const rejections = useRef(new Set());
+  const remove = id => compose({ attachments: draft().attachments.filter(one => one.id !== id) });
   useEffect(() => {
-    if (attachedTo.has(place)) return;
-    client.draftFiles(name).then(stored => {
-      if (stored.length === 0 || attachedTo.has(place) || !box.current) return;
-      const lost = stored.filter(({ file }) => !file).map(one => one.name);
-      if (lost.length > 0)
-        toast(
-          `This browser has not kept ${lost.join(', ')} with your draft. Attach ${lost.length > 1 ? 'them' : 'it'} again.`,
-        );
-      append(stored.map(({ file }) => file).filter(Boolean));
-    });
-  }, []);
+    let isCurrent = true;
+    const reject = (id, error) => {
+      toast([...rejections.current.add(error.message)].join(' '));
+      remove(id);
+    };
+    setPrepared(known => Object.fromEntries(attachments.map(({ id }) => [id, known[id]])));
+    for (const one of attachments) {
+      client.attachments.prepare(one).then(
+        result => isCurrent && setPrepared(known => ({ ...known, [one.id]: result })),
+        error => isCurrent && draft().attachments.some(({ id }) => id === one.id) && reject(one.id, error),
+      );
+    }
+    return () => (isCurrent = false);
+  }, [attachments.map(one => one.id).join()]);
   /** Returns true if all `files` were added. */
   const add = files => {
-    const room = FILES_MAX - latest().length;
+    const room = FILES_MAX - draft().attachments.length;
     if (client.state.isGuest) return toast('Guests cannot send files. Choose a password in the settings first.');
     if (files.length > room) toast(`A message can have at most ${FILES_MAX} files.`);
-    append([...files]);
+    rejections.current.clear();
+    compose({ attachments: [...draft().attachments, ...[...files].slice(0, room).map(client.attachments.add)] });
     box.current.focus();
     return files.length <= room;
   };
-  useEffect(() => {
+  useLayoutEffect(() => {
     // Returns whether a drop or paste is meant for this message box. The thread's box gets the events inside the thread
     // panel, and all events while that panel covers the conversation. The main box gets the rest.
     const isMine = ({ target }) => {
@@ -344,20 +308,14 @@ export function useAttached(name, box) {
       removeEventListener('paste', onPaste);
     };
   }, []);
-  const take = async () => {
-    const taken = latest();
-    change([]);
-    setWantsOriginals(false);
-    const all = (await Promise.all(taken.map(item => item.ready))).filter(Boolean);
-    return all.map(one => (wantsOriginals && hasOriginal(one) ? { ...one.original, source: one.source } : one));
-  };
-  return { items, add, append, remove, take, wantsOriginals, setWantsOriginals };
+  const items = attachments.map(one => ({ ...one, prepared: prepared[one.id] }));
+  return { items, add, remove, wantsOriginals, setWantsOriginals: on => compose({ wantsOriginals: on }) };
 }
 
 /**
  * Asks before files are sent whose location data could not be removed.
  *
- * @param {File[]} files
+ * @param {{ name: string }[]} files
  */
 export function askToReveal(files) {
   const content = html`
@@ -371,8 +329,7 @@ export function askToReveal(files) {
 export const pastesFiles = ({ clipboardData: { files, types } }) =>
   files.length > 0 && !(types.includes('text/plain') && types.includes('text/html'));
 
-const isVideo = ({ file, prepared }) => file.type.startsWith('video/') && !prepared?.width;
-const hasOriginal = prepared => prepared?.original?.blob.size <= BYTES_MAX;
+const isVideo = ({ type, prepared }) => type?.startsWith('video/') && !prepared?.width;
 
 /** @param {{ attached: ReturnType<typeof useAttached> }} props */
 export function Tray({ attached: { items, remove, wantsOriginals, setWantsOriginals } }) {
@@ -380,18 +337,18 @@ export function Tray({ attached: { items, remove, wantsOriginals, setWantsOrigin
   return html`
     <div class="tray">
       <ul aria-label="Attached files">
-        ${items.map(({ file, prepared }) => html`
-          <li key=${file}>
+        ${items.map(({ id, name, prepared }) => html`
+          <li key=${id}>
             ${prepared?.width ? html`<${Thumbnail} blob=${prepared.preview ?? prepared.blob} />` : html`<${Icon} name="file" />`}
-            <span><${FileName} name=${file.name} /><small>${prepared ? sizeText((wantsOriginals && hasOriginal(prepared) ? file : prepared.blob).size)
+            <span><${FileName} name=${name} /><small>${prepared ? sizeText(((wantsOriginals && originalOf(prepared)) || prepared).blob.size)
               : 'Preparing…'}</small></span>
-            <${IconButton} icon="close" label="Remove ${file.name}" size=${14} onClick=${() => remove(file)} /></li>`)}
+            <${IconButton} icon="close" label="Remove ${name}" size=${14} onClick=${() => remove(id)} /></li>`)}
       </ul>
-      ${items.filter(item => item.prepared?.isUnchanged && !isVideo(item)).map(({ file }) => html`
-        <p key=${file}>This browser cannot convert ${file.name}. It is sent as it is, and may reveal where it was taken.</p>`)}
+      ${items.filter(item => item.prepared?.isUnchanged && !isVideo(item)).map(({ id, name }) => html`
+        <p key=${id}>This browser cannot convert ${name}. It is sent as it is, and may reveal where it was taken.</p>`)}
       ${items.some(isVideo) && html`
         <p>A video is sent as it is. It keeps its location data, and may reveal where it was taken.</p>`}
-      ${items.some(item => hasOriginal(item.prepared)) && html`
+      ${items.some(item => originalOf(item.prepared)) && html`
         <label><input type="checkbox" checked=${wantsOriginals} onChange=${event => setWantsOriginals(event.target.checked)} />
           Send originals, which may reveal where they were taken</label>`}
     </div>`;

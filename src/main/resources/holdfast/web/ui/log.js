@@ -321,7 +321,7 @@ export class Log extends Component {
   /** Moves the focus between messages with the arrow keys. */
   onKeyDown = event => {
     const row = event.target;
-    if (!row.classList.contains('message')) return;
+    if (event.altKey || !row.classList.contains('message')) return;
     const rows = [...this.list.querySelectorAll('.message')];
     const next = {
       ArrowUp: rows[rows.indexOf(row) - 1],

@@ -3,8 +3,8 @@
 /** @import { Message as MessageData } from '../core/messages.js' */
 import { namesOf } from '../core/files.js';
 import { isFor, own } from '../core/messages.js';
-import { editOf } from '../core/state.js';
 import { isIgnored, unreadReplies } from '../core/unread.js';
+import { editOf, isPending, unsentIn } from '../core/unsent.js';
 import { Component, h, html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import {
   canModerate,
@@ -33,6 +33,7 @@ import { Unreached } from './unreached.js';
 import { hasMouse, usesKeyboard } from './viewport.js';
 
 const FOLD_OPAQUE_PART = 0.8; // Fraction of a collapsed text's height that does not fade out, as in chat.css.
+const WAITING_MS = 2_000; // A request that waits this long has revealed a silent connection.
 
 /** Re-renders a message only when one of its props has changed. */
 export class Message extends Component {
@@ -45,15 +46,31 @@ export class Message extends Component {
   }
 }
 
-/** Waits for a request and shows a toast if it fails. Resolves to true on success. */
-export const attempt = promise =>
-  promise.then(
-    () => true,
-    error => {
-      toast(errorMessage(error));
-      return false;
-    },
-  );
+/** Waits for a request, and shows a toast if it fails or must wait for a server. Resolves to true on success. */
+export async function attempt(promise) {
+  const timer = setTimeout(() => {
+    const { status, noPrimarySince } = client.state.connection;
+    if (status !== 'connected' || noPrimarySince) toast('Your change is waiting for a server.');
+  }, WAITING_MS);
+  try {
+    await promise;
+    return true;
+  } catch (error) {
+    toast(errorMessage(error));
+    return false;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Returns the user's changes of a message that no server has confirmed yet, oldest first. */
+const changesOf = (state, conversation, seq) =>
+  unsentIn(state, conversation).filter(record => record.payload.seq === seq && isPending(record));
+
+const hasSameItems = (a, b) => a.length === b.length && a.every((item, i) => item === b[i]);
+
+const waitingText = ({ type, payload: { emoji, remove } }) =>
+  type === 'DELETE' ? 'waiting to be deleted' : `${emoji} waiting to be ${remove ? 'removed' : 'added'}`;
 
 /** @param {{ message: MessageData, [other: string]: any }} props */
 function MessageRow({
@@ -77,8 +94,9 @@ function MessageRow({
   const [hasPopup, setPopup] = useState(false); // The message's menu or emoji picker is open.
   const hasParser = useParser();
   const [isUnfolded, setUnfolded] = useState(false);
-  const edit = useChat(state => editOf(state, conversation, message.seq));
-  const isSaving = edit && !edit.error && message.text !== null;
+  const changes = useChat(state => changesOf(state, conversation, message.seq), hasSameItems);
+  const edit = changes.findLast(one => one.type === 'EDIT');
+  const isSaving = edit && message.text !== null;
   const shown = isSaving ? { ...message, text: edit.payload.text, status: 'saving' } : message;
   const { seq, sender, text, time, edited, status } = shown;
   const own = sender === me;
@@ -121,12 +139,13 @@ function MessageRow({
           <p class="message-head"><span class="sender"><${NameButton} of=${sender} /></span>
             ${senderNote(message)} <time title=${full(time)}>${clock(time)}</time></p>`}
         ${message.replyTo && message.replyTo !== root && html`<${Quote} conversation=${conversation} reply=${message} original=${original} />`}
-        ${isEditing ? html`<${EditBox} conversation=${conversation} message=${shown} failed=${edit?.error && edit} actions=${actions} />`
+        ${isEditing ? html`<${EditBox} conversation=${conversation} message=${shown} actions=${actions} />`
           : text === null ? html`<p class="text deleted">${isFromIgnored ? 'This message is hidden because you ignore its sender' : 'This message was deleted'}</p>`
           : text !== namesOf(message.files) && html`<${Text} key=${`${status} ${edited} ${hasParser && hasBlocks(text)} ${message.notifies} ${message.notifiesAll} ${text}`} message=${shown} me=${me} />`}
         ${isFolded && html`<button type="button" class="link-button unfold" onClick=${() => setUnfolded(true)}>Show all</button>`}
         ${message.files.length > 0 && html`<${Attachments} conversation=${conversation} message=${message} />`}
         <${Reactions} conversation=${conversation} message=${message} me=${me} />
+        ${changes.filter(one => one.type !== 'EDIT').map(one => html`<p key=${one.key} class="waiting change">${waitingText(one)}</p>`)}
         ${own && seq && text !== null && html`<${Unreached} conversation=${conversation} seq=${seq} />`}
         <${Failure} message=${message} conversation=${conversation} />
         ${isPinned && text !== null && html`<p class="read-mark"><${Icon} name="pin" size=${12} />Pinned</p>`}
@@ -161,9 +180,11 @@ function senderNote({ sender, senderDeleted, isGuest }) {
   return what && html` <small>${what}</small>`;
 }
 
-/** @param {MessageData} message */
-const toggle = (conversation, message, emoji, me) =>
-  attempt(client.react(conversation, message.seq, emoji, own(message.reactions, emoji)?.includes(me) ?? false));
+function toggle(conversation, { seq, reactions }, emoji, me) {
+  const waiting = changesOf(client.state, conversation, seq).findLast(one => one.payload.emoji === emoji);
+  const isSet = waiting ? !waiting.payload.remove : own(reactions, emoji)?.includes(me);
+  return attempt(client.react(conversation, seq, emoji, isSet));
+}
 
 /**
  * A message's formatted text, followed by its status. This component never updates in place, because a browser's page
@@ -349,7 +370,7 @@ export function Failure({ message: { key, status, error }, conversation }) {
  * Returns the quoted message `seq`. The caller passes it as `original` if it is already loaded; otherwise this hook
  * loads it.
  */
-function useOriginal(seq, original) {
+export function useOriginal(seq, original) {
   const visit = useChat(state => state.open?.visit);
   const quoted = useChat(state => state.open?.quoted.find(message => message.seq === seq));
   const message = original ?? quoted;
@@ -377,40 +398,32 @@ function Quote({ conversation, reply: { replyTo: seq, root }, original }) {
 
 /**
  * The box in which a message is edited. Saving closes it without waiting for a server, so that the next key goes to the
- * message box. It opens again with the text of an edit that has `failed`.
+ * message box. From the first key on, its text is in a draft. A rejected edit is a draft again.
  *
- * @param {{ conversation: string, message: MessageData, failed: any, actions: any }} props
+ * @param {{ conversation: string, message: MessageData, actions: any }} props
  */
-function EditBox({ conversation, message, failed, actions: { editBox, endEdit, keepEdit, keptEdit } }) {
-  const [kept] = useState(keptEdit(message.seq)?.text ?? failed?.payload.text ?? null);
-  const [begunFrom] = useState(keptEdit(message.seq)?.oldText ?? message.text);
-  // After a conflict, the newer text is displayed below the box, and saving replaces it.
-  const isConflict = failed?.error.code === 'CONFLICT';
-  const oldText = (isConflict ? message.text : (failed?.payload.old_text ?? begunFrom)) ?? undefined;
-  const box = useRef();
-  const initial = useRef();
-  const end = () => endEdit(message.seq);
+function EditBox({ conversation, message, actions: { editBox, endEdit, keepEdit } }) {
+  const draft = useChat(state => editOf(state, conversation, message.seq));
+  const [begunFrom] = useState(message.text);
   const uncaptioned = namesOf(message.files);
-  useLayoutEffect(() => {
-    box.current.value = kept ?? (message.text === uncaptioned ? '' : message.text); // This also puts the caret at the end.
-    initial.current = box.current.value.trimEnd();
-    autoResize(box.current);
-    if (kept === null) box.current.focus(); // Otherwise the user may be writing a new message by now.
-  }, []);
+  const text = draft?.payload.text ?? (begunFrom === uncaptioned ? '' : (begunFrom ?? ''));
+  // After a conflict, the newer text is displayed below the box, and saving replaces it.
+  const isConflict = draft?.error?.code === 'CONFLICT';
+  const oldText = (isConflict ? message.text : (draft?.payload.old_text ?? begunFrom)) ?? undefined;
+  const box = useRef();
+  const end = () => endEdit(message.seq);
+  useLayoutEffect(() => autoResize(box.current), [text]);
   const save = event => {
     event.preventDefault();
-    const text = box.current.value.trimEnd();
-    // Another device may have edited the message since the box opened.
-    const isUntouched = kept === null && !failed && text === initial.current;
-    const wanted = withEmoji(text) || uncaptioned;
-    if (wanted && wanted !== message.text && !isUntouched) client.edit(conversation, message.seq, wanted, oldText);
+    const wanted = withEmoji(text.trimEnd()) || uncaptioned;
+    // Without a draft, the text is untouched. Another device may have edited the message since the box opened.
+    if (draft && wanted && wanted !== message.text) client.edit(conversation, message.seq, wanted, oldText);
     end();
     // A message cannot be empty.
     if (!wanted && message.text !== null) askToRemove(conversation, message, 'everyone', { isDefault: false });
   };
   const onInput = ({ target }) => {
-    autoResize(target);
-    keepEdit(message.seq, target.value, oldText);
+    keepEdit({ seq: message.seq, text: target.value, old_text: oldText });
     if (hasEmojiName(target.value)) loadEmoji();
   };
   const onKeyDown = event => {
@@ -421,9 +434,9 @@ function EditBox({ conversation, message, failed, actions: { editBox, endEdit, k
   };
   return html`
     <form class="edit-box" onSubmit=${save}>
-      <textarea ref=${box} id=${editBox} class="input" aria-label="Edited text" dir="auto" rows="1" onInput=${onInput}
+      <textarea ref=${box} id=${editBox} class="input" aria-label="Edited text" dir="auto" rows="1" value=${text} onInput=${onInput}
         onKeyDown=${onKeyDown} />
-      ${failed && html`<p class="failure">Not saved. ${errorMessage(failed.error)}</p>`}
+      ${draft?.error && html`<p class="failure">Not saved. ${errorMessage(draft.error)}</p>`}
       ${isConflict && oldText && html`<p class="hint">It now reads: <bdi>${oldText}</bdi></p>`}
       <div class="buttons"><button class="button primary">Save</button><button type="button" class="button quiet"
         onClick=${end}>Cancel</button></div>

@@ -2,15 +2,16 @@
 
 /** @import { State } from '../core/model.js' */
 import { conversationOf } from '../core/state.js';
+import { unsentIn } from '../core/unsent.js';
 import { alphabetical } from './titles.js';
 
 /**
- * Returns everything that a row depends on, apart from its own conversation. `alphabetical` stands for the names and
+ * Returns everything that a row depends on, apart from its own conversation and unsent text. `alphabetical` stands for the names and
  * titles of the other conversations.
  *
  * @param {State} state
  */
-const sharedInputs = ({ conversations, invitedTo, mentions, preferences, presence, profiles, titles, unsent }) => [
+const sharedInputs = ({ conversations, invitedTo, mentions, preferences, presence, profiles, titles }) => [
   alphabetical(conversations),
   invitedTo,
   mentions.items,
@@ -18,7 +19,6 @@ const sharedInputs = ({ conversations, invitedTo, mentions, preferences, presenc
   presence,
   profiles,
   titles,
-  unsent,
 ];
 
 /**
@@ -35,9 +35,10 @@ export function rowChanges(store) {
     const before = known;
     const { state, shared } = (known = { state: store.state, shared: sharedInputs(store.state) });
     const affectsAll = shared.some((input, i) => input !== before.shared[i]);
-    if (!affectsAll && state.conversations === before.state.conversations) return;
+    const { conversations, unsent } = before.state;
+    if (!affectsAll && conversations === state.conversations && unsent === state.unsent) return;
     listeners.forEach((name, listener) => {
-      if (affectsAll || conversationOf(state, name) !== conversationOf(before.state, name)) listener();
+      if (affectsAll || [conversationOf, unsentIn].some(of => of(state, name) !== of(before.state, name))) listener();
     });
   });
   return (/** @type {string} */ name, /** @type {() => void} */ listener) => {

@@ -3,6 +3,7 @@
 /** @import { Conversation, State } from '../core/model.js' */
 import { conversationOf } from '../core/state.js';
 import { isFavourite, unreadOf } from '../core/unread.js';
+import { hasContent } from '../core/unsent.js';
 import { isRoom } from './client.js';
 import { WIDE } from './address.js';
 import { alphabetical } from './titles.js';
@@ -27,13 +28,16 @@ export const invitations = state =>
     .map(name => ({ name, title: state.titles[name] ?? '' }));
 
 /**
- * Returns the names of the conversations that are not in the list, but have a message that could not be sent.
+ * Returns the names of the conversations that are not in the list, but have unsent text. The open one counts only after
+ * a failure, because the first message to a user is written there.
  *
  * @param {State} state
  */
 export const withUnsentOnly = state =>
-  Object.keys(state.unsent).filter(
-    name => state.isListComplete && state.unsent[name].error && !conversationOf(state, name),
+  Object.keys(state.isListComplete ? state.unsent : {}).filter(
+    name =>
+      !conversationOf(state, name) &&
+      state.unsent[name].some(one => hasContent(one) && (one.error || name !== state.open?.name)),
   );
 
 /**

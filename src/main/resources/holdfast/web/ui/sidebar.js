@@ -1,9 +1,10 @@
 // The list of conversations, with the account and the connection below.
 
-import { own } from '../core/messages.js';
+import { fromUnsent, own } from '../core/messages.js';
 import { conversationOf } from '../core/state.js';
 import { deviceStorage } from '../core/storage.js';
 import { unreadMentions, unreadOf } from '../core/unread.js';
+import { hasContent, isDraft, isMessage, unsentIn } from '../core/unsent.js';
 import { Component, h, html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '/lib/preact.js';
 import { client, isMuted, isRoom, senderName, title, useChat, useTitle } from './client.js';
 import { adminAddress, conversationAddress, MENTIONS_ADDRESS, WIDE } from './address.js';
@@ -189,7 +190,7 @@ function InvitationRow({ row, isCurrent }) {
     </li>`;
 }
 
-/** Leads to failed messages whose conversation has no row, for example because the room was deleted. */
+/** Leads to unsent text whose conversation has no row, for example because the room was deleted. */
 function UnsentRows({ current }) {
   useChat(state => withUnsentOnly(state).join());
   return withUnsentOnly(client.state).map(
@@ -259,6 +260,7 @@ const subscribeRow = rowChanges(client);
 function rowOf(state, name) {
   const { count, mentions, forYou: alerts, hasNews, isInvited } = unreadOf(state, name);
   const person = isRoom(name) ? null : name.slice(1);
+  const records = unsentIn(state, name).filter(hasContent);
   return {
     name,
     conversation: conversationOf(state, name),
@@ -271,7 +273,8 @@ function rowOf(state, name) {
     alerts,
     hasNews,
     isInvited,
-    unsent: own(state.unsent, name),
+    unsent: records.findLast(one => one.error) ?? records.findLast(isMessage),
+    isDrafted: records.some(isDraft),
     muted: isMuted(state.preferences, name),
   };
 }
@@ -287,12 +290,13 @@ function SubscribedRow({ name, isCurrent }) {
 }
 
 function RowContent({ row, isCurrent }) {
-  const { name, conversation, real, online, unread, mentions, alerts, hasNews, unsent, muted } = row;
-  const { last, draft } = conversation;
+  const { name, conversation, real, online, unread, mentions, alerts, hasNews, isDrafted, muted } = row;
+  const { last } = conversation;
+  const unsent = row.unsent && fromUnsent(row.unsent);
   const { me } = client.state;
   const isArchived = conversation.posting === 'nobody';
   const failure = FAILURES[unsent?.status];
-  const hasDraft = draft && !isCurrent;
+  const hasDraft = isDrafted && !isCurrent;
   const shown = name === '@' + me ? `${me} (you)` : title(name);
   // Load the last sender's profile in advance, so that a notification can show the real name.
   useLayoutEffect(() => void (last && client.wantProfile(last.sender)), [last?.sender]);

@@ -37,13 +37,14 @@ export function ThreadPanel({ open, isReplaying, address, ignored }) {
     return () => client.closeThread(root);
   }, []);
 
-  // Append the user's unsent replies. They are stored with the conversation's messages, not with the thread's.
-  const messages = useMemo(
-    () =>
-      isReady ? [...thread.messages, ...open.messages.filter(one => one.seq === null && belongsTo(thread, one))] : [],
-    [isReady, thread?.messages, open.messages],
-  );
-  const { replyTo, endReply, editing, editLast, actions } = useWriting(messages, REPLY_BOX, name, `${name}/${root}`);
+  // Append the user's unsent replies, which need no server. They are kept with the conversation's messages.
+  const messages = useMemo(() => {
+    const sent = isReady ? thread.messages : [];
+    const isUnsent = one => one.seq === null && !sent.some(({ requestId }) => requestId === one.requestId);
+    return [...sent, ...open.messages.filter(one => isUnsent(one) && belongsTo({ root, messages: sent }, one))];
+  }, [isReady, thread?.messages, open.messages]);
+  const writing = useWriting(messages, name, root);
+  const { editing, actions } = writing;
   const target = useMemo(() => ({ seq: reply }), [reply]);
   const { hasOlder = false, hasNewer = false, isLoading = true, firstUnread = null } = thread ?? {};
   const shown = {
@@ -75,7 +76,6 @@ export function ThreadPanel({ open, isReplaying, address, ignored }) {
         <${Log} key=${isReady} open=${shown} root=${root} address=${target} peerReadSeq=${0} ignored=${ignored} editing=${editing}
           isReplaying=${isReplaying} actions=${actions} />`}
       <div class="phone-only"><${ConnectionStatus} /></div>
-      <${Composer} id=${REPLY_BOX} name=${name} root=${root}
-        typing=${[]} replyTo=${replyTo} endReply=${endReply} editLast=${editLast} />
+      <${Composer} writing=${writing} hasList=${thread?.status !== 'rejected'} />
     </aside>`;
 }

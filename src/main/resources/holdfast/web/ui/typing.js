@@ -37,8 +37,13 @@ function isPrintable(event) {
   return altKey && ctrlKey !== /^(Mac|iP)/.test(navigator.platform) && !/^[a-z\d]$/i.test(key);
 }
 
-function insert(box, text) {
-  box.setRangeText(text, box.selectionEnd, box.selectionEnd, 'end');
+/** Replaces a field's text from `start` to the end of the selection, as a step that Ctrl+Z undoes. */
+export function insertText(box, text, start = box.selectionEnd) {
+  box.focus();
+  box.setSelectionRange(start, box.selectionEnd);
+  // Only this command adds to the browser's undo history. It fails while a dialog keeps the focus.
+  if (box === document.activeElement && document.execCommand('insertText', false, text)) return;
+  box.setRangeText(text, start, box.selectionEnd, 'end');
   box.dispatchEvent(new Event('input', { bubbles: true }));
 }
 
@@ -57,7 +62,7 @@ export async function withTypeAhead(navigate) {
     if (event.key !== 'Enter' || event.isComposing || event.target !== field || !typed()) return;
     event.preventDefault();
     event.stopPropagation();
-    insert(field, ' ');
+    insertText(field, ' ');
   };
   field?.focus({ preventScroll: true });
   addEventListener('keydown', onKeyDown, true);
@@ -68,8 +73,7 @@ export async function withTypeAhead(navigate) {
       // Runs after the rendering that `go` has queued.
       queueMicrotask(() => {
         const box = visibleBox();
-        box?.focus();
-        if (box) insert(box, text);
+        if (box) insertText(box, text);
       });
     });
   } finally {
@@ -98,7 +102,7 @@ export function followTyping() {
     const box = text && !isMiddleClick && !pastesFiles(event) && claimBox();
     if (!box) return;
     event.preventDefault();
-    insert(box, text);
+    insertText(box, text);
   };
   const stopped = new AbortController();
   const options = { capture: true, signal: stopped.signal };
