@@ -62,6 +62,9 @@ public enum ConditionCode {
   SNAPSHOT_RECEIVING(Level.INFO),
   SNAPSHOT_REJECTED(Level.ERROR),
 
+  // ---- upgrades
+  UPGRADE_INCOMPLETE(Level.ERROR),
+
   // ---- the last survivor
   ALONE(Level.ERROR),
   VOTER_DEMOTED(Level.WARNING),

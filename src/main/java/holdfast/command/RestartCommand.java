@@ -1,11 +1,16 @@
 package holdfast.command;
 
+import holdfast.api.ClientRequest;
+import holdfast.api.OkPayload;
+import holdfast.api.RequestHeader;
+import holdfast.client.DirectClient;
 import holdfast.config.ConfigException;
 import holdfast.config.ServerConfig;
 import holdfast.operate.ClusterStatus;
 import holdfast.operate.ExitStatus;
 import holdfast.operate.LocalAddresses;
 import holdfast.operate.LocalServers;
+import holdfast.operate.OperatorClient;
 import holdfast.operate.OperatorLock;
 import holdfast.operate.PidFile;
 import holdfast.operate.Poll;
@@ -17,9 +22,11 @@ import holdfast.replication.log.Member;
 import holdfast.replication.log.ServerId;
 import holdfast.storage.sqlite.LockHolder;
 import holdfast.util.ProcessEnd;
+import holdfast.wire.peer.PeerIdentity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -54,6 +61,8 @@ final class RestartCommand extends ConfiguredCommand {
   /// How long the command waits before it prints what it is waiting for.
   private static final Duration REASON_DELAY = Duration.ofSeconds(5);
 
+  private static final Duration HELLO_TIMEOUT = Duration.ofSeconds(5);
+
   @Parameters(
       paramLabel = "N",
       arity = "0..*",
@@ -71,6 +80,12 @@ final class RestartCommand extends ConfiguredCommand {
         return ExitStatus.FAILED;
       }
       LocalServers.checkRestart(config, remaining);
+      if (isEarlierUpgradeIncomplete(config)) {
+        printLine(
+            "not restarted: the cluster has not completed its upgrade to 1.5, and upgraded servers would accept no writes. Start or remove the members that are down, and retry; or "
+                + PeerIdentity.FULL_UPGRADE);
+        return ExitStatus.FAILED;
+      }
       List<ServerId> supervised = LocalServers.active(config);
       for (Member member : LocalAddresses.selected(config, ids)) {
         if (supervised.contains(member.id()) && !remaining.contains(member)) {
@@ -108,6 +123,24 @@ final class RestartCommand extends ConfiguredCommand {
       }
       return 0;
     }
+  }
+
+  /// Returns whether all servers that respond say that their log has the rules of a release before
+  /// 1.5. Servers of later releases never say so.
+  private static boolean isEarlierUpgradeIncomplete(ServerConfig config)
+      throws ConfigException, InterruptedException {
+    var hello = new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
+    Set<Boolean> keepsRooms = new HashSet<>();
+    for (ClusterStatus.Response one : ClusterStatus.queryCluster(config).requireOwn().responses()) {
+      if (one.cluster().isPresent()) {
+        try (DirectClient client = OperatorClient.connect(config, one.member())) {
+          keepsRooms.add(client.ask(hello, OkPayload.Hello.class, HELLO_TIMEOUT).keepsRooms());
+        } catch (IOException _) {
+          // The restart itself reports servers that do not respond.
+        }
+      }
+    }
+    return keepsRooms.equals(Set.of(false));
   }
 
   private List<Member> running(ServerConfig config) throws ConfigException, IOException {

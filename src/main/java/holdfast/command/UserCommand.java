@@ -217,10 +217,6 @@ final class UserCommand extends ConfiguredCommand {
     }
     change(request, "%s was created with the password %s".formatted(username, password));
     Optional<OkPayload.AccountState> created = find(username);
-    // During an upgrade, a bot still gets a one-time password.
-    if (created.filter(OkPayload.AccountState::oneTimePassword).isPresent()) {
-      printLine(ONE_TIME);
-    }
     if (created.filter(OkPayload.AccountState::suspended).isPresent()) {
       printLine("single sign-on is required: `user exempt %s` lets it sign in".formatted(username));
     }

@@ -52,7 +52,7 @@ record LeaveCommand(
     InputLine line = questions.line();
     requests.reportWaiting("/leave " + room + ", for up to a minute");
     requests.handle(
-        leaveQuestion(room),
+        ownerQuestion(room),
         question -> {
           if (selection.isChosenSince(choice, room)) {
             ui.info("You stay in " + room + ", because you have opened it again.");
@@ -88,18 +88,6 @@ record LeaveCommand(
   }
 
   /// Returns the question for a user who leaves `room`, or an empty string if none is needed.
-  private CompletableFuture<String> leaveQuestion(String room) {
-    var hello = new ClientRequest.Hello(PLAIN, Optional.empty(), Optional.empty());
-    return requests
-        .send(hello, OkPayload.Hello.class)
-        .thenCompose(server ->
-            server.keepsRooms()
-                ? ownerQuestion(room)
-                : completedFuture(
-                    "Leave %s? Until the servers' upgrade is complete, a room's messages are deleted when its last member leaves."
-                        .formatted(room)));
-  }
-
   private CompletableFuture<String> ownerQuestion(String room) {
     List<OkPayload.MemberInfo> members = new ArrayList<>();
     return Listing.members(room)

@@ -307,10 +307,6 @@ final class LoginDialog {
     output.info("This permanently deletes " + name + "; its name cannot be registered again.");
     output.info(
         "Its notes to itself are deleted, and its direct messages with deleted accounts. Other messages stay.");
-    if (!keepsRooms()) {
-      output.info(
-          "Until the servers' upgrade is complete, rooms in which it is alone are deleted, too.");
-    }
     output.info("Type the name to confirm; anything else cancels.");
     Optional<String> sure = screen.readLine("name: ");
     if (sure.isEmpty()) {
@@ -323,22 +319,10 @@ final class LoginDialog {
     return signIn("password: ", this::delete).filter(Result.NoInput.class::isInstance);
   }
 
-  /// Returns true if a room is known to outlive its last member.
-  private boolean keepsRooms() {
-    try {
-      return call(
-              header -> new ClientRequest.Hello(header, Optional.empty(), Optional.empty()),
-              OkPayload.Hello.class)
-          .keepsRooms();
-    } catch (ChatException e) {
-      return false;
-    }
-  }
-
   private void delete(String password) {
     try {
       Optional<List<String>> rooms =
-          screen.echoes() && keepsRooms()
+          screen.echoes()
               ? new SolitaryRooms(screen, output, client).choose()
               : Optional.of(List.of());
       if (rooms.isEmpty()) {

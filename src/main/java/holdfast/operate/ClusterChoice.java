@@ -32,8 +32,8 @@ public record ClusterChoice(Optional<String> id, List<Response> others, Optional
   /// The documentation section that messages refer to.
   public static final String SECTION = "\"Two clusters\" in REFERENCE.md";
 
-  /// The releases whose servers report neither their cluster nor the codes of their conditions.
-  private static final Pattern UNSUPPORTED_RELEASE = Pattern.compile("1\\.[0-3]\\.\\d+");
+  /// The releases from which an upgrade is not rolling.
+  private static final Pattern UNSUPPORTED_RELEASE = Pattern.compile("1\\.[0-4]\\.\\d+");
 
   public ClusterChoice {
     others = List.copyOf(others);

@@ -420,12 +420,11 @@ public record ClusterStatus(
   /// Orders servers by the data with which they would continue alone, the most complete last. A
   /// server that will continue by itself has every acknowledged write of its timeline. As in Raft,
   /// the last entry's term counts before the log's length, because a deposed primary can have many
-  /// entries that were never committed. Servers of 1.4.2 do not report that term.
+  /// entries that were never committed.
   public Comparator<Response> byData() {
-    boolean hasTerms = responses.stream().allMatch(one -> one.status().lastTerm().isPresent());
     return Comparator.comparing((Response one) -> Timeline.of(one.status().term()))
         .thenComparing(Response::willContinueAlone)
-        .thenComparingLong(one -> hasTerms ? one.status().lastTerm().orElseThrow() : 0)
+        .thenComparingLong(one -> one.status().lastTerm().orElse(0L))
         .thenComparingLong(one -> one.own().map(ServerStatus::lastIndex).orElse(0L));
   }
 

@@ -2,7 +2,6 @@ package holdfast.service;
 
 import holdfast.api.OkPayload;
 import holdfast.api.RequestTypes;
-import holdfast.chat.Command;
 import holdfast.chat.model.Registration;
 import holdfast.node.Node;
 import holdfast.node.ReadConsistency;
@@ -93,7 +92,7 @@ final class ServerInfo {
         /* sso= */ provider.map(OidcProvider::host),
         /* ssoRequired= */ views.isSsoRequired(),
         /* webUrl= */ sharedWebUrl,
-        /* keepsRooms= */ views.mayLog(Command.VERSION_1_5));
+        /* keepsRooms= */ true);
   }
 
   /// Returns this server's applied index, which clients send back as `since`.

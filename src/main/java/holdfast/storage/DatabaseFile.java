@@ -19,7 +19,6 @@ import holdfast.storage.snapshot.DatabaseTrust;
 import holdfast.storage.snapshot.SnapshotState;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
-import holdfast.storage.sqlite.DowngradeMarker;
 import holdfast.storage.sqlite.PageStamp;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
@@ -396,7 +395,6 @@ public final class DatabaseFile {
         throw new DiskFailedException(
             data.main(), "the applied index does not match the id of the last applied command");
       }
-      DowngradeMarker.place(main);
       main.run("PRAGMA journal_mode=WAL");
     }
   }

@@ -6,7 +6,6 @@ import holdfast.storage.snapshot.SnapshotInstall;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.DowngradeMarker;
 import holdfast.storage.sqlite.PageChecksums;
 import holdfast.storage.sqlite.PageStamp;
 import holdfast.storage.sqlite.Schema;
@@ -88,7 +87,6 @@ final class PageConversion {
       // VACUUM INTO would move the root pages, on which `CorruptDatabase` relies.
       Schema.MAIN.createAs(copy, version);
       copyRows(source, definitions, copy);
-      DowngradeMarker.place(copy);
       copy.run("PRAGMA main.journal_mode=WAL");
     }
     DurableFiles.sync(draft);

@@ -33,7 +33,6 @@ public final class FakeCluster implements AutoCloseable {
   private final Map<String, String> preferences = new HashMap<>();
   private boolean tokensVoid;
   private boolean cursorsExpired;
-  private volatile boolean keepsRooms = true;
 
   public FakeCluster() {
     this(ID);
@@ -56,11 +55,6 @@ public final class FakeCluster implements AutoCloseable {
   /// Stores a preference, or removes it, without an event.
   public synchronized void preference(String name, Optional<String> value) {
     preferences.compute(name, (_, _) -> value.orElse(null));
-  }
-
-  /// Makes the servers respond as they do until the upgrade to release 1.5 is complete.
-  public void beginUpgrade() {
-    keepsRooms = false;
   }
 
   synchronized void revokeTokens() {
@@ -94,7 +88,7 @@ public final class FakeCluster implements AutoCloseable {
         members,
         false,
         Optional.of(IndexToken.text(clusterId, messages.size())),
-        keepsRooms);
+        true);
   }
 
   synchronized void login(FakeServer.Peer peer, ClientRequest.Login login) {

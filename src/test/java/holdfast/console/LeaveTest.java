@@ -4,9 +4,6 @@ import static holdfast.util.Facts.assertMentions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import holdfast.api.ClientRequest;
-import holdfast.client.FakeCluster;
-import holdfast.client.FakeServer;
 import holdfast.console.RunningConsole.Mode;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
@@ -62,22 +59,6 @@ final class LeaveTest {
         console.await("to confirm");
         console.type("/yes", "/join #alone");
         assertFalse(console.await("minutes").contains("slip"));
-      }
-    }
-  }
-
-  @Test
-  void leavingIsConfirmedUntilTheUpgradeIsComplete() throws Exception {
-    try (FakeCluster world = new FakeCluster()) {
-      FakeServer server = world.server("1");
-      world.account("alice", TestServers.PASSWORD);
-      world.beginUpgrade();
-      try (RunningConsole console = new RunningConsole(server.address().port(), "alice")) {
-        console.type("/leave #team");
-        assertMentions(console.await("to confirm"), "#team", "deleted");
-        assertEquals(List.of(), server.all(ClientRequest.LeaveRoom.class));
-        console.type("/yes");
-        console.await("You left #team");
       }
     }
   }

@@ -3,14 +3,11 @@ package holdfast.console;
 import static holdfast.util.Facts.assertMentions;
 
 import holdfast.console.RunningConsole.Mode;
-import holdfast.protocol.OlderStateTest;
 import holdfast.protocol.RawClient;
 import holdfast.protocol.TestServers;
 import java.nio.file.Path;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,30 +46,6 @@ final class UnreadTest {
     }
     try (RunningConsole console = new RunningConsole(servers.port(1), bob)) {
       console.await("No unread");
-    }
-  }
-
-  @Tag("slow")
-  @Test
-  void backlogSurvivesAReplyDuringAnUpgrade(@TempDir Path tempDir) throws Exception {
-    try (TestServers upgrading = TestServers.start(tempDir, 3)) {
-      TestServers.TestUser ann = upgrading.newUser("ann");
-      TestServers.TestUser bob = upgrading.newUser("bob");
-      try (RawClient writer = upgrading.as(ann, 1)) {
-        for (int i = 1; i <= 110; i++) {
-          writer.ok("SEND", "{'to':'@%s','text':'note'}".formatted(bob.name()));
-        }
-      }
-      OlderStateTest.upgradeTwoOfThree(upgrading, bob);
-      try (RunningConsole console = new RunningConsole(upgrading.port(1), bob.name());
-          RawClient phone = upgrading.as(bob, 1)) {
-        console.type("/query " + ann.name());
-        console.await("10 more unread");
-        console.type("later");
-        String mark = "/preferences/unread.@" + ann.name();
-        Awaitility.await()
-            .until(() -> phone.ok("PREFERENCES", "{}").at(mark).asString(""), "101"::equals);
-      }
     }
   }
 

@@ -33,8 +33,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests peer links from other versions to a server of this version. The test impersonates 1.2.0,
-/// 1.4.2 and a hypothetical next version.
+/// Tests peer links from other versions to a server of this version. The test impersonates 1.4.2,
+/// 1.5.0 and a hypothetical next version.
 final class RollingUpgradeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -157,9 +157,9 @@ final class RollingUpgradeTest {
     }
   }
 
-  /// Servers without a cluster are at command version 1, which 1.2.0 can read.
+  /// Servers without a cluster are at command version 1, which 1.4.2 can read.
   @Test
-  void version120IsRejectedEvenWhileItCouldReadTheLog() throws Exception {
+  void version142IsRejectedEvenWhileItCouldReadTheLog() throws Exception {
     Path file =
         Files.writeString(
             tempDir.resolve("servers.properties"),
@@ -169,14 +169,14 @@ final class RollingUpgradeTest {
         ServerConfig.load(file, Map.of(), List.of("http.address=off", "web.address=off"));
     try (Server _ =
         Processes.withoutForks(() -> Server.start(config, new ServerId(1), TestServers.CHEAP))) {
-      HandshakeResult rejected = dial(config, release(Command.VERSION_1_2), 3, 1);
+      HandshakeResult rejected = dial(config, release(Command.VERSION_1_3), 3, 1);
       assertTrue(rejected.text().startsWith("VERSION: server 3 runs an older"), rejected::text);
       assertTrue(rejected.text().contains("stop all servers"), rejected::text);
 
-      HandshakeResult linked = dial(config, release(Command.VERSION_1_3), 3, 1);
+      HandshakeResult linked = dial(config, release(Command.VERSION_1_5), 3, 1);
       assertEquals("linked", linked.text());
-      // A server of 1.2.0 makes the same check when this server dials it.
-      assertFalse(linked.by().orElseThrow().commandVersions().overlaps(new Versions(1, 3)));
+      // A server of 1.4.2 makes the same check when this server dials it.
+      assertFalse(linked.by().orElseThrow().commandVersions().overlaps(new Versions(1, 4)));
     }
   }
 

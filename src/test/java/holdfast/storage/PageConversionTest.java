@@ -43,10 +43,10 @@ final class PageConversionTest {
     }
   }
 
-  /// Makes the writes with which 1.4.2 starts, and one to a row. No page is added.
-  private void runOlderRelease() throws Exception {
+  /// Writes page 1 and a row, as a program without checksums does. No page is added.
+  private void runOtherProgram() throws Exception {
     runWithoutChecksums(
-        main(), "DROP TABLE IF EXISTS copied_log", "UPDATE account SET username = 'bob'");
+        main(), "CREATE VIEW other AS SELECT 1", "UPDATE account SET username = 'bob'");
   }
 
   private void assertStartsConverted() throws IOException {
@@ -66,14 +66,11 @@ final class PageConversionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, Command.VERSION_1_2, Command.VERSION_1_5 - 1})
-  void eachReturnFromAnOlderReleaseKeepsTheDatabase(int commandVersion) throws Exception {
+  void outdatedChecksumsAreRenewedInEverySchema(int commandVersion) throws Exception {
     write(commandVersion);
-    for (int round = 0; round < 2; round++) {
-      runWithoutChecksums(main(), "PRAGMA wal_checkpoint");
-      runOlderRelease();
-      assertFalse(hasChecksums());
-      assertStartsConverted();
-    }
+    runOtherProgram();
+    assertFalse(hasChecksums());
+    assertStartsConverted();
   }
 
   private boolean hasChecksums() {
@@ -83,14 +80,14 @@ final class PageConversionTest {
   }
 
   @Test
-  void anOlderReleaseThatCrashedBeforeItsFirstCheckpointIsNoticed() throws Exception {
+  void anotherProgramThatCrashedBeforeItsFirstCheckpointIsNoticed() throws Exception {
     write(Command.VERSION_1_2);
     Path wal = DataDirectory.withSuffix(main(), "-wal");
     byte[] database = Files.readAllBytes(main());
     byte[] frames;
-    // An open connection prevents the checkpoint when the older release closes.
+    // An open connection prevents the checkpoint when the other program closes.
     try (Sqlite _ = Sqlite.openQueryOnly(main(), 100)) {
-      runOlderRelease();
+      runOtherProgram();
       frames = Files.readAllBytes(wal);
     }
     Files.write(main(), database);
@@ -116,7 +113,7 @@ final class PageConversionTest {
   @Test
   void anInterruptedConversionIsRepeated() throws Exception {
     write(Command.VERSION_1_2);
-    runOlderRelease();
+    runOtherProgram();
     Files.writeString(directory.resolve(PageConversion.DRAFT), "half a copy".repeat(1_000));
     assertStartsConverted();
   }
@@ -126,7 +123,7 @@ final class PageConversionTest {
   @ValueSource(ints = {0, 1})
   void aFullDiskLeavesTheDatabaseUnchanged(int measurementsWithSpace) throws Exception {
     write(Command.VERSION_1_2);
-    runOlderRelease();
+    runOtherProgram();
     byte[] before = Files.readAllBytes(main());
     try (DataDirectory data = DataDirectory.lock(directory)) {
       SpareSpace space = new SpareSpace(directory);
@@ -142,7 +139,7 @@ final class PageConversionTest {
   @Test
   void aMalformedDatabaseIsNotConverted() throws Exception {
     write(Command.VERSION_1_2);
-    runOlderRelease();
+    runOtherProgram();
     long page =
         RawSql.longs(main(), "SELECT rootpage FROM sqlite_master WHERE name = 'account'")
             .getFirst();

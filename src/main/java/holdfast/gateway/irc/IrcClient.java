@@ -6,7 +6,6 @@ import holdfast.api.service.ClientChannel;
 import holdfast.quota.LifeCycle;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -59,10 +58,6 @@ final class IrcClient {
   /// The rooms that the client knows it is in, because this server has sent it a JOIN line for
   /// each.
   private final Set<String> rooms = ConcurrentHashMap.newKeySet();
-
-  /// The rooms whose PART awaits confirmation, each with the `System.nanoTime` of its question.
-  /// Every PART first removes the entries that are not in `rooms`, which bounds this map.
-  private final Map<String, Long> partWarnings = new ConcurrentHashMap<>();
 
   /// The nicks that the client watches with MONITOR.
   private final Set<String> monitored = ConcurrentHashMap.newKeySet();
@@ -147,12 +142,7 @@ final class IrcClient {
   /// if the connection is closed. Call this after that state has changed. Thread-safe.
   void chargeState() {
     long entries =
-        (long) rooms.size()
-            + partWarnings.size()
-            + monitored.size()
-            + markers.size()
-            + leftRooms.size()
-            + replay.size();
+        (long) rooms.size() + monitored.size() + markers.size() + leftRooms.size() + replay.size();
     long bytes = channel.isClosed() ? 0 : entries * ENTRY_BYTES + multiline.bytes();
     channel.memory().add(bytes - chargedBytes.getAndSet(bytes));
     if (bytes > 0 && channel.isClosed()) {
@@ -166,10 +156,6 @@ final class IrcClient {
 
   Set<String> rooms() {
     return rooms;
-  }
-
-  Map<String, Long> partWarnings() {
-    return partWarnings;
   }
 
   Set<String> monitored() {

@@ -6,7 +6,6 @@ import holdfast.api.NameSyntax;
 import holdfast.api.OkPayload;
 import holdfast.api.RequestHeader;
 import holdfast.gateway.irc.Reply.RejectedException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +16,6 @@ import java.util.regex.Pattern;
 /// Handles JOIN, PART, TOPIC, NAMES, LIST, KICK, INVITE and MODE. A successful change is confirmed
 /// by its event, which all members receive.
 final class RoomCommands {
-  /// How long after a warning a second PART confirms it. A later one may be another closed window.
-  private static final Duration CONFIRM_TIMEOUT = Duration.ofMinutes(5);
-
   /// A LIST condition on the number of members (ELIST=U).
   private static final Pattern USERS = Pattern.compile("([<>])(\\d{1,5})");
 
@@ -93,14 +89,10 @@ final class RoomCommands {
   // ---- JOIN and PART
 
   /// Handles JOIN. Rooms that the client is already in are ignored: clients rejoin their rooms
-  /// after every reconnect, although the server has already announced those rooms at sign-in. A
-  /// room with an unconfirmed PART is announced again, because its window may be closed.
+  /// after every reconnect, although the server has already announced those rooms at sign-in.
   void join(ClientLine line) {
     for (String name : line.list(0)) {
-      room(name)
-          .filter(
-              room -> client.partWarnings().remove(room) != null || !client.rooms().contains(room))
-          .ifPresent(this::join);
+      room(name).filter(room -> !client.rooms().contains(room)).ifPresent(this::join);
     }
   }
 
@@ -176,11 +168,8 @@ final class RoomCommands {
     }
   }
 
-  /// Handles PART. Clients send it when a window is closed, so until an upgrade to release 1.5 is
-  /// complete, it takes effect only if it is repeated: it may delete the room's messages.
   void part(ClientLine line) {
     Optional<String> reason = line.param(1).flatMap(ClientLine::reason);
-    client.partWarnings().keySet().retainAll(client.rooms());
     var rooms = line.list(0).stream().flatMap(name -> room(name).stream());
     for (String room : rooms.distinct().toList()) {
       try {
@@ -195,31 +184,10 @@ final class RoomCommands {
   }
 
   private void part(String room, Optional<String> reason) throws RejectedException {
-    long now = System.nanoTime();
-    Long asked = client.partWarnings().remove(room);
-    boolean isConfirmed = asked != null && now - asked < CONFIRM_TIMEOUT.toNanos();
-    if (isConfirmed || client.isGuest() || !client.rooms().contains(room) || keepsRooms()) {
-      if (client.rooms().contains(room)) {
-        client.leftRooms().onParting(room);
-      }
-      write(new ClientRequest.LeaveRoom(client.newWrite(), room, reason), room, client.nick());
-      return;
+    if (client.rooms().contains(room)) {
+      client.leftRooms().onParting(room);
     }
-    client.partWarnings().put(room, now);
-    // Clients show the notice only in the server's window, but the room's may still be open.
-    reply.numeric(
-        Numeric.CANNOT_SEND,
-        room,
-        "Part again to leave. If you are the last member, that deletes all messages");
-    reply.notice(
-        ("You are still in %s. Until the servers' upgrade is complete, a room's messages are deleted"
-                + " when its last member leaves. Repeat /part %<s within %2$d minutes to confirm.")
-            .formatted(room, CONFIRM_TIMEOUT.toMinutes()));
-  }
-
-  private boolean keepsRooms() throws RejectedException {
-    var hello = new ClientRequest.Hello(RequestHeader.PLAIN, Optional.empty(), Optional.empty());
-    return reply.request(hello, OkPayload.Hello.class).keepsRooms();
+    write(new ClientRequest.LeaveRoom(client.newWrite(), room, reason), room, client.nick());
   }
 
   // ---- room information

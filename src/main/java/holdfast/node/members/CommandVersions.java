@@ -68,12 +68,28 @@ public final class CommandVersions {
         : reported.getOrDefault(server, PeerIdentity.COMMAND_VERSION_MIN);
   }
 
+  /// Returns the members for which a primary of the last release may be keeping the log below that
+  /// release's version, so that this server accepts no writes.
+  List<ServerId> delayingWrites() {
+    if (inUse() >= PeerIdentity.COMMAND_VERSION_MIN) {
+      return List.of();
+    }
+    return membership.get().members().stream()
+        .filter(member -> member.key().isPresent())
+        .map(Member::id)
+        .filter(id -> !id.equals(self) && !reported.containsKey(id))
+        .toList();
+  }
+
   /// Returns a rejection if `command` needs a newer command version than the locally applied log
   /// allows. This server may not have applied the entry that raised the command version yet, so the
   /// caller must confirm a read index before it treats the rejection as final. The rejection can be
   /// retried if the primary raises the command version far enough without waiting for any member.
+  ///
+  /// Every command needs the last release's version, because clients rely on its rules. Below that
+  /// version, leaving a room would delete its messages without a warning.
   public Optional<RequestRejectedException> rejection(byte[] command) {
-    int version = CommandCodec.versionOf(command);
+    int version = Math.max(CommandCodec.versionOf(command), PeerIdentity.COMMAND_VERSION_MIN);
     if (version <= inUse()) {
       return Optional.empty();
     }
@@ -81,7 +97,7 @@ public final class CommandVersions {
       return Optional.of(
           new RequestRejectedException(
               ErrorCode.BUSY,
-              "write rejected: the cluster has not migrated the data of an older release yet; retry soon"));
+              "write rejected: the cluster has not migrated the data of an older release yet; retry soon, or see `status`"));
     }
     List<String> reasons = new ArrayList<>();
     for (Member member : membership.get().members()) {

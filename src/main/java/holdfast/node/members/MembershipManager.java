@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -449,10 +450,20 @@ public final class MembershipManager {
     foreignServers.put(condition.server(), new ForeignServer(monotonic.nanos(), condition));
   }
 
-  /// Returns the warnings about servers of other clusters.
+  /// Returns the warnings about members that delay an upgrade, and servers of other clusters.
   public List<Condition> warnings(long now) {
     foreignServers.values().removeIf(one -> now - one.seenNanos() >= FOREIGN_WARNING_NANOS);
-    return foreignServers.values().stream().map(ForeignServer::condition).toList();
+    // A primary of this release waits for no member.
+    boolean isBackupUpToDate =
+        replica.role() != Role.PRIMARY
+            && replica.primary().isPresent()
+            && replica.appliedMembership().equals(replica.membership());
+    return Stream.concat(
+            versions.delayingWrites().stream()
+                .filter(_ -> isBackupUpToDate)
+                .map(Condition.UpgradeIncomplete::new),
+            foreignServers.values().stream().map(ForeignServer::condition))
+        .toList();
   }
 
   /// Records that `peer` rejects this server permanently, because this server was removed or its

@@ -114,6 +114,7 @@ public sealed interface Condition {
           one.rejection().isEmpty() ? ConditionCode.AWAITING_DATA : ConditionCode.NOT_ADMITTED;
       case OtherCluster _, Replaced _ -> ConditionCode.OTHER_CLUSTER;
       case RejectedByPeer _ -> ConditionCode.REJECTED_BY_PEER;
+      case UpgradeIncomplete _ -> ConditionCode.UPGRADE_INCOMPLETE;
       case NoPrimary one -> one.reason().code();
     };
   }
@@ -220,6 +221,15 @@ public sealed interface Condition {
     public String text() {
       return "server %s cannot write %s outside data.dir. If its data is ever missing, as after a failed mount, it may start an empty cluster in which anyone can sign up. Set backup.dir to an existing directory outside data.dir that the server can write"
           .formatted(server, marker);
+    }
+  }
+
+  /// A primary of release 1.5 waits for this member before it raises the command version.
+  record UpgradeIncomplete(ServerId server) implements Condition {
+    @Override
+    public String text() {
+      return "server %s is down or runs a release before 1.5, so the cluster still has the rules of that release, and servers of later releases than 1.5 accept no writes. Upgrade and start server %s, or remove it"
+          .formatted(server, server);
     }
   }
 

@@ -154,12 +154,10 @@ final class ImportRequests {
     if (name.startsWith("#")) {
       Optional<Room> room = rows.rows().roomNamed(name);
       boolean isVacant =
-          views.mayLog(Command.VERSION_1_5)
-              && room.filter(it ->
-                      it.isVacant(
-                          rows.rows().roomOptions(it.id()),
-                          rows.lastSeq(ConversationId.room(it.id()))))
-                  .isPresent();
+          room.filter(it ->
+                  it.isVacant(
+                      rows.rows().roomOptions(it.id()), rows.lastSeq(ConversationId.room(it.id()))))
+              .isPresent();
       return new OkPayload.ImportName(room.isPresent(), false, room.map(Room::isPrivate), isVacant);
     }
     String[] names = name.split(" ", 2);

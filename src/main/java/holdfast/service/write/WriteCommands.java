@@ -68,13 +68,8 @@ public final class WriteCommands {
     this.audiences = audiences;
   }
 
-  public Command.Write command(ClientRequest.PlainWrite given, Login login, RequestKey key)
+  public Command.Write command(ClientRequest.PlainWrite write, Login login, RequestKey key)
       throws RequestRejectedException, InterruptedException {
-    // An upgrade must not make these writes fail, so they lose their assumptions until it is over.
-    ClientRequest.PlainWrite write =
-        given instanceof ClientRequest.Assuming assuming && !views.mayLog(Command.VERSION_1_5)
-            ? assuming.withoutAssumptions()
-            : given;
     return switch (write) {
       case ClientRequest.MessageWrite message -> messageCommand(message, login, key);
       case ClientRequest.RoomWrite room -> roomCommand(room, login, key);

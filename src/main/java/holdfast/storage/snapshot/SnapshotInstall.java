@@ -11,7 +11,6 @@ import holdfast.storage.log.LogSummary;
 import holdfast.storage.sqlite.DataDirectory;
 import holdfast.storage.sqlite.DiskFailedException;
 import holdfast.storage.sqlite.DiskFullException;
-import holdfast.storage.sqlite.DowngradeMarker;
 import holdfast.storage.sqlite.Schema;
 import holdfast.storage.sqlite.Sqlite;
 import holdfast.storage.sqlite.StoreException;
@@ -215,13 +214,12 @@ public final class SnapshotInstall {
     return entries;
   }
 
-  /// Drops the tables in which a snapshot carries the sender's log. `DowngradeMarker` drops
-  /// `copied_log`, and may take its name.
+  /// Drops the tables in which a snapshot carries the sender's log.
   public static void dropCopiedLog(Sqlite database) {
     if (Schema.definitions(database).stream()
         .anyMatch(one -> one.name().equals("copied_summary"))) {
       database.inTransaction(
-          () -> DowngradeMarker.without(database, () -> database.run("DROP TABLE copied_summary")));
+          () -> database.runAll("DROP TABLE IF EXISTS copied_log;\nDROP TABLE copied_summary"));
     }
   }
 }

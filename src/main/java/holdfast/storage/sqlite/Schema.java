@@ -121,8 +121,10 @@ public final class Schema {
         next <= version() && migrationTo(next).commandVersion() <= commandVersion;
         next++) {
       log.info("{}: migrating schema from version {} to {}", sqlite.file(), next - 1, next);
-      int version = next;
-      DowngradeMarker.without(sqlite, () -> advance(sqlite, version));
+      // Release 1.5 left this empty table in older schemas. The next new table must take its page,
+      // because `CorruptDatabase` relies on the root pages.
+      sqlite.run("DROP TABLE IF EXISTS copied_log");
+      advance(sqlite, next);
     }
   }
 

@@ -43,7 +43,7 @@ public record PeerIdentity(
   public static final int FRAME_VERSION = 2;
 
   /// The oldest command version that a running server must support: that of the last release.
-  public static final int COMMAND_VERSION_MIN = Command.VERSION_1_3;
+  public static final int COMMAND_VERSION_MIN = Command.VERSION_1_5;
 
   /// Tells an operator how to upgrade from a release that is too old for a rolling upgrade.
   public static final String FULL_UPGRADE =

@@ -7,7 +7,7 @@ import { html, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { canModerate, client, isMuted, isRoom, title, useChat, wantsAll } from './client.js';
 import { beginNavigation, conversationAddress, go, WIDE, searchAddress } from './address.js';
 import { askToConfirm, avoidLastTap, singleClick } from './confirm.js';
-import { askToDeleteRoom, useKeepsRooms } from './delete-room.js';
+import { askToDeleteRoom } from './delete-room.js';
 import { attempt } from './message.js';
 import { Bans, Invite, Members } from './members.js';
 import { Panel, useRequest } from './panel.js';
@@ -29,7 +29,6 @@ export const About = ({
 /** @param {{ open: Open }} props */
 function AboutRoom({ open }) {
   const { name, room } = open;
-  const keepsRooms = useKeepsRooms();
   const isGroup = useChat(state => conversationOf(state, name)?.isGroup);
   return html`
     <${Topic} name=${name} room=${room} />
@@ -41,12 +40,11 @@ function AboutRoom({ open }) {
       <${Invite} name=${name} isOwner=${room.role === 'owner'} memberCount=${room.memberCount} invited=${open.invited} />
       <${Bans} name=${name} memberCount=${room.memberCount} />`}
     ${room?.role === 'owner' && html`<${Webhooks} room=${name} />`}
-    <section><${Leave} name=${name} question=${leaveQuestion(keepsRooms, room)} /></section>
-    ${keepsRooms && room?.role === 'owner' && html`<section><${DeleteOwnRoom} open=${open} /></section>`}`;
+    <section><${Leave} name=${name} question=${leaveQuestion(room)} /></section>
+    ${room?.role === 'owner' && html`<section><${DeleteOwnRoom} open=${open} /></section>`}`;
 }
 
-function leaveQuestion(keepsRooms, room) {
-  if (!keepsRooms) return 'If you are the last member, leaving deletes the messages of this room permanently.';
+function leaveQuestion(room) {
   if (client.state.isGuest)
     return 'The messages stay, unless only guests have used this room and you are the last one.';
   return room?.private

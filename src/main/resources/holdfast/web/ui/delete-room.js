@@ -9,9 +9,6 @@ import { useRequest } from './panel.js';
 import { count } from './parts.js';
 import { loadRooms } from './rooms.js';
 
-/** Returns whether rooms are known to outlive their members. During an upgrade they do not, and cannot be deleted. */
-export const useKeepsRooms = () => useRequest('HELLO', {})[0]?.keeps_rooms === true;
-
 /**
  * Resolves to true once the user has confirmed with the room's name, and to false if the dialog closes otherwise.
  *

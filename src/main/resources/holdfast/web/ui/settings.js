@@ -4,7 +4,7 @@ import { html, useEffect, useState } from '/lib/preact.js';
 import { client, errorMessage, useChat } from './client.js';
 import { Switch } from './about.js';
 import { askToConfirm } from './confirm.js';
-import { SolitaryRooms, useKeepsRooms } from './delete-room.js';
+import { SolitaryRooms } from './delete-room.js';
 import { closeDialog, focusOnMount, toast } from './layers.js';
 import { attempt } from './message.js';
 import { canNotify, needsHomeScreen, notifies, reach, setNotifications, showsText, syncPush } from './notifications.js';
@@ -24,7 +24,6 @@ const LISTED_MS = 2_000;
 const DELETED_WITH_ACCOUNT =
   'Your notes to yourself are deleted, and so are your direct messages with deleted accounts. Other messages stay.';
 const GUEST_ROOMS = 'A room that only guests have used is deleted when the last of them leaves.';
-const LAST_MEMBER = 'Rooms in which you are the last member are deleted with their messages, unless they are archived.';
 
 const THEMES = { system: 'System', light: 'Light', dark: 'Dark' };
 
@@ -32,11 +31,10 @@ export function Settings() {
   const me = useChat(state => state.me);
   const isGuest = useChat(state => state.isGuest);
   const isSso = useChat(state => state.isSso);
-  const keepsRooms = useKeepsRooms();
   const [passwords, setPasswords] = useState(0); // Counts password changes. Each one reloads the session list.
   const onPassword = () => setPasswords(count => count + 1);
   const signOut = async () => {
-    if (isGuest && !(await askToLeave(me, keepsRooms))) return;
+    if (isGuest && !(await askToLeave(me))) return;
     closeDialog();
     attempt(client.signOut());
   };
@@ -55,14 +53,14 @@ export function Settings() {
           <${LinkAccount} />`}
         <${Sessions} key=${passwords} />`}
       ${hasMouse() && html`<${Keys} />`}
-      ${!isGuest && html`<${DeleteAccount} me=${me} isSso=${isSso} keepsRooms=${keepsRooms} />`}
+      ${!isGuest && html`<${DeleteAccount} me=${me} isSso=${isSso} />`}
     </div>`;
 }
 
-const askToLeave = (guest, keepsRooms) =>
+const askToLeave = guest =>
   askToConfirm(
     'Leave and delete your guest account?',
-    html`<p>The account <b>${guest}</b> is deleted, and others can take its name. ${keepsRooms ? GUEST_ROOMS : LAST_MEMBER} ${DELETED_WITH_ACCOUNT}</p>
+    html`<p>The account <b>${guest}</b> is deleted, and others can take its name. ${GUEST_ROOMS} ${DELETED_WITH_ACCOUNT}</p>
       <p class="hint">To keep it, set a password in the settings instead.</p>`,
     'Leave',
   );
@@ -243,7 +241,7 @@ function Sessions() {
     </section>`;
 }
 
-function DeleteAccount({ me, isSso, keepsRooms }) {
+function DeleteAccount({ me, isSso }) {
   const [isOpen, setOpen] = useState(false);
   if (!isOpen)
     return html`<section><h3>Account</h3><button type="button" class="button danger"
@@ -263,8 +261,8 @@ function DeleteAccount({ me, isSso, keepsRooms }) {
   return html`
     <form class="form" onSubmit=${submit}>
       <h3>Delete the account</h3>
-      <p class="hint">This cannot be undone. You leave all rooms, and your username can never be used again. ${!keepsRooms && LAST_MEMBER} ${DELETED_WITH_ACCOUNT}</p>
-      ${keepsRooms && html`<${SolitaryRooms} />`}
+      <p class="hint">This cannot be undone. You leave all rooms, and your username can never be used again. ${DELETED_WITH_ACCOUNT}</p>
+      <${SolitaryRooms} />
       ${!isSso && html`
         <${Username} name=${me} />
         <div class="field"><label for="delete-password">Your password</label><input id="delete-password" name="password" class="input"

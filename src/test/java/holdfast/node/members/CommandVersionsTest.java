@@ -84,6 +84,17 @@ final class CommandVersionsTest {
   }
 
   @Test
+  void everyWriteWaitsWhileTheLogHasTheRulesOfAnUnsupportedRelease() {
+    versions.onHandshake(new ServerId(2), OLD);
+    for (inUse = 1; inUse < OLD; inUse++) {
+      assertEquals(ErrorCode.BUSY, versions.rejection(KICK).orElseThrow().code());
+      assertEquals(List.of(new ServerId(3)), versions.delayingWrites());
+    }
+    assertEquals(Optional.empty(), rejection(KICK));
+    assertEquals(List.of(), versions.delayingWrites());
+  }
+
+  @Test
   void aMemberThatNeverRanIsNotWaitedFor() {
     membership = members(2);
     versions.onHandshake(new ServerId(2), NEW);

@@ -68,7 +68,7 @@ final class MemberAdviceTest {
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Map<Integer, OkPayload.Status> responses = new ConcurrentHashMap<>();
 
-  private String release = "1.4.2";
+  private String release = "1.5.0";
 
   @BeforeEach
   void listen() throws IOException {
@@ -282,7 +282,7 @@ final class MemberAdviceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1.0.0", "1.2.0", "1.3.4"})
+  @CsvSource({"1.0.0", "1.2.0", "1.3.4", "1.4.2"})
   void nothingIsAdvisedOrChangedWhileAServerIsTooOldForARollingUpgrade(String older)
       throws Exception {
     LocalSecret.forServer(config());

@@ -4,7 +4,7 @@ import { html } from '/lib/preact.js';
 import { ConfirmButton } from '../about.js';
 import { adminAddress, beginNavigation, conversationAddress, go } from '../address.js';
 import { client } from '../client.js';
-import { askToDeleteRoom, useKeepsRooms } from '../delete-room.js';
+import { askToDeleteRoom } from '../delete-room.js';
 import { toast } from '../layers.js';
 import { attempt } from '../message.js';
 import { PersonForm } from '../people.js';
@@ -64,8 +64,5 @@ function DeleteRoom({ name }) {
     toast(`${name} is deleted.`);
     if (isWanted()) go(adminAddress('rooms'), { replace: true });
   };
-  return (
-    useKeepsRooms() &&
-    html`<section><button type="button" class="button danger" onClick=${() => attempt(remove())}>Delete the room</button></section>`
-  );
+  return html`<section><button type="button" class="button danger" onClick=${() => attempt(remove())}>Delete the room</button></section>`;
 }
