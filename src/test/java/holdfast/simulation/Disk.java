@@ -126,6 +126,10 @@ class Disk implements Store {
     }
   }
 
+  final long snapshotBytes() {
+    return snapshots.bytes();
+  }
+
   protected final void requireSpace() {
     ViolationException.unless(
         snapshots.bytes() <= server.spaceBytes(),

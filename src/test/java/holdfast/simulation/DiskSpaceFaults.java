@@ -41,7 +41,9 @@ final class DiskSpaceFaults {
     Server server = world.servers().get(random.nextInt(world.servers().size()));
     if (random.nextBoolean()) {
       world.trace().line(world.scheduler().now(), "the disk of %s fills up", server.id());
-      shrink(server, SnapshotTransfers.RESERVE_BYTES + random.nextLong(ROOM_BYTES_MAX));
+      // The parts that have arrived already have their space.
+      long used = server.disk().snapshotBytes();
+      shrink(server, used + SnapshotTransfers.RESERVE_BYTES + random.nextLong(ROOM_BYTES_MAX));
       begin();
       return;
     }
