@@ -5,7 +5,6 @@ import { html, useEffect, useLayoutEffect, useState } from '/lib/preact.js';
 import { client, title } from './client.js';
 import { closeDialog, openDialog } from './layers.js';
 import { attempt } from './message.js';
-import { useRequest } from './panel.js';
 import { count } from './parts.js';
 import { loadRooms } from './rooms.js';
 
