@@ -353,6 +353,9 @@ final class AccountRules {
     } else {
       addWithOneTimePassword(change, create.username(), create.passwordHash());
     }
+    if (create.bot() && state.commandVersion() >= Command.VERSION_1_6) {
+      state.setKind(change.id(), AccountKind.BOT);
+    }
     if (!create.bot() && state.commandVersion() >= Command.VERSION_1_3) {
       rooms.enterGeneral(change, change.id(), false);
     }
@@ -459,15 +462,15 @@ final class AccountRules {
     state.setDisabled(disable.account(), disable.disabled() ? change.time() : 0);
     revokeTokens(change, disable.account(), change.id(), false);
     if (disable.disabled()) {
-      onDisabled(change, disable.account());
+      onDisabled(change, disable.account(), RoomOwnership.of(state));
     }
     return change.done();
   }
 
   /// Hands over the rooms of an account that has been disabled, and revokes what it has issued.
   /// `restore` does this, too.
-  void onDisabled(ChatChange change, long account) {
-    members.addOwners(change, account);
+  void onDisabled(ChatChange change, long account, RoomOwnership ownership) {
+    members.addOwners(change, account, ownership);
     credentials.onDisabled(change, account);
   }
 

@@ -78,7 +78,7 @@ final class ChatRules {
   /// See `ChatMachine.disableOffline`.
   void disableOffline(ChatChange change, long account) {
     state.setDisabled(account, change.time());
-    accounts.onDisabled(change, account);
+    accounts.onDisabled(change, account, RoomOwnership.current(state));
   }
 
   /// Updates the state to satisfy the rules of the new command version.

@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 /// Read marks, mentions, room events, message changes and requests are append-only, so a client
 /// that was offline can catch up by reading their newest rows. Message rows can change: EDIT and
 /// DELETE update the message's row, and also append a message change.
-public interface ChatState {
+public interface ChatState extends OwnershipState {
   /// Returns the time of the last applied command that carries a timestamp, initially 0.
   long time();
 
@@ -61,13 +61,8 @@ public interface ChatState {
 
   void setDedupFreeze(DedupFreeze freeze);
 
-  /// Returns the newest command version supported by all cluster members. It is initially 1.
-  int commandVersion();
-
   /// Raises the command version, and runs the schema migrations that belong to it.
   void setCommandVersion(int version);
-
-  Optional<Account> account(long id);
 
   Optional<Account> accountNamed(String username);
 
@@ -410,18 +405,11 @@ public interface ChatState {
 
   int memberCount(long room);
 
-  int ownerCount(long room);
-
-  /// Returns the room's owners, in ascending order.
+  /// Returns the room's owners, including disabled ones, in ascending order.
   List<Long> owners(long room);
 
   /// Returns the account that created the room, or empty if an import did.
   Optional<Long> creatorOf(long room);
-
-  /// Returns the member to promote when the room's last owner leaves or steps down. `leaving` is
-  /// that owner's account. The successor is the longest-standing moderator or, if there is no
-  /// moderator, the longest-standing member. A guest is chosen only if all candidates are guests.
-  Optional<RoomMember> successor(long room, long leaving);
 
   /// Returns whether `account` was kicked from the room at any point after the command with this
   /// `id`.

@@ -14,9 +14,11 @@ import java.util.Optional;
 /// a room without an owner is a plain member, because it could otherwise delete the history.
 final class KeeperRules {
   private final ChatState state;
+  private final RoomOwnership ownership;
 
   KeeperRules(ChatState state) {
     this.state = state;
+    this.ownership = RoomOwnership.of(state);
   }
 
   private boolean isInEffect() {
@@ -36,25 +38,40 @@ final class KeeperRules {
     }
   }
 
-  /// Makes a member who has left the keeper, if no owner and no registered member remains. Call it
-  /// before a successor is promoted. A visitor of a public room does not displace a keeper with a
-  /// higher role.
+  /// Makes a member who has left the keeper, if no owner remains, and no registered member who
+  /// could inherit the room. Call it before a successor is promoted.
   void onLeft(RoomMember leaver) {
     long room = leaver.room();
     if (!isInEffect()
         || isGuest(leaver.account())
-        || state.ownerCount(room) > 0
-        || state.successor(room, leaver.account()).filter(m -> !isGuest(m.account())).isPresent()) {
+        || ownership.hasOwner(room)
+        || ownership
+            .nextInLine(room, leaver.account())
+            .filter(m -> !isGuest(m.account()))
+            .isPresent()) {
       return;
     }
-    boolean isOutranked =
-        !state.room(room).orElseThrow().isPrivate()
-            && state
-                .keeper(room)
-                .filter(old -> old.role().compareTo(leaver.role()) > 0)
-                .isPresent();
-    if (!isOutranked) {
+    if (state.keeper(room).map(old -> displaces(leaver, old)).orElse(true)) {
       state.setKeeper(room, Optional.of(new Keeper(leaver.account(), leaver.role())));
+    }
+  }
+
+  /// A visitor of a public room does not displace a keeper with a higher role. An account that
+  /// could not have inherited the room displaces no keeper, unless it was the room's owner.
+  private boolean displaces(RoomMember leaver, Keeper old) {
+    Account account = state.account(leaver.account()).orElseThrow();
+    if (ownership.isCurrent() && !RoomOwnership.mayInherit(account)) {
+      return leaver.role() == RoomRole.OWNER && !account.isDisabled();
+    }
+    return state.room(leaver.room()).orElseThrow().isPrivate()
+        || old.role().compareTo(leaver.role()) <= 0;
+  }
+
+  /// Forgets the keeper of a room whose last owner has been disabled. That keeper left before this
+  /// owner's time, and must not get back in because the owner no longer counts.
+  void onOwnerDisabled(RoomMember owner) {
+    if (isInEffect() && !isGuest(owner.account()) && state.keeper(owner.room()).isPresent()) {
+      state.setKeeper(owner.room(), Optional.empty());
     }
   }
 
@@ -67,7 +84,7 @@ final class KeeperRules {
 
   /// Returns the role that `account` gets back, if it is the keeper and the room has no owner.
   Optional<RoomRole> roleOnReturn(long room, long account) {
-    return keeperIf(room, account).filter(_ -> state.ownerCount(room) == 0).map(Keeper::role);
+    return keeperIf(room, account).filter(_ -> !ownership.hasOwner(room)).map(Keeper::role);
   }
 
   void onJoined(long room, long account) {

@@ -22,6 +22,7 @@ final class RoomMemberRules {
   private final CredentialRules credentials;
   private final RoomAccess access;
   private final KeeperRules keepers;
+  private final RoomOwnership ownership;
 
   RoomMemberRules(ChatState state, ChatLimits limits, CredentialRules credentials) {
     this.state = state;
@@ -29,6 +30,7 @@ final class RoomMemberRules {
     this.credentials = credentials;
     this.access = new RoomAccess(state);
     this.keepers = new KeeperRules(state);
+    this.ownership = RoomOwnership.of(state);
   }
 
   /// Adds an account to a room, and consumes its invitation if it has one.
@@ -116,10 +118,13 @@ final class RoomMemberRules {
 
   /// Promotes another member to owner in each room whose only owner is `account`. Called when that
   /// account has been disabled.
-  void addOwners(ChatChange change, long account) {
+  void addOwners(ChatChange change, long account, RoomOwnership rule) {
     for (long room : state.roomsOf(account)) {
-      successorOf(state.member(room, account).orElseThrow())
-          .ifPresent(next -> giveRole(change, next, RoomRole.OWNER, account));
+      RoomMember member = state.member(room, account).orElseThrow();
+      if (rule.isCurrent() && rule.isLastOwner(member)) {
+        keepers.onOwnerDisabled(member);
+      }
+      rule.heirOf(member).ifPresent(next -> giveRole(change, next, RoomRole.OWNER, account));
     }
   }
 
@@ -179,7 +184,7 @@ final class RoomMemberRules {
   private void removeLeaver(ChatChange change, RoomMember leaver, RoomChangeDetail detail) {
     long room = leaver.room();
     long account = leaver.account();
-    Optional<RoomMember> successor = successorOf(leaver);
+    Optional<RoomMember> successor = ownership.heirOf(leaver);
     removeMember(change, leaver);
     keepers.onLeft(leaver);
     change.emitRoomChange(state, room, RoomChange.LEFT, account, account, detail);
@@ -230,18 +235,6 @@ final class RoomMemberRules {
     change.emitRoomChange(state, room, RoomChange.CLOSED, last, last);
   }
 
-  /// Returns the member to promote when `member` stops being an owner. Returns empty if `member` is
-  /// not the room's last owner.
-  private Optional<RoomMember> successorOf(RoomMember member) {
-    return isLastOwner(member)
-        ? state.successor(member.room(), member.account())
-        : Optional.empty();
-  }
-
-  private boolean isLastOwner(RoomMember member) {
-    return member.role() == RoomRole.OWNER && state.ownerCount(member.room()) == 1;
-  }
-
   /// Cancels the pending invitations that `account` has received, but only for rooms in which the
   /// account `moderator` is a moderator or an owner.
   void removeInvitations(ChatChange change, long account, long moderator) {
@@ -270,8 +263,8 @@ final class RoomMemberRules {
     if (target.get().role() == set.role()) {
       return change.done();
     }
-    Optional<RoomMember> successor = successorOf(target.get());
-    if (isLastOwner(target.get()) && successor.isEmpty()) {
+    Optional<RoomMember> successor = ownership.heirOf(target.get());
+    if (ownership.isLastOwner(target.get()) && successor.isEmpty()) {
       return change.reject(
           RejectionCode.FORBIDDEN,
           "a room must have an owner, and there is no other member to take over");

@@ -679,9 +679,10 @@ public final class MemoryChatState implements ChatState {
   }
 
   @Override
-  public int ownerCount(long room) {
-    return (int)
-        rowsOf(members, room).values().stream().filter(m -> m.role() == RoomRole.OWNER).count();
+  public Optional<RoomMember> firstMember(long room, RoomRole role, Predicate<RoomMember> filter) {
+    return rowsOf(members, room).values().stream()
+        .filter(member -> member.role() == role && filter.test(member))
+        .min(Comparator.comparingLong(RoomMember::joined).thenComparingLong(RoomMember::account));
   }
 
   @Override

@@ -13,6 +13,7 @@ import holdfast.chat.model.ConversationId;
 import holdfast.chat.model.Message;
 import holdfast.chat.model.Preferences;
 import holdfast.chat.model.Room.RoomBan;
+import holdfast.chat.model.RoomRole;
 import holdfast.storage.chat.ChatModel;
 import holdfast.storage.chat.ConversationReads.ConversationRow;
 import holdfast.storage.chat.ConversationReads.ShownMessage;
@@ -432,7 +433,12 @@ final class ReadsModelTest {
       }
     }
     for (long room : model.roomIds()) {
-      assertEquals(model.state().ownerCount(room), fixture.store.chat().ownerCount(room), where);
+      for (RoomRole role : RoomRole.values()) {
+        assertEquals(
+            model.state().firstMember(room, role, member -> member.account() != 2),
+            fixture.store.chat().firstMember(room, role, member -> member.account() != 2),
+            where);
+      }
       assertEquals(
           model.state().successor(room, 2), fixture.store.chat().successor(room, 2), where);
     }

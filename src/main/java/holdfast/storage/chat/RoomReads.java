@@ -49,8 +49,15 @@ public final class RoomReads {
   /// Returns an SQL condition for the row `r` of `room`: the account in the parameter `account` may
   /// return to it, as defined by `KeeperRules.roleOnReturn`.
   static String mayReturn(Sqlite main, String account) {
-    return "(%s = %s AND NOT EXISTS (SELECT 1 FROM room_member WHERE room = r.id AND role = %d))"
-        .formatted(Schema.isAtLeast(main, Schema.VERSION_1_5) ? "keeper" : "NULL", account, OWNER);
+    return """
+    (%s = %s AND NOT EXISTS (SELECT 1 FROM room_member o CROSS JOIN account oa ON oa.id = o.account
+      WHERE o.room = r.id AND o.role = %d AND %s))
+    """
+        .formatted(
+            Schema.isAtLeast(main, Schema.VERSION_1_5) ? "keeper" : "NULL",
+            account,
+            OWNER,
+            Schema.isAtLeast(main, Schema.VERSION_1_6) ? "oa.disabled = 0" : "1");
   }
 
   /// Returns whether `account` may return to the room without an invitation, as its keeper.

@@ -51,13 +51,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The SQLite implementation of [ChatState]. It runs on the replica thread, and sees the writes of
 /// that thread's open transaction. Rows that the state machine needs for every message are cached.
 public final class SqliteChatState implements ChatState {
-  private static final String GUESTS =
-      "SELECT id FROM account WHERE password_hash = '' AND deleted = 0";
+  static final String GUESTS = "SELECT id FROM account WHERE password_hash = '' AND deleted = 0";
 
   private static final String INTO_MESSAGE =
       "INSERT INTO message(id, low, high, seq, sender, time, text, reply_to, reply_to_seq,"
@@ -81,6 +81,7 @@ public final class SqliteChatState implements ChatState {
   private final ChatRows rows;
   private final MessageRows messages;
   private final FileRows files;
+  private final OwnershipRows ownership;
   private final ReplyIndex replies;
 
   private final RowCache<Long, Account> accounts;
@@ -102,6 +103,7 @@ public final class SqliteChatState implements ChatState {
     rows = new ChatRows(main);
     messages = new MessageRows(main);
     files = new FileRows(main);
+    ownership = new OwnershipRows(main);
     replies = new ReplyIndex(main);
     accounts = new RowCache<>(ACCOUNTS_MAX, rows::account);
     names = new RowCache<>(NAMES_MAX, name -> rows.accountNamed(name).map(Account::id));
@@ -1073,22 +1075,13 @@ public final class SqliteChatState implements ChatState {
   }
 
   @Override
-  public int ownerCount(long room) {
-    return count(
-        "SELECT count(*) FROM room_member WHERE room = ? AND role = ?",
-        room,
-        ChatRows.codeOf(RoomRole.OWNER));
+  public Optional<RoomMember> firstMember(long room, RoomRole role, Predicate<RoomMember> filter) {
+    return ownership.firstMember(room, role, filter);
   }
 
   @Override
   public Optional<RoomMember> successor(long room, long leaving) {
-    return main.query(
-            "SELECT room, account, role, joined FROM room_member WHERE room = ? AND account <> ?"
-                + " ORDER BY account IN ("
-                + GUESTS
-                + "), role DESC, joined LIMIT 1")
-        .with(room, leaving)
-        .first(ChatRows::readMember);
+    return ownership.successor(room, leaving);
   }
 
   @Override

@@ -253,7 +253,13 @@ final class SchemaSteps {
               new Column("account", "kind", "TEXT", "'ORDINARY'"),
               // The account that is responsible for a bot, or 0.
               new Column("account", "responsible", "INTEGER", "0")),
-          "");
+          """
+          CREATE INDEX account_by_responsible ON account(responsible) WHERE responsible <> 0;
+          -- See KeeperRules.onOwnerDisabled. role 2: owner.
+          UPDATE room SET keeper = 0, keeper_role = 0 WHERE keeper <> 0 AND EXISTS (
+            SELECT 1 FROM room_member m CROSS JOIN account a ON a.id = m.account
+            WHERE m.room = room.id AND m.role = 2 AND a.disabled > 0 AND a.password_hash <> '');
+          """);
 
   private static final String SEARCH_1 =
       """

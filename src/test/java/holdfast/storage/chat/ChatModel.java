@@ -5,6 +5,7 @@ import holdfast.chat.ChatMachine;
 import holdfast.chat.ChatMachine.ApplyResult;
 import holdfast.chat.Command;
 import holdfast.chat.MemoryChatState;
+import holdfast.chat.OwnershipInvariant;
 import holdfast.chat.SearchQuery;
 import holdfast.chat.SearchWords;
 import holdfast.chat.model.Account;
@@ -40,7 +41,8 @@ public final class ChatModel {
 
   public ApplyResult apply(Command command) {
     lastId++;
-    ApplyResult applied = machine.apply(lastId, command);
+    ApplyResult applied =
+        OwnershipInvariant.check(state, rooms, command, () -> machine.apply(lastId, command));
     if (!applied.duplicate() && state.account(lastId).isPresent()) {
       accounts.add(lastId);
     }
@@ -363,7 +365,10 @@ public final class ChatModel {
 
   private boolean mayReturn(long room, long account) {
     return state.commandVersion() >= Command.VERSION_1_5
-        && state.ownerCount(room) == 0
+        && state.owners(room).stream()
+            .allMatch(owner ->
+                state.commandVersion() >= Command.VERSION_1_6
+                    && state.account(owner).orElseThrow().isDisabled())
         && state.keeper(room).filter(keeper -> keeper.account() == account).isPresent();
   }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import holdfast.chat.ChatBench;
 import holdfast.chat.Command;
 import holdfast.chat.TestCommands;
 import holdfast.chat.model.Digest;
@@ -137,6 +138,7 @@ final class DirectorySeederTest {
   @Test
   void aRestoreDisablesAccountsAsTheStateMachineDoes() throws Exception {
     try (StoreFixture source = source()) {
+      addRoomWithAnHeir(source);
       StateFile stateFile = backup(source);
       List<Long> enabled =
           RawSql.longs(
@@ -166,6 +168,23 @@ final class DirectorySeederTest {
       String events = "SELECT count(*) FROM room_event";
       assertEquals(RawSql.longs(stateFile.file(), events), RawSql.longs(restored, events));
     }
+  }
+
+  private void addRoomWithAnHeir(StoreFixture source) {
+    long time = model.state().time();
+    long owner = model.lastId() + 1;
+    for (String name : List.of("owner", "heir")) {
+      write(
+          source,
+          new Command.CreateAccount(time, ChatBench.request(0, name, ""), name, "hash", false));
+    }
+    write(
+        source,
+        new Command.CreateRoom(
+            time, ChatBench.request(owner, "create", ""), "#inherited", "", false));
+    write(
+        source,
+        new Command.JoinRoom(time, ChatBench.request(owner + 1, "join", ""), model.lastId()));
   }
 
   private static List<List<String>> access(Path database) {
